@@ -12,7 +12,9 @@ namespace {
 class FiberTxn : public env::KvTxn {
  public:
   FiberTxn(ClusterClient& cluster, Scheduler& scheduler, const env::TxnOptions& options)
-      : scheduler_{scheduler}, txn_{cluster, {.read_ts = options.read_ts, .newest = options.newest, .isolation = options.isolation, .session = options.session}, options.lease, options.interrupted} {}
+      : scheduler_{scheduler}, txn_{cluster, {.read_ts = options.read_ts, .newest = options.newest, .isolation = options.isolation, .session = options.session}, options.lease, options.interrupted, options.waiting} {
+    if (options.locks.id) txn_.take_locks(options.locks);
+  }
 
   Timestamp read_ts() const override { return txn_.read_ts(); }
 
@@ -27,7 +29,7 @@ class FiberTxn : public env::KvTxn {
     return await<std::optional<Bytes>>(scheduler_, [&](Done<std::optional<Bytes>> done) { txn_.get_for_update(key, std::move(done)); });
   }
 
-  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::LockMode mode) override {
+  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override {
     using Values = std::vector<std::optional<Bytes>>;
     return await<Values>(scheduler_, [&](Done<Values> done) { txn_.lock({keys.begin(), keys.end()}, mode, std::move(done)); });
   }
@@ -43,6 +45,10 @@ class FiberTxn : public env::KvTxn {
   void validate_reads(bool on) override { txn_.validate_reads(on); }
   void next_statement(bool again) override { txn_.next_statement(again); }
   void lock_timeout(std::optional<Duration> most) override { txn_.lock_timeout(most); }
+  env::LockMark lock_mark() const override { return txn_.lock_mark(); }
+  void unlock_since(env::LockMark mark) override { txn_.unlock_since(mark); }
+  env::HeldLocks pass_locks() override { return txn_.pass_locks(); }
+  void read_anew() override { txn_.read_anew(); }
   void keep(std::span<const Bytes> keys, bool alone) override { txn_.keep(keys, alone); }
   void leave(const env::KeySpan& rest) override { txn_.leave(rest); }
   void trace(std::vector<env::ReadTrace>* to) override { txn_.trace(to); }

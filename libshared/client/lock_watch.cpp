@@ -1,7 +1,5 @@
 #include "client/lock_watch.hpp"
 
-#include <algorithm>
-
 namespace ddb::client {
 
 namespace {
@@ -11,23 +9,23 @@ constexpr Duration interval = std::chrono::milliseconds{50};
 }  // namespace
 
 void LockWatch::add(Watched& one) {
+  one.place_ = watched_.size();
   watched_.push_back(&one);
   if (!timer_.pending()) look_later();
 }
 
-/// Mostly one of the last that came.
 void LockWatch::remove(Watched& one) {
-  const auto at = std::find(watched_.rbegin(), watched_.rend(), &one);
-  if (at == watched_.rend()) return;
-  *at = watched_.back();
+  watched_.back()->place_ = one.place_;
+  watched_[one.place_] = watched_.back();
   watched_.pop_back();
 }
 
+/// From the last one down, because a look may remove any of them, and the last one takes that place.
 void LockWatch::look_later() {
   timer_.after(interval, [this] {
     const Instant now = net::Loop::now();
-    for (Watched* const one : std::vector<Watched*>{watched_}) {
-      if (std::ranges::find(watched_, one) != watched_.end()) one->look(now);  // one's end may be that of another
+    for (size_t i = watched_.size(); i-- > 0;) {
+      if (i < watched_.size()) watched_[i]->look(now);
     }
     if (!watched_.empty()) look_later();
   });

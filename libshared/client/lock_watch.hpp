@@ -15,6 +15,10 @@ class LockWatch {
 
    protected:
     ~Watched() = default;
+
+   private:
+    friend LockWatch;
+    size_t place_ = 0;  // in watched_
   };
 
   explicit LockWatch(net::Loop& loop) : timer_{loop} {}

@@ -6,8 +6,9 @@
 
 namespace ddb::client {
 
-/// Of the span, in the order of keys; no more than `most`. Errors: unavailable, where a range does not answer in time.
+/// Of the span, in the order of keys; no more than `most`. `awaited`: only of rows that somebody waits for.
+/// Errors: unavailable, where a range does not answer in time.
 Result<std::vector<proto::RowLock>> row_locks(ClusterClient& cluster, Scheduler& scheduler, const env::KeySpan& span,
-                                              uint32_t most);
+                                              uint32_t most, bool awaited);
 
 }  // namespace ddb::client

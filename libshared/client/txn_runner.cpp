@@ -32,7 +32,7 @@ struct Get {
 /// Keys to be locked, in their order: or two who want the same ones would wait in a circle.
 struct Locking {
   std::vector<Bytes> keys;
-  env::LockMode mode;
+  env::Lock mode = env::LockMode::none;
   Values values;  // of those that are locked
   Done<Values> done;
   size_t together = locked_together_max;  // keys of the next request
@@ -97,7 +97,8 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
 
   ClusterClient& cluster;
   const env::Lease* const lease;
-  const std::atomic<bool>* const interrupted;
+  const std::atomic<bool>* interrupted;
+  std::atomic<bool>* waiting = nullptr;
   txn::Coordinator coordinator;
   Instant deadline{};  // of the call under way
   size_t longest_request = 0;  // bytes, at least, of what is being committed
@@ -117,6 +118,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
 
 void Txn::Impl::pump() {
   const auto self = shared_from_this();  // a callback may drop the transaction
+  if (waiting != nullptr && *waiting) *waiting = coordinator.is_waiting();
   while (coordinator.has_effects()) {
     auto effects = coordinator.take();
     if (effects.want_timestamp) want_timestamp(effects.known_above);
@@ -151,6 +153,7 @@ void Txn::Impl::renew_later() {
 void Txn::Impl::look(Instant now) {
   const auto self = shared_from_this();
   if (coordinator.is_waiting()) {
+    if (waiting != nullptr) *waiting = true;
     if (interrupted != nullptr && *interrupted) coordinator.stop_waiting({Code::failed, "interrupted", {}, {}});
     else if (waits_until && now >= *waits_until) coordinator.stop_waiting({Code::busy, {}, {}, {}});
   }
@@ -158,6 +161,7 @@ void Txn::Impl::look(Instant now) {
     watched = false;
     cluster.locks().remove(*this);
   } else if (now - kept >= keep_interval) {
+    if (!coordinator.is_waiting() && reads.empty() && !committed) start_clock();  // between calls the last one's deadline has passed
     if (kept != Instant{}) coordinator.keep_locks();
     kept = now;
   }
@@ -327,12 +331,17 @@ void Txn::Impl::lock_next(const std::shared_ptr<Locking>& op) {
   });
 }
 
-Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* lease, const std::atomic<bool>* interrupted)
+Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* lease, const std::atomic<bool>* interrupted,
+         std::atomic<bool>* waiting)
     : impl_{std::make_shared<Impl>(cluster, options, lease, interrupted)},
-      reader_{cluster.readers().add([impl = impl_.get()] { return impl->coordinator.oldest_ts(); })} {}
+      reader_{cluster.readers().add([impl = impl_.get()] { return impl->coordinator.oldest_ts(); })} {
+  impl_->waiting = waiting;
+}
 
 Txn::~Txn() {
   impl_->trace = nullptr;
+  impl_->interrupted = nullptr;
+  if (impl_->waiting != nullptr) *std::exchange(impl_->waiting, nullptr) = false;
   impl_->scans.leave_all();
   impl_->coordinator.leave();
   impl_->start_clock();
@@ -370,7 +379,7 @@ void Txn::get_for_update(Bytes key, Done<std::optional<Bytes>> done) {
   impl_->pump();
 }
 
-void Txn::lock(std::vector<Bytes> keys, env::LockMode mode, Done<Values> done) {
+void Txn::lock(std::vector<Bytes> keys, env::Lock mode, Done<Values> done) {
   auto op = std::make_shared<Locking>();
   op->mode = mode;
   op->keys = std::move(keys);
@@ -382,6 +391,28 @@ void Txn::lock(std::vector<Bytes> keys, env::LockMode mode, Done<Values> done) {
 }
 
 void Txn::lock_timeout(std::optional<Duration> most) { impl_->lock_patience = most; }
+
+env::LockMark Txn::lock_mark() const { return impl_->coordinator.lock_mark(); }
+
+void Txn::unlock_since(env::LockMark mark) {
+  impl_->start_clock();
+  impl_->coordinator.unlock_since(mark);
+  impl_->pump();
+}
+
+env::HeldLocks Txn::pass_locks() { return impl_->coordinator.pass_locks(); }
+
+/// They are confirmed at the first look, because the last confirmation may be two seconds old.
+void Txn::take_locks(const env::HeldLocks& locks) {
+  impl_->coordinator.take_locks(locks);
+  impl_->start_lock_clock();
+  impl_->kept = net::Loop::now() - keep_interval;
+}
+
+void Txn::read_anew() {
+  impl_->scans.leave_all();
+  impl_->coordinator.read_anew();
+}
 
 void Txn::get_now(Bytes key, Done<std::optional<Bytes>> done) {
   impl_->start_clock();

@@ -17,16 +17,22 @@ namespace ddb::client {
 /// Each call ends within the cluster's timeout. What is under way goes on, and calls back, without its Txn.
 class Txn {
  public:
-  /// `lease`, `interrupted`: as in env::TxnOptions.
+  /// `lease`, `interrupted`, `waiting`: as in env::TxnOptions.
   explicit Txn(ClusterClient& cluster, const txn::Options& options = {}, const env::Lease* lease = nullptr,
-               const std::atomic<bool>* interrupted = nullptr);
+               const std::atomic<bool>* interrupted = nullptr, std::atomic<bool>* waiting = nullptr);
   ~Txn();
 
   /// `select`: as env::KvTxn::get_columns; empty: all.
   void get(std::vector<Bytes> keys, Done<std::vector<std::optional<Bytes>>> done, Bytes select = {});
   void get_for_update(Bytes key, Done<std::optional<Bytes>> done);
-  void lock(std::vector<Bytes> keys, env::LockMode mode, Done<std::vector<std::optional<Bytes>>> done);
+  void lock(std::vector<Bytes> keys, env::Lock mode, Done<std::vector<std::optional<Bytes>>> done);
   void lock_timeout(std::optional<Duration> most);
+  env::LockMark lock_mark() const;
+  void unlock_since(env::LockMark mark);
+  env::HeldLocks pass_locks();
+  /// Before any other call.
+  void take_locks(const env::HeldLocks& locks);
+  void read_anew();
   void get_now(Bytes key, Done<std::optional<Bytes>> done);
   void scan(env::ScanRequest request, Done<env::ScanPage> done);
   void validate_reads(bool on);

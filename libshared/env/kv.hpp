@@ -98,6 +98,27 @@ struct Write {
 /// How a row is locked, weakest first: PostgreSQL's four modes. Two of them exclude each other if their numbers add up to more than 4 (K5).
 enum class LockMode : uint8_t { none = 0, key_share = 1, share = 2, no_key_update = 3, update = 4 };
 
+/// What a read locks (K5): keys with a committed row in `mode`, and the others in `absent`, which an INSERT needs.
+struct Lock {
+  Lock(LockMode of_rows, LockMode of_others = LockMode::none) : mode{of_rows}, absent{of_others} {}
+
+  LockMode mode;
+  LockMode absent;
+};
+
+/// How many rows a transaction had locked, and kept, at some point; zero: its beginning.
+struct LockMark {
+  size_t locked = 0;
+  size_t kept = 0;
+};
+
+/// Row locks on their way from a transaction to the one that repeats it.
+struct HeldLocks {
+  Timestamp id{};  // by which leaders know them; zero: there are none
+  std::vector<Bytes> keys{};
+  uint32_t requests = 0;  // for locks, so far
+};
+
 /// One transaction: reads one snapshot, at read_ts(); remembers every span it read (empty gaps
 /// included) and has them validated at commit, so that it is strictly serializable, unless TxnOptions ask for less.
 /// Its own writes are the caller's to overlay: they reach the store at commit only.
@@ -111,11 +132,18 @@ class KvTxn {
   virtual Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) = 0;
   /// The same, where not all columns are wanted: `select` is a codec::Selection that names these and nothing else. Answers may have more.
   virtual Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& /*select*/) { return get(keys); }
-  /// Locks rows, be they there or not, until the transaction ends, and reads them as they are then: read_ts() may rise meanwhile. Waits for
+  /// Locks rows until the transaction ends, and reads them as they are then: read_ts() may rise meanwhile. Waits for
   /// whoever has locked them (K5 to K11). Also fails with busy, deadlock, and failed: "interrupted".
-  virtual Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, LockMode /*mode*/) { return get(keys); }
+  virtual Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, Lock /*how*/) { return get(keys); }
   /// How long each call waits for others' locks from now on. Nullopt: as long as it takes; zero: not at all.
   virtual void lock_timeout(std::optional<Duration> /*most*/) {}
+  virtual LockMark lock_mark() const { return {}; }
+  /// Unlocks the rows that it first locked after the mark, and no longer keeps those that it kept after it. Between calls.
+  virtual void unlock_since(LockMark /*mark*/) {}
+  /// Instead of a commit: its locks pass to the transaction that begins with the result, or else end within ten seconds. Between calls.
+  virtual HeldLocks pass_locks() { return {}; }
+  /// The next read takes a fresh timestamp, and fails with conflict if what was read before has changed by then (K2). Between calls.
+  virtual void read_anew() {}
   /// Of one key that the transaction is likely to write: locks it as an UPDATE does.
   virtual Result<std::optional<Bytes>> get_for_update(const Bytes& key) {
     auto values = get({&key, 1});
@@ -173,6 +201,8 @@ struct TxnOptions {
   bool newest = false;           // as Past's, with read_ts; it only reads
   uint64_t session = 0;          // whom others are told that they wait for; zero: nobody in particular
   const std::atomic<bool>* interrupted = nullptr;  // ends a wait for locks, soon; must outlive it
+  std::atomic<bool>* waiting = nullptr;            // set while it waits for others' locks; must outlive it
+  HeldLocks locks{};                               // that it has from the start
 };
 
 /// Writes of keys that nobody else reads or writes meanwhile. They become durable in pieces, several at a time; an error, be it of an

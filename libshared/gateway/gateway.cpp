@@ -135,6 +135,8 @@ bool Gateway::sleep(Duration time) {
   return fibers_.park(parking);
 }
 
-Result<std::vector<proto::RowLock>> Gateway::row_locks(uint32_t most) { return client::row_locks(cluster_, fibers_, {}, most); }
+Result<std::vector<proto::RowLock>> Gateway::row_locks(uint32_t most, bool awaited) {
+  return client::row_locks(cluster_, fibers_, {}, most, awaited);
+}
 
 }  // namespace ddb::gateway

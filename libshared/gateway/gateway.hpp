@@ -52,7 +52,7 @@ class Gateway {
   Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, sql::SessionOptions options);
 
   /// In a fiber. Of all databases, so many at most. Errors: as client::row_locks().
-  Result<std::vector<proto::RowLock>> row_locks(uint32_t most);
+  Result<std::vector<proto::RowLock>> row_locks(uint32_t most, bool awaited);
   client::Fibers& fibers() { return fibers_; }
   const client::Figures& figures() { return cluster_.figures(); }
   env::Kv& kv() { return kv_; }

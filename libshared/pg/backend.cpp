@@ -49,9 +49,17 @@ Backend::Backend(Surroundings surroundings) : surroundings_{std::move(surroundin
   environment_.access = surroundings_.access;
   environment_.databases = surroundings_.databases.names;
   environment_.cluster = surroundings_.locks.meta;
-  environment_.activity = surroundings_.activity;
+  if (surroundings_.activity) {
+    environment_.activity = [this] {
+      if (!all_clients_) all_clients_ = surroundings_.activity();
+      return *all_clients_;
+    };
+  }
   environment_.signal = surroundings_.signal;
-  environment_.row_locks = surroundings_.row_locks;
+  environment_.row_locks = surroundings_.locks.row_locks;
+  environment_.note_effect = firings_.on_fire = [this] {
+    if (session_) session_->note_effect();
+  };
   environment_.cursors = [this] {
     std::vector<Cursor> out;
     for (const auto& [name, portal] : portals_) out.push_back({.name = name, .statement = portal.statement->text, .hold = portal.hold});
@@ -74,7 +82,8 @@ Activity Backend::activity() const {
           .statement = last_statement_,
           .connected_at = connected_at_,
           .transaction_at = open || running_ ? environment_.transaction_microseconds : 0,
-          .statement_at = statement_at_};
+          .statement_at = statement_at_,
+          .waits = locks_.waits() || (session_ && session_->waits_for_lock())};
 }
 
 std::shared_ptr<const sql::Schema> Backend::schema() {

@@ -67,7 +67,6 @@ struct Surroundings {
   std::string isolation = {};                            // as ServerOptions has it
   std::function<std::vector<Activity>()> activity = {};  // as in Environment
   std::function<bool(uint32_t process, bool ends)> signal = {};
-  std::function<Result<std::vector<proto::RowLock>>()> row_locks = {};  // as in Environment
   /// The roles that there are; may be empty, and give nullptr: none.
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   bool full = false;  // there are too many clients: he is told so, once he has said what he speaks
@@ -171,7 +170,6 @@ class Backend {
   /// Those that run once for a change of a table, however many rows it has.
   StatementTriggers triggers_around(std::string_view change);
   SqlResult<void> fire_all(const std::vector<std::string>& triggers);
-  SqlResult<void> keep_transaction();
   /// Triggers whose programs are told a row's columns one by one: dropped, for an ALTER TABLE that adds or drops some.
   SqlResult<std::vector<TriggerCommand>> take_triggers(const AlterCommand& command);
   SqlResult<void> give_triggers(const std::vector<TriggerCommand>& triggers);
@@ -245,6 +243,7 @@ class Backend {
   bool relieves();  // of any table, or did
   SqlResult<void> mind(std::string_view table);  // what its rows are relieved of, before they are changed
   Tag alter(const Statement& statement, const AlterCommand& command, bool alone);
+  SqlResult<void> lock_for_alter(const AlterCommand& command, bool own);
   Tag rename_index(const RenameIndexCommand& command);
 
   // Databases and schemas (backend_database.cpp).
@@ -369,6 +368,7 @@ class Backend {
   std::set<std::string> asked_;  // settings that the client began with, in lower case
   int64_t statement_at_ = 0;
   std::string last_statement_;
+  std::optional<std::vector<Activity>> all_clients_;  // as the running statement has seen them
   bool running_ = false;   // a statement is
   bool late_ = false;      // and takes longer than it may
   bool idle_ = false;      // an alarm waits for the client, which has a transaction open

@@ -276,6 +276,19 @@ std::vector<std::string> Backend::what_goes_with(const sql::Table& table, const 
   return out;
 }
 
+/// SC13: alter() decides by the schema what to run, so it has to be the one after the wait. `own`: nothing else is in its transaction.
+SqlResult<void> Backend::lock_for_alter(const AlterCommand& command, bool own) {
+  const bool depends = std::ranges::any_of(command.actions, [](const auto& action) { return !action.column.empty(); });
+  if (!own || depends || command.actions.size() > 1)
+    if (auto begun = begin_implicit(); !begun) return begun;
+  const auto schema = with_temporaries();
+  const sql::Table* const table = schema->find_table(command.table);
+  if (table == nullptr || table->id >= temporary_ids) return {};
+  auto locked = session_->lock_definition("ALTER TABLE " + sql::quote_name(command.table));
+  if (!locked) reword(locked.error(), late_);
+  return locked;
+}
+
 Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& command, bool alone) {
   if (command.if_exists && schema()->find_table(command.table) == nullptr) {
     notice(Severity::notice, "00000", "relation \"" + command.table + "\" does not exist, skipping");
@@ -288,6 +301,7 @@ Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& comm
                         relation_number(*schema(), command.actions[0].sql.substr(rename.size()));
   if (followed) return "ALTER TABLE";
   const bool own = alone && !block_ && !implicit_;
+  if (auto locked = lock_for_alter(command, own); !locked) return std::unexpected(locked.error());
   if (!statement.translation.sequences().empty()) {  // rows that are there draw from them
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto made = define_sequences(statement); !made) return std::unexpected(made.error());

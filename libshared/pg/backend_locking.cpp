@@ -110,10 +110,7 @@ Backend::Tag Backend::lock_tables(const LockCommand& command, bool alone) {
   }
   if (alone && !block_ && !implicit_) return "LOCK TABLE";  // it would end at once
   if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
-  const int64_t most = settings_.milliseconds("lock_timeout");
-  std::optional<Duration> patience;
-  if (!command.waits || most > 0) patience = std::chrono::milliseconds{command.waits ? most : 0};
-  const auto answer = locks_.lock_tables(wanted, patience);
+  const auto answer = locks_.lock_tables(wanted, command.waits ? settings_.lock_timeout() : Duration{});
   if (!answer) return std::unexpected(sql::to_sql_error(answer.error()));
   switch (answer->outcome) {
     case TableLocks::Outcome::taken: break;
@@ -254,7 +251,11 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
   if (found > most) return std::string{};
   if (!awaited.empty()) {
     const auto locked = session_->lock_rows(awaited, mode, true);
-    if (!locked) return std::unexpected(sql::to_sql_error(locked.error()));
+    if (!locked) {
+      SqlError error = sql::to_sql_error(locked.error());
+      reword(error, late_);
+      return std::unexpected(std::move(error));
+    }
   }
   parameters.insert(parameters.end(), keys.begin(), keys.end());
   return query.about(found, own + 1);

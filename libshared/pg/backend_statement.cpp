@@ -179,8 +179,6 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   if (statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase && relieves()) {
     if (auto minded = mind(sql::parse_statement(statement.sql()).head.dml.table); !minded) return std::unexpected(minded.error());
   }
-  const int64_t most = settings_.milliseconds("lock_timeout");
-  session_->lock_timeout(most > 0 ? std::optional<Duration>{std::chrono::milliseconds{most}} : std::nullopt);
   if (statement.translation.locks()) session_->lock_reads(statement.translation.lock_mode());
   const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
   const StatementTriggers around = changes ? triggers_around(statement.sql()) : StatementTriggers{};
@@ -267,7 +265,9 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
   const int64_t time = settings_.milliseconds("statement_timeout");
   if (time > 0) surroundings_.alarm(time);
   running_ = true;
-  locks_.begin_statement();
+  all_clients_.reset();
+  session_->lock_timeout(settings_.lock_timeout());
+  locks_.begin_statement(session_->has_locks());
   auto tag = perform(statement, parameters, rows, alone);
   running_ = false;
   if (!block_ && !implicit_) send_notifications(tag.has_value());
@@ -283,7 +283,9 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
   return std::visit(
       Overloaded{
           [&](const SqlCommand&) {
-            const bool finds_first = statement.translation.minds_locks() || (statement.translation.locks() && block_ && found_first(named_whole(statement.text), *with_temporaries()));
+            const bool begins = statement.kind == StatementKind::select && !block_ && !implicit_;  // only a transaction waits for locks
+            const bool finds_first = statement.translation.minds_locks() ||
+                                     (statement.translation.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
             if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
             const auto changing = ChangingWith::of(statement.sql());
             const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;

@@ -67,7 +67,8 @@ void Backend::forget_transaction(bool committed) {
 void Backend::failed() {
   if (block_) {
     failed_ = true;
-    (void)locks_.tables().fail();  // others need not wait for the ROLLBACK
+    (void)(locks_.tables().has_savepoint() ? locks_.tables().fail() : locks_.end_transaction());  // others need not wait for the ROLLBACK
+    if (session_) session_->unlock_since_savepoint();
   } else if (implicit_) {
     session_->rollback();
     forget_transaction(false);

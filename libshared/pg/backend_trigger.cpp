@@ -168,23 +168,15 @@ StatementTriggers Backend::triggers_around(std::string_view change) {
 
 SqlResult<void> Backend::fire_all(const std::vector<std::string>& triggers) {
   for (const std::string& trigger : triggers) {
-    if (auto kept = keep_transaction(); !kept) return kept;
+    session_->note_effect();
     auto fired = fire({.trigger = trigger, .each_row = false});
     if (!fired) return fired.error().position.reset(), std::unexpected(fired.error());
   }
   return {};
 }
 
-/// One that has returned a row is not run again by itself, which the programs would not see.
-SqlResult<void> Backend::keep_transaction() {
-  ReturnedRows none;
-  const auto seen = session_->execute("SELECT 1", {}, none);
-  return seen ? SqlResult<void>{} : std::unexpected(seen.error());
-}
-
 SqlResult<void> Backend::run_fired(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows,
                                    sql::StatementResult& result, const StatementTriggers& around) {
-  if (auto kept = keep_transaction(); !kept) return kept;
   SameColumns sink{rows};
   const std::string behind = behind_rows(statement.sql());
   for (const Firing& firing : firings_.take()) {

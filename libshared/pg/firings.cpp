@@ -34,6 +34,7 @@ struct Firings::Functions {
     Firings& all = self(context);
     const std::string what = text_of(arguments[0]);
     if (what == "run" || what == "once") {
+      all.on_fire();
       all.next_.trigger = text_of(arguments[1]);
       all.next_.each_row = what == "run";
       if (all.next_.each_row || all.once_.insert(all.next_.trigger).second) all.noted_.push_back(std::exchange(all.next_, {}));

@@ -11,6 +11,7 @@
 // there; this is for tables that other triggers change, and foreign keys.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ class Firings {
  public:
   /// Adds pg_fires() and pg_fire(). It must outlive the connection.
   Result<void> add_to(sqlite3* db);
+  /// Called when a trigger is noted, whose program runs outside of SQL.
+  std::function<void()> on_fire = [] {};
   void begin(sql::TriggerPass pass);
 
   bool any() const { return !noted_.empty(); }

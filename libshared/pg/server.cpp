@@ -7,6 +7,7 @@
 #include "gateway/clients.hpp"
 #include "gateway/unread.hpp"
 #include "pg/backend.hpp"
+#include "pg/other_gateways.hpp"
 
 namespace ddb::pg {
 
@@ -27,6 +28,7 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   void accepted(net::ConnectionPtr connection);
   void cancel(const CancelRequest& request);
   std::vector<Activity> activity() const;
+  std::vector<Activity> activity_everywhere();
   bool signal(uint32_t process, bool ends);
   Result<void> listen(const LockRoom& database);
 
@@ -37,6 +39,10 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   size_t surplus = 0;  // of the clients: those who are told that there are too many
   uint32_t last_process = (options.random() & 0x3fffU) << 16;  // so that two gateways' clients seldom have one number
   std::set<const env::Meta*> heard;  // databases
+  OtherGateways others{options.locks,
+                       {.clients = [this] { return activity(); },
+                        .signal = [this](uint32_t process, bool ends) { return signal(process, ends); },
+                        .spawn = options.spawn}};
 };
 
 /// One connection. Lives until both its conversation and its fiber are done.
@@ -67,9 +73,8 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .log_ins = server.options.log_ins,
                   .newcomer = [this] { return gateway::newcomer_at(*connection_); },
                   .isolation = server.options.isolation,
-                  .activity = [this] { return server_.activity(); },
-                  .signal = [this](uint32_t other, bool ends) { return server_.signal(other, ends); },
-                  .row_locks = server.options.row_locks,
+                  .activity = [this] { return server_.activity_everywhere(); },
+                  .signal = [this](uint32_t other, bool ends) { return server_.signal(other, ends) || server_.others.signal(other, ends); },
                   .access = server.options.access,
                   .full = full}} {
     server_.surplus += full_ ? 1 : 0;
@@ -200,6 +205,13 @@ std::vector<Activity> Server::Impl::activity() const {
   return out;
 }
 
+std::vector<Activity> Server::Impl::activity_everywhere() {
+  std::vector<Activity> all = others.clients();
+  const std::vector<Activity> own = activity();
+  all.insert(all.begin(), own.begin(), own.end());
+  return all;
+}
+
 bool Server::Impl::signal(uint32_t process, bool ends) {
   const auto client = clients.find(process);
   if (client && ends) client->dismiss("57P01", "terminating connection due to administrator command");
@@ -233,6 +245,7 @@ Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, ServerOptions opti
                                       [server = impl.get()](net::ConnectionPtr connection) { server->accepted(std::move(connection)); });
   if (!listener) return std::unexpected(listener.error());
   impl->listener = *std::move(listener);
+  impl->others.start();
   return std::unique_ptr<Server>{new Server{std::move(impl)}};
 }
 
@@ -244,7 +257,7 @@ const net::Address& Server::address() const { return impl_->listener->address();
 void Server::stop(std::function<void()> done) {
   impl_->listener.reset();
   const auto say_goodbye = [](Impl::Client& client) { client.dismiss("57P01", "terminating connection: the gateway is stopping"); };
-  impl_->clients.dismiss(say_goodbye, std::move(done));
+  impl_->clients.dismiss(say_goodbye, [impl = impl_, done = std::move(done)] { impl->others.stop(done); });
 }
 
 }  // namespace ddb::pg

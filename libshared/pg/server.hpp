@@ -29,7 +29,6 @@ struct ServerOptions {
   gateway::LogIns* log_ins = nullptr;  // as in Surroundings
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   std::function<void(const std::string& line)> refused = {};  // as net::ListenOptions
-  std::function<Result<std::vector<proto::RowLock>>()> row_locks = {};  // that are known in the cluster, of all databases
   std::string isolation = {};  // that sessions begin with, unless they or the database say another; empty: serializable
 };
 

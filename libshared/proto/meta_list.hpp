@@ -57,6 +57,7 @@ inline constexpr std::array meta_list = [] {
   using enum Worth;
   using enum Older;
   return std::array{
+      MetaKey{"activity/", nothing, cluster, left_out, little, ignores},
       MetaKey{"advisory_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"claim/", nothing, cluster, left_out, little, knows},
       MetaKey{"clients/", nothing, database, left_out, little, ignores},
@@ -82,6 +83,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"gateway_level/", nothing, database, left_out, little, ignores},
       MetaKey{"go_alone/", replicas, cluster, left_out, little, knows},
       MetaKey{"knows/", nothing, database, left_out, little, ignores},
+      MetaKey{"lock_wait/", nothing, database, left_out, little, ignores},
       MetaKey{"migrating/", nothing, database, left_out, little, ignores},
       MetaKey{"migration/", nothing, database, saved, little, ignores},
       MetaKey{"node/", nothing, cluster, left_out, vital, knows},

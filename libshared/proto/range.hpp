@@ -92,13 +92,14 @@ struct ReadRequest {
   bool waits = true;      // for others' locks
   uint32_t number = 0;    // of the transaction's requests for locks: they rise
   uint64_t session = 0;   // as env::TxnOptions's
+  std::optional<env::LockMode> absent_lock{};  // of keys without a committed row; nullopt: as `lock`
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&ReadRequest::read_ts, &ReadRequest::keys, &ReadRequest::scan, &ReadRequest::reverse, &ReadRequest::rows_max,
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
-                     &ReadRequest::session>{};
+                     &ReadRequest::session, &ReadRequest::absent_lock>{};
   }
 };
 
@@ -292,10 +293,11 @@ struct LeaveRequest {
   Bytes key;
   uint32_t number = 0;  // ReadRequest's: later ones are spared; zero: none is
   bool all = false;     // its locks in this range, whichever keys
+  std::vector<Bytes> more{};  // keys that are treated as `key` is
 
   bool operator==(const LeaveRequest&) const = default;
   static constexpr auto fields() {
-    return FieldList<&LeaveRequest::update_id, &LeaveRequest::key, &LeaveRequest::number, &LeaveRequest::all>{};
+    return FieldList<&LeaveRequest::update_id, &LeaveRequest::key, &LeaveRequest::number, &LeaveRequest::all, &LeaveRequest::more>{};
   }
 };
 
@@ -305,9 +307,10 @@ struct Waiting {
   uint32_t wait = 0;   // the how manieth of the transaction
   uint32_t round = 0;  // how often it has said so, over all its waits
   std::vector<Timestamp> blockers;
+  Bytes key{};  // that it waits for, for error messages; empty: a long one
 
   bool operator==(const Waiting&) const = default;
-  static constexpr auto fields() { return FieldList<&Waiting::id, &Waiting::wait, &Waiting::round, &Waiting::blockers>{}; }
+  static constexpr auto fields() { return FieldList<&Waiting::id, &Waiting::wait, &Waiting::round, &Waiting::blockers, &Waiting::key>{}; }
 };
 
 /// The transaction lives, so its locks in this range last (K10). Done, and a hint only.
@@ -324,9 +327,10 @@ struct KeepRequest {
 struct ListLocksRequest {
   env::KeySpan span;
   uint32_t locks_max = 0;
+  bool awaited = false;  // only of rows that somebody waits for
 
   bool operator==(const ListLocksRequest&) const = default;
-  static constexpr auto fields() { return FieldList<&ListLocksRequest::span, &ListLocksRequest::locks_max>{}; }
+  static constexpr auto fields() { return FieldList<&ListLocksRequest::span, &ListLocksRequest::locks_max, &ListLocksRequest::awaited>{}; }
 };
 
 struct RowLock {

@@ -166,6 +166,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   note_growth(*command);
   const bool done = state_.apply({index, term}, *command, host_.descriptor(), host_.state(), out);
   if (done) reshape(command->body);
+  if (done) follow_rows(command->body, cookie.has_value());
   if (done && is_urgent(command->body)) host_.hurry_followers();
   if (done && floor_known_) remember_writes(*command);
   if (!cookie) return;
@@ -288,7 +289,8 @@ void DataMachine::request(replica::RequestToken from, BytesView body) {
     reply(from, *told);
     return run();
   }
-  if (tasks_.size() >= options_.requests_max || task_bytes_ + body.size() > options_.request_bytes_max) {
+  // Those who wait for a row must not keep out its holder's commit.
+  if (tasks_.size() >= options_.requests_max + row_locks_.waiters() || task_bytes_ + body.size() > options_.request_bytes_max) {
     return reply(from, overloaded());
   }
   const TaskId id = ++last_id_;
@@ -472,6 +474,10 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return proposed(id, task, host_.change_replicas(*change, id));
   }
   if (const auto* lead = std::get_if<proto::LeadRequest>(&task.request.body)) return hand_over(id, task, *lead);
+  if (!fit_rows(task)) {
+    task.has_rows = false;
+    return latch(id, task);
+  }
   mvcc::Passed* passed = tally_.begin();
   auto verdict = verdict_of(task, passed);
   tally_.end(task.request.body, verdict);
@@ -481,7 +487,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       read->busy = task.busy;
     }
     const auto* error = std::get_if<Error>(reply);
-    auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body) : std::nullopt;  // it may not for long
+    auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long
     if (way) return answer(id, task, *std::move(way));
     if (const auto* locked = std::get_if<proto::Locked>(reply); locked && !task.waited && DDB_KEEPS("K1.wait")) return await_lock(id, task, *locked);
     if (std::holds_alternative<proto::PrepareReply>(*reply)) note_renewal(task.request.body);

@@ -88,7 +88,7 @@ class DataMachine : public replica::Machine {
   bool close(Timestamp ts) override;
   void look_ahead(Timestamp fresh, bool leased) override;
   void told(ReplicaId from, const proto::PeerBody& body) override;
-  std::optional<proto::PeerBody> bequest(bool to_right_half) override;
+  std::optional<proto::PeerBody> bequest(Heir heir) override;
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
   /// Nobody renews promises while it rests.
@@ -129,6 +129,7 @@ class DataMachine : public replica::Machine {
     bool latched = false;    // holds latches, or queues for them
     bool has_rows = false;   // those that it was to lock (K5), but for these
     std::vector<Bytes> busy{};
+    std::vector<env::LockMode> modes{};  // in which it has locked its first keys, or waits to
     bool waited = false;     // for others' locks, as long as it may
     std::optional<Instant> waits_until;  // for them; since it met the first
     bool confirmed = false;  // by a quorum, for the next step
@@ -180,10 +181,13 @@ class DataMachine : public replica::Machine {
   void admit_known(const std::vector<TaskId>& waiting, bool asked);
   bool awaits_rows(TaskId id, Task& task);
   void pass_rows(RowLocks::Changes changes);
+  env::LockMode mode_wanted(const proto::ReadRequest& read, const Bytes& key);
+  bool fit_rows(const Task& task);
   void inherit();
+  void follow_rows(const CommandBody& applied, bool own);
   std::vector<TaskId> shrink_rows();
   void unlock_written(const proto::RangeRequestBody& request, const proto::RangeReply& reply);
-  std::optional<proto::GiveWay> held_up(const proto::RangeRequestBody& request) const;
+  std::optional<proto::GiveWay> held_up(const proto::RangeRequestBody& request, const Bytes* existing = nullptr) const;
   std::optional<proto::RangeReply> about_rows(const proto::RangeRequestBody& request);
   void latch(TaskId id, Task& task);
   void raise_floor(const proto::RangeRequestBody& body);

@@ -36,6 +36,7 @@ void DataMachine::told(ReplicaId from, const proto::PeerBody& body) {
   } else if (const auto* table = std::get_if<proto::LockTable>(&body)) {
     inherited_ = table->locks;
     inherited_at_ = host_.now();
+    if (host_.leads()) inherit();
   }
 }
 

@@ -2,13 +2,16 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "mvcc/reader.hpp"
+#include "proto/level.hpp"
 #include "range/data_machine.hpp"
 
 namespace ddb::range {
 
 namespace {
 
-constexpr size_t bequeathed_max = 20'000;  // locks that a successor hears of
+constexpr size_t bequeathed_max = 20'000;                    // locks that a successor hears of
+constexpr Duration bequest_lasts = std::chrono::seconds{5};  // an older one is of another leader
 
 Error long_queue(BytesView key) {
   return {Code::try_again, "too many transactions wait to lock key " + to_hex(key), "repeat the request a little later",
@@ -37,26 +40,50 @@ const std::vector<env::Write>* writes_of(const proto::RangeRequestBody& body, pr
 
 }  // namespace
 
+/// K5. None: it needs no lock. A key that cannot be read counts as a row; the read will report it.
+env::LockMode DataMachine::mode_wanted(const proto::ReadRequest& read, const Bytes& key) {
+  if (read.absent_lock.value_or(read.lock) == read.lock) return read.lock;
+  mvcc::Reader reader{host_.state()};
+  const auto newest = reader.at(key, Timestamp{UINT64_MAX});
+  return !newest || (*newest && !(*newest)->tombstone) ? read.lock : *read.absent_lock;
+}
+
+/// K6: a row may have been inserted or deleted while the read waited. False: it needs a stronger lock than it has.
+bool DataMachine::fit_rows(const Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !read->absent_lock || !DDB_KEEPS("K6")) return true;
+  for (size_t i = 0; i < task.modes.size(); ++i) {
+    const env::LockMode wanted = mode_wanted(*read, read->keys[i]);
+    if (wanted > task.modes[i]) return false;
+    pass_rows(row_locks_.weaken(read->keys[i], read->update_id, wanted, host_.now()));
+  }
+  return true;
+}
+
 /// K5. A task that is not told now, or refused, is among the changes later.
 bool DataMachine::awaits_rows(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (task.has_rows || read == nullptr || !read->update_id || !DDB_KEEPS("K5")) return false;
   const bool waits = read->waits && read->keys.size() == 1;
-  const RowLocks::Wish wish{.id = read->update_id,
-                            .mode = read->lock,
-                            .in_doubt = read->holds_turns,
-                            .number = read->number,
-                            .session = read->session,
-                            .from = task.from.connection};
+  task.busy.clear();
+  task.modes.clear();
+  RowLocks::Wish wish{.id = read->update_id,
+                      .mode = read->lock,
+                      .in_doubt = read->holds_turns,
+                      .number = read->number,
+                      .session = read->session,
+                      .from = task.from.connection};
   for (const Bytes& key : read->keys) {
     // In their order, or two who want the same ones would wait in a circle.
     if (!task.busy.empty()) {
       task.busy.push_back(key);
       continue;
     }
+    wish.mode = task.modes.emplace_back(mode_wanted(*read, key));
+    if (wish.mode == env::LockMode::none && read->lock != env::LockMode::none) continue;
     switch (row_locks_.lock(key, wish, waits ? id : 0, host_.now())) {
       case RowLocks::Answer::locked: break;
-      case RowLocks::Answer::busy: task.busy.push_back(key); break;
+      case RowLocks::Answer::busy: task.busy.push_back(key), task.modes.pop_back(); break;
       case RowLocks::Answer::waits: return true;
       case RowLocks::Answer::full: return finish(id, long_queue(key)), true;
     }
@@ -72,8 +99,9 @@ void DataMachine::pass_rows(RowLocks::Changes changes) {
     want_timestamp(id);
   }
   for (const TaskId id : changes.told) {
-    const auto& read = std::get<proto::ReadRequest>(tasks_.at(id).request.body);
-    const env::LockMode mode = read.lock == env::LockMode::none ? env::LockMode::update : read.lock;
+    const Task& task = tasks_.at(id);
+    const auto& read = std::get<proto::ReadRequest>(task.request.body);
+    const env::LockMode mode = read.lock == env::LockMode::none ? env::LockMode::update : task.modes.front();
     finish(id, row_locks_.way(read.keys.front(), read.update_id, mode).value_or(proto::GiveWay{}));
   }
   for (const TaskId id : changes.gone) finish(id, redirect());
@@ -90,12 +118,13 @@ void DataMachine::unlock_written(const proto::RangeRequestBody& request, const p
   pass_rows(written ? row_locks_.leave(attempt.id, host_.now()) : row_locks_.leave_courtesy(attempt.id, host_.now()));
 }
 
-/// K8.
-std::optional<proto::GiveWay> DataMachine::held_up(const proto::RangeRequestBody& request) const {
+/// K8. `existing`: it inserts this key, which has a row; that only waits for a transaction that may delete the row.
+std::optional<proto::GiveWay> DataMachine::held_up(const proto::RangeRequestBody& request, const Bytes* existing) const {
   proto::Attempt attempt;
   bool minds_locks = false;
   const auto* writes = row_locks_.empty() ? nullptr : writes_of(request, attempt, minds_locks);
   if (writes == nullptr || !minds_locks || !DDB_KEEPS("K8")) return std::nullopt;
+  if (existing != nullptr) return row_locks_.way(*existing, attempt.id, env::LockMode::key_share);
   for (const env::Write& write : *writes) {
     if (auto way = row_locks_.way(write.key, attempt.id, mode_of(write))) return way;
   }
@@ -108,6 +137,7 @@ std::optional<proto::RangeReply> DataMachine::about_rows(const proto::RangeReque
     const Instant now = host_.now();
     pass_rows(leave->all ? row_locks_.leave(leave->update_id, now)
                          : row_locks_.leave(leave->update_id, leave->key, leave->number, now));
+    for (const Bytes& key : leave->more) pass_rows(row_locks_.leave(leave->update_id, key, leave->number, now));
     return proto::Done{};
   }
   if (const auto* keep = std::get_if<proto::KeepRequest>(&request)) {
@@ -115,22 +145,41 @@ std::optional<proto::RangeReply> DataMachine::about_rows(const proto::RangeReque
     return proto::Done{};
   }
   if (const auto* list = std::get_if<proto::ListLocksRequest>(&request))
-    return proto::ListLocksReply{row_locks_.list(list->span, list->locks_max, host_.now())};
+    return proto::ListLocksReply{row_locks_.list(list->span, list->locks_max, host_.now(), list->awaited)};
   return std::nullopt;
 }
 
-std::optional<proto::PeerBody> DataMachine::bequest(bool to_right_half) {
-  auto locks =
-      to_right_half ? std::exchange(split_off_, {}) : row_locks_.list(host_.descriptor().span, bequeathed_max, host_.now());
+std::optional<proto::PeerBody> DataMachine::bequest(Heir heir) {
+  std::vector<proto::RowLock> locks;
+  if (heir == Heir::right_half) locks = std::exchange(split_off_, {});
+  else if (host_.leads()) locks = row_locks_.list(host_.descriptor().span, bequeathed_max, host_.now());
+  else if (host_.now() - inherited_at_ < bequest_lasts) locks = inherited_;
   if (locks.empty() || !DDB_KEEPS("K12")) return std::nullopt;
   return proto::LockTable{host_.term(), std::move(locks)};
 }
 
-/// K12. What came long ago is another leader's.
+/// K12.
 void DataMachine::inherit() {
-  constexpr Duration lasts = std::chrono::seconds{5};
-  if (!inherited_.empty() && host_.now() - inherited_at_ < lasts) row_locks_.adopt(inherited_, host_.now());
+  if (!inherited_.empty() && host_.now() - inherited_at_ < bequest_lasts) row_locks_.adopt(inherited_, host_.now());
   inherited_.clear();
+}
+
+/// K12. `own`: this leader has proposed the entry. A commit that was in the log when the locks were handed over ends them at the heir, too.
+/// A frozen range does not know on which store the merged one will be led, so all of its replicas get the locks.
+void DataMachine::follow_rows(const CommandBody& applied, bool own) {
+  const auto* commit = std::get_if<CommitCommand>(&applied);
+  const auto* prepare = std::get_if<PrepareCommand>(&applied);
+  if (!own && (commit != nullptr || prepare != nullptr)) {
+    const Timestamp id = commit != nullptr ? commit->attempt.id : prepare->attempt.id;
+    std::erase_if(inherited_, [&](const proto::RowLock& lock) { return lock.id == id; });
+    pass_rows(row_locks_.leave(id, host_.now()));
+  }
+  const auto table = std::holds_alternative<FreezeCommand>(applied) && host_.leads() ? bequest(Heir::successor) : std::nullopt;
+  if (!table) return;
+  for (const auto& replica : host_.descriptor().replicas) {
+    if (replica.id != host_.id() && host_.level_of(replica.id).value_or(0) >= proto::level_said_since)
+      host_.tell(replica.id, *table);
+  }
 }
 
 /// Who waits beyond the split.

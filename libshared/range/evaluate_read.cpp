@@ -68,7 +68,9 @@ Result<void> read_page(mvcc::Reader& reader, const proto::ReadRequest& request, 
 }
 
 /// K6. Of a reference it is enough that the row is there, at the commit.
-bool reads_newest(const proto::ReadRequest& request) { return request.update_id && request.lock != env::LockMode::key_share; }
+bool reads_newest(const proto::ReadRequest& request) {
+  return request.update_id && (request.lock != env::LockMode::key_share || request.absent_lock == env::LockMode::update);
+}
 
 /// R2: the locks in the way of what was read, those of the first one's attempt.
 Result<std::optional<proto::Locked>> locked_below(env::State& state, const proto::ReadRequest& request,

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "env/span.hpp"
 
 namespace ddb::range {
@@ -56,9 +57,9 @@ RowLocks::Place* RowLocks::held_by(Row& row, Timestamp id) {
 
 /// K9: who has the row locked and wants more goes before those who have nothing.
 void RowLocks::add(const Bytes& key, Row& row, Place place) {
-  const bool first = place.granted || held_by(row, place.id) != nullptr;
+  const bool first = place.granted || (held_by(row, place.id) != nullptr && DDB_KEEPS("K9"));
   const auto at = first ? std::ranges::find(row, false, &Place::granted) : row.end();
-  if (!place.granted) awaited_.insert(key);
+  if (!place.granted) awaited_.insert(key), ++waiters_;
   owners_.at(place.id).keys.insert(key);
   row.insert(at, std::move(place));
   ++places_;
@@ -77,6 +78,7 @@ RowLocks::Answer RowLocks::lock(const Bytes& key, const Wish& wish, TaskId task,
   if (known != rows_.end()) {
     Place* const held = held_by(known->second, wish.id);
     if (held != nullptr && free) {
+      if (held->number != wish.number && !held->until) held->before = held->mode;  // else it hears only now that it has it
       held->mode = std::max(held->mode, mode);
       held->number = wish.number;
       held->until.reset();
@@ -141,9 +143,11 @@ void RowLocks::serve(const Bytes& key, Instant now, Changes& out) {
     if (row[i].granted || !fits(row, row[i].id, row[i].mode)) continue;
     Place place = std::move(row[i]);
     row.erase(row.begin() + static_cast<ptrdiff_t>(i));
+    --waiters_;
     const bool hears = !place.tasks.empty();
     append(out.granted, std::exchange(place.tasks, {}));
     if (Place* const held = held_by(row, place.id)) {
+      held->before = held->mode;
       held->mode = std::max(held->mode, place.mode);
       held->number = place.number;
       --places_;
@@ -170,6 +174,7 @@ RowLocks::Changes RowLocks::drop_if(const Bytes& key, const auto& unwanted, Inst
     if (!unwanted(place)) return false;
     append(out.gone, std::move(place.tasks));
     dropped.push_back(place.id);
+    waiters_ -= place.granted ? 0 : 1;
     return true;
   });
   places_ -= dropped.size();
@@ -185,6 +190,17 @@ RowLocks::Changes RowLocks::drop_if(const Bytes& key, const auto& unwanted, Inst
   } else if (!dropped.empty()) {
     serve(key, now, out);
   }
+  return out;
+}
+
+RowLocks::Changes RowLocks::weaken(const Bytes& key, Timestamp id, env::LockMode mode, Instant now) {
+  const auto row = rows_.find(key);
+  Place* const held = row == rows_.end() ? nullptr : held_by(row->second, id);
+  if (held == nullptr || held->mode <= std::max(held->before, mode)) return {};
+  if (std::max(held->before, mode) == env::LockMode::none) return leave(id, key, 0, now);
+  held->mode = std::max(held->before, mode);
+  Changes out;
+  serve(key, now, out);
   return out;
 }
 
@@ -261,22 +277,27 @@ std::vector<RowLocks::TaskId> RowLocks::clear() {
   rows_.clear();
   awaited_.clear();
   owners_.clear();
-  places_ = 0;
+  places_ = waiters_ = 0;
   return waiters;
 }
 
-std::vector<proto::RowLock> RowLocks::list(const env::KeySpan& span, size_t most, Instant now) const {
+std::vector<proto::RowLock> RowLocks::list(const env::KeySpan& span, size_t most, Instant now, bool awaited) const {
   std::vector<proto::RowLock> out;
-  for (auto row = rows_.lower_bound(span.start); row != rows_.end() && env::contains(span, row->first); ++row) {
-    for (const Place& place : row->second) {
-      if (out.size() >= most) return out;
-      out.push_back({.key = row->first,
-                     .id = place.id,
-                     .mode = place.mode,
-                     .granted = place.granted,
-                     .since_ms = milliseconds(now - place.since),
-                     .session = owners_.at(place.id).session});
+  const auto add = [&](const Bytes& key, const Row& row) {
+    for (size_t i = 0; i < row.size() && out.size() < most; ++i) {
+      out.push_back({.key = key,
+                     .id = row[i].id,
+                     .mode = row[i].mode,
+                     .granted = row[i].granted,
+                     .since_ms = milliseconds(now - row[i].since),
+                     .session = owners_.at(row[i].id).session});
     }
+  };
+  const auto wanted = [&](const Bytes& key) { return out.size() < most && env::contains(span, key); };
+  if (awaited) {
+    for (auto key = awaited_.lower_bound(span.start); key != awaited_.end() && wanted(*key); ++key) add(*key, rows_.at(*key));
+  } else {
+    for (auto row = rows_.lower_bound(span.start); row != rows_.end() && wanted(row->first); ++row) add(row->first, row->second);
   }
   return out;
 }
@@ -285,6 +306,8 @@ void RowLocks::adopt(const std::vector<proto::RowLock>& locks, Instant now) {
   for (const proto::RowLock& lock : locks) {
     if (!lock.granted || lock.mode == env::LockMode::none) continue;
     (void)this->lock(lock.key, {.id = lock.id, .mode = lock.mode, .session = lock.session, .from = {}}, 0, now);
+    const auto owner = owners_.find(lock.id);
+    if (owner != owners_.end()) owner->second.until = now + options_.adopted_silence;
   }
 }
 

@@ -23,11 +23,13 @@
 namespace ddb::range {
 
 struct RowLockOptions {
-  size_t waiters_max = 10'000;  // for one row; beyond: full
-  size_t places_max = 250'000;  // of all rows together: beyond, a row that is free is not locked, and P3 decides
+  size_t waiters_max = 10'000;    // for one row; beyond: full
+  size_t places_max = 1'000'000;  // of all rows together: beyond, a row that is free is not locked, and P3 decides
   // K10: how long a transaction keeps its locks that does not say that it lives; the second, one whose program never does.
   Duration silence = std::chrono::seconds{10};
   Duration courtesy = std::chrono::milliseconds{500};
+  // K12: the same of locks that were handed over. Their transaction may have ended meanwhile, and told the previous leader.
+  Duration adopted_silence = std::chrono::seconds{5};
   // K11: how long a request waits before it is told for whom, if its transaction has locks, and else. Less than any client waits for an answer.
   Duration patience_in_doubt = std::chrono::milliseconds{200};
   Duration patience = std::chrono::seconds{1};
@@ -61,6 +63,8 @@ class RowLocks {
 
   /// Locks the row, or makes the lock there stronger. waits: `task` will be among the Changes. Without a task it is busy instead.
   Answer lock(const Bytes& key, const Wish& wish, TaskId task, Instant now);
+  /// K6: its last request for the row has turned out to need only this mode, or none.
+  Changes weaken(const Bytes& key, Timestamp id, env::LockMode mode, Instant now);
   /// Whom the transaction waits for at that row, or would; nobody: nullopt.
   std::optional<proto::GiveWay> way(const Bytes& key, Timestamp id, env::LockMode mode) const;
 
@@ -79,17 +83,19 @@ class RowLocks {
   std::vector<TaskId> shrink(const env::KeySpan& to);
   std::vector<TaskId> clear();
 
-  /// In the order of keys; of one row in the order in which they come to it.
-  std::vector<proto::RowLock> list(const env::KeySpan& span, size_t most, Instant now) const;
+  /// In the order of keys; of one row in the order in which they come to it. `awaited`: only of rows that somebody waits for.
+  std::vector<proto::RowLock> list(const env::KeySpan& span, size_t most, Instant now, bool awaited = false) const;
   /// K12: as another leader had them. Who holds one here already keeps it.
   void adopt(const std::vector<proto::RowLock>& locks, Instant now);
 
   bool empty() const { return rows_.empty(); }
+  size_t waiters() const { return waiters_; }
 
  private:
   struct Place {
     Timestamp id;
-    env::LockMode mode = env::LockMode::none;  // not none
+    env::LockMode mode = env::LockMode::none;    // not none
+    env::LockMode before = env::LockMode::none;  // that it had before request `number`
     bool granted = false;
     bool in_doubt = false;
     uint32_t number = 0;
@@ -121,6 +127,7 @@ class RowLocks {
   std::set<Bytes> awaited_;            // of these: where somebody waits, or is to come back
   std::map<Timestamp, Owner> owners_;  // each has a place
   size_t places_ = 0;
+  size_t waiters_ = 0;  // places that are not granted
 };
 
 }  // namespace ddb::range

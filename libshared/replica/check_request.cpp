@@ -33,7 +33,7 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
   const bool one_key = request.keys.size() == 1 && !request.scan;
   const bool may_lock = one_key || (request.lock != env::LockMode::none && !request.waits && !request.keys.empty() && !request.scan);
   if (request.update_id && !may_lock) return usage("a read that waits for a lock is of one key");
-  if (request.lock > env::LockMode::update) return usage("a lock is of an unknown mode");
+  if (std::max(request.lock, request.absent_lock.value_or(request.lock)) > env::LockMode::update) return usage("a lock is of an unknown mode");
   if (!request.read_ts && (!one_key || request.update_id)) return usage("a read without a timestamp is of one key");
   if (!request.read_ts && !request.select.empty()) return usage("a selection takes a timestamp");
   if (!request.scan) return {};

@@ -181,9 +181,10 @@ class Machine {
   virtual void look_ahead(Timestamp /*fresh*/, bool /*leased*/) {}
   /// What the machine of another member has to say, or that of the range that this one was split from (from zero).
   virtual void told(ReplicaId /*from*/, const proto::PeerBody&) {}
-  /// K12, of a leader: what is to be told to whoever is about to lead in its place, or the right half that it has just split off. Nullopt:
-  /// nothing.
-  virtual std::optional<proto::PeerBody> bequest(bool /*to_right_half*/) { return std::nullopt; }
+  /// Who serves keys of a range next: a leader's successor, the half that it has just split off, or the neighbour that has just absorbed it.
+  enum class Heir : uint8_t { successor, right_half, left_neighbour };
+  /// K12: what the heir is to be told. Nullopt: nothing.
+  virtual std::optional<proto::PeerBody> bequest(Heir) { return std::nullopt; }
   virtual void tell(proto::RangeFigures&) const {}
   /// What the programs of all replicas have to know, of proto::program_level.
   virtual uint32_t level_wanted() const { return 0; }

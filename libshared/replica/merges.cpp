@@ -20,6 +20,7 @@ void Merges::look_at(Replica& replica) {
     if (DDB_KEEPS("A5.commit")) log_commit_(replica);
     if (Replica* right = replicas_.find(*absorbed)) {
       if (right->awaits_rows()) replica.lose_rows();  // H4
+      if (const auto bequest = right->bequest(Machine::Heir::left_neighbour)) replica.told({}, *bequest);  // K12
       lifecycle_.destroy_absorbed(*right);
     }
   }

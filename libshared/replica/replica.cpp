@@ -550,7 +550,7 @@ Result<void> Replica::hand_over(ReplicaId to) {
 
 /// K12.
 Result<void> Replica::transfer(ReplicaId to) {
-  auto bequest = level_of(to).value_or(0) >= proto::level_said_since ? machine_->bequest(false) : std::nullopt;
+  auto bequest = level_of(to).value_or(0) >= proto::level_said_since ? machine_->bequest(Machine::Heir::successor) : std::nullopt;
   if (bequest) context_.tell(*this, to, *std::move(bequest));
   return raft_.transfer(to, context_.now());
 }

@@ -115,7 +115,7 @@ class Replica final : public MachineHost {
   /// F5: promises `ts`, if it leads, and what may be promised ahead of time (E1). The oracle has given `fresh` by now, which is higher.
   void close(Timestamp ts, Timestamp fresh);
   void told(ReplicaId from, const proto::PeerBody& body) { machine_->told(from, body); }
-  std::optional<proto::PeerBody> bequest_to_right_half() { return machine_->bequest(true); }
+  std::optional<proto::PeerBody> bequest(Machine::Heir heir) { return machine_->bequest(heir); }
   std::optional<Timestamp> closed() const override;
   /// Where it is now, that much is closed: it has it from its left half (F9), or was told while it rested (F12).
   void know_closed(Timestamp ts) { closed_.hear({ts, {}}, raft_.applied_index()); }

@@ -49,7 +49,8 @@ void Splits::create_right_half(Replica& left, const proto::RangeDescriptor& righ
     replicas_.place(*replicas_.find(right.id));
   }
   replicas_.find(right.id)->know_closed(left.closed_at_split());  // F9
-  if (auto bequest = left.leads() ? left.bequest_to_right_half() : std::nullopt) replicas_.find(right.id)->told({}, *bequest);
+  if (auto bequest = left.leads() ? left.bequest(Machine::Heir::right_half) : std::nullopt)
+    replicas_.find(right.id)->told({}, *bequest);
   // S3. Its floor is a fresh timestamp, as every leader's is (L2): that is at or above the left's.
   if (left.leads() && DDB_KEEPS("S3")) replicas_.find(right.id)->raft().campaign(turn_.now);
 }

@@ -9,7 +9,6 @@
 #include "sql/pragma_tables.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/row/index_entries.hpp"
-#include "sql/row/key_literal.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/write/pieces.hpp"
 
@@ -362,28 +361,6 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
   end(committed.has_value());
   if (committed) return {};
   return std::unexpected(in_words(committed.error()));
-}
-
-/// Errors of the store name keys; clients know tables and columns.
-SqlError Executor::in_words(Error error) const {
-  if (error.code == Code::exists) {
-    const auto may_tell = [this](const Table& table, uint32_t column) { return this->may_tell(table, column); };
-    if (auto named = unique_violation(*schema_, error.detail, may_tell)) error = *std::move(named);
-  }
-  if (error.code == Code::conflict || error.code == Code::deadlock || error.code == Code::busy) name_key(error);
-  return to_sql_error(std::move(error));
-}
-
-/// K2: "key 0102... was written by ..." becomes "account (1) was written by ...".
-void Executor::name_key(Error& error) const {
-  const std::string raw = "key " + to_hex(error.detail);
-  const size_t at = error.message.find(raw);
-  const KeyName name = name_of_key(*schema_, error.detail);
-  if (error.detail.empty() || at == std::string::npos || name.table.empty()) return;
-  uint64_t table = 0, index = 0;
-  BytesView key = error.detail;
-  const bool told = codec::take_key_prefix(key, table, index) && may(Right::select, table);
-  error.message.replace(at, raw.size(), "table " + name.table + (told ? ", key " + name.literals + "," : ""));
 }
 
 void Executor::interrupt() {
@@ -830,6 +807,7 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
     if (auto fetched = deletes ? fetch_children() : SqlResult<void>{}; !fetched) return fetched;
   }
   read_tables_->expect_other_values(true);
+  stages_.lock_claims(plan.only_ignores ? env::LockMode::key_share : env::LockMode::no_key_update, locks_found_);
   if (plan.claims && !plan.on_view && plan.kind == StatementKind::insert) {
     if (auto loaded = load_all(plan.table); !loaded) return loaded;
     random_.record();
@@ -840,7 +818,7 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
       if (auto collected = step_to_end(plan.main, nullptr); !collected) return collected;
     }
     if (auto resolved = stages_.resolve_claims(); !resolved) {
-      return std::unexpected(to_sql_error(resolved.error()));
+      return std::unexpected(in_words(resolved.error()));
     }
     random_.repeat();  // the rows whose claims were resolved
   }

@@ -78,6 +78,9 @@ class Executor {
   const Schema& schema() const { return *schema_; }  // of the transaction
   const std::shared_ptr<const Schema>& shared_schema() const { return schema_; }
 
+  /// SC13, before a definition: waits for other transactions that change the same table or view. In a transaction it keeps the lock, and
+  /// schema() is the newest afterwards if that matters. Otherwise the lock lasts as long as the result. Errors: as env::KvTxn::lock().
+  SqlResult<std::unique_ptr<env::KvTxn>> lock_definition(const ParsedStatement& s);
   /// DDL. In a transaction it alone sees what that does, until it commits. A failure leaves it as it was.
   SqlResult<void> define(std::string_view ddl);
   SqlResult<void> alter(const AlterTable& wanted);
@@ -185,6 +188,7 @@ class Executor {
   bool may(Right right, uint64_t table) const { return role_ == everybody || !judges || rights_.may(right, table); }
   bool judges = true;  // what a statement may do is looked at
 
+  DrawnNumbers& drawn() { return sequences_.drawn(); }
   Result<Timestamp> now() { return kv_.now(); }
   env::Kv::Lately lately() const { return kv_.lately(); }
   void interrupt();
@@ -242,6 +246,7 @@ class Executor {
   SqlResult<void> load_all(uint64_t table);
   SqlResult<void> commit_draft();
   void open_draft();
+  Result<void> adopt_newest();
   SqlResult<void> place_own();
   Result<void> clear_main();
   void end(bool keep);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/index_entries.hpp"
@@ -39,7 +40,52 @@ std::string duplicates_query(const Table& table, const Index& index) {
          " HAVING count(*) > 1 LIMIT 1";
 }
 
+/// In a transaction of its own, which it leaves in `txn`.
+Result<void> lock_alone(env::Kv& kv, const LockLimits& limits, uint64_t object, env::LockMode mode,
+                        std::unique_ptr<env::KvTxn>& txn) {
+  txn.reset();
+  auto begun = kv.begin({.session = limits.session, .interrupted = &limits.interrupted, .waiting = &limits.waiting});
+  if (!begun) return std::unexpected(begun.error());
+  txn = *std::move(begun);
+  txn->lock_timeout(limits.timeout);
+  const Bytes key = definition_key(object);
+  const auto locked = txn->lock({&key, 1}, definition_lock(mode));
+  return locked ? Result<void>{} : std::unexpected(locked.error());
+}
+
 }  // namespace
+
+/// After a wait the name may be another object's.
+SqlResult<std::unique_ptr<env::KvTxn>> Executor::lock_definition(const ParsedStatement& s) {
+  lock_limits.interrupted = false;
+  std::unique_ptr<env::KvTxn> own;
+  for (uint64_t locked = 0;;) {
+    const auto before = draft_ ? draft_->shared_base() : present_schema();
+    const uint64_t object = object_changed_by(s, *present_schema());
+    if (object == 0 || object == locked || (draft_ && draft_->owns(object))) return own;
+    auto waited = txn_ ? txn_->lock_definition(object) : lock_alone(kv_, lock_limits, object, mode_outside_transaction(s), own);
+    // The schema is in the oracle, so a table can be dropped although its range does not answer.
+    if (!waited && waited.error().code != Code::unavailable) return std::unexpected(in_words(waited.error()));
+    const auto newest = catalog_.newest_schema();
+    if (!newest) return std::unexpected(to_sql_error(newest.error()));
+    if (txn_ && is_redefined(object, *before, *catalog_.schema(migration)))
+      if (auto adopted = adopt_newest(); !adopted) return std::unexpected(in_words(adopted.error()));
+    locked = object;
+  }
+}
+
+/// What the newer schema describes, such as the entries of a new index, may not have been there at the old timestamp.
+Result<void> Executor::adopt_newest() {
+  auto pin = catalog_.pin(migration);
+  if (!pin) return std::unexpected(pin.error());
+  const auto newest = pin->schema();
+  if (auto adopted = txn_->adopt(*std::move(pin)); !adopted) return adopted;
+  auto done = draft_ ? draft_->rebase(newest) : Result<void>{};
+  if (done) done = install(draft_ ? draft_->schema() : newest);
+  if (done) txn_->read_anew();
+  else rollback(), transaction_lost_ = true;
+  return done;
+}
 
 SqlResult<void> Executor::define(std::string_view ddl) {
   if (!txn_) {

@@ -35,6 +35,7 @@ struct Plan {
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
   bool claims = false;                  // conflicting rows are looked up first
+  bool only_ignores = false;  // it leaves the rows that are in its way as they are
   bool one_row = false;                 // INSERT of one row of VALUES
   bool on_view = false;                 // its triggers do the work
   OnConflict on_conflict = OnConflict::none;

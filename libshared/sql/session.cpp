@@ -158,37 +158,6 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
   return outcome;
 }
 
-SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delivery& delivery) {
-  const bool commits_reads = executor.isolation == env::Isolation::read_committed;
-  const env::LockMode locks = executor.next_locks();
-  for (int tries = 1;; ++tries) {
-    if (auto begun = executor.begin(as_of); !begun) return std::unexpected(to_sql_error(begun.error()));
-    delivery.restart();
-    auto outcome = executor.run(request, delivery, options.unique_check == UniqueCheck::at_statement);
-    if (outcome) {
-      auto delivered = deliver(std::move(outcome), delivery);
-      if (commits_reads && delivered && delivered->kind == StatementKind::select) replayable = false;  // K13: the client has seen it
-      if (delivered) remember(request.sql, request.parameters, *delivered);
-      if (delivery.started()) replayable = false;
-      return delivered;
-    }
-    const Error& why = outcome.error().error;
-    const bool repeats = commits_reads && worth_restarting(why) && why.code != Code::deadlock;
-    if (repeats && !executor.transaction_lost() && !delivery.started() && tries < options.attempts_max) {
-      executor.repeat_statement();
-      if (locks != env::LockMode::none) executor.lock_reads(locks);
-      continue;
-    }
-    if (executor.transaction_lost()) close();
-    if (delivery.started()) replayable = false;
-    if (!worth_restarting(outcome.error().error) || as_of) {
-      replayable = false;  // the client learns about the failure
-      return std::unexpected(outcome.error());
-    }
-    if (auto restarted = restart(outcome.error()); !restarted) return std::unexpected(restarted.error());
-  }
-}
-
 Session::Session(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Session::Session() = default;
 Session::~Session() = default;
@@ -332,6 +301,7 @@ void Session::lock_reads(env::LockMode mode) {
   if (impl_->open) impl_->executor.lock_reads(mode);
 }
 Result<bool> Session::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
+  if (!waits) impl_->replayable = false;  // a repetition would wait for them
   if (auto begun = impl_->executor.begin(impl_->as_of); !begun) return std::unexpected(begun.error());
   return impl_->executor.lock_rows(keys, mode, waits);
 }
@@ -341,6 +311,21 @@ void Session::lock_all_reads() {
   impl_->executor.lock_all_reads();
   if (impl_->isolation == env::Isolation::read_committed) impl_->replayable = false;  // what it read since then counts
 }
+SqlResult<void> Session::lock_definition(std::string_view ddl) {
+  if (auto settled = impl_->settle(); !settled) return settled;
+  const ParsedStatement s = parse_statement(ddl);
+  if (impl_->as_of || !impl_->may_define(s)) return {};  // the definition itself will be refused
+  const auto locked = impl_->lock_definition(s);
+  return locked ? SqlResult<void>{} : std::unexpected(locked.error());
+}
+void Session::unlock_since_savepoint() {
+  if (!impl_->executor.in_transaction() || impl_->executor.waits()) return;
+  impl_->replayable = false;
+  impl_->executor.transaction().unlock_since_savepoint();
+}
+bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().has_locks(); }
+bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
+void Session::note_effect() { impl_->has_effect = true; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }
 bool Session::has_changed(BytesView prefix) const {
   if (!impl_->executor.in_transaction()) return false;

@@ -59,6 +59,8 @@ struct SessionOptions {
   bool temporary_keys = false;
   /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
   bool tells_decimals = false;
+  /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
+  bool tells_deadlocks = false;
   /// Told before each pass.
   std::function<void(TriggerPass)> triggers_run = {};
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
@@ -73,8 +75,8 @@ struct SessionOptions {
 /// (but deferred foreign keys: the transaction stays open). in_transaction() tells.
 ///
 /// A conflict restarts what failed by itself, up to attempts_max times, as long as the client could not
-/// tell: an autocommit statement before its first row; an explicit transaction that has returned no row,
-/// if every statement reports the same counts again. Else the error is conflict, 40001.
+/// tell: an autocommit statement before its first row; an explicit transaction if every statement reports the same counts and rows
+/// again, up to a megabyte of them, and at read committed only before its first row. Else the error is conflict, 40001.
 class Session {
  public:
   static Result<std::unique_ptr<Session>> open(env::Kv& kv, Catalog& catalog, const SessionOptions& options = {});
@@ -126,6 +128,15 @@ class Session {
   Result<bool> lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits);
   /// How long statements wait for others' row locks from now on: then they fail with busy. Nullopt: as long as it takes.
   void lock_timeout(std::optional<Duration> most);
+  /// SC13: takes the lock that this definition will take, so that schema() is the one that it will change. Outside a transaction it only waits.
+  SqlResult<void> lock_definition(std::string_view ddl);
+  /// K7: the client can only roll back, to the newest savepoint or further, so others need not wait for the rows that it has locked since.
+  void unlock_since_savepoint();
+  bool has_locks() const;
+  /// The running statement waits for another transaction's lock. From any thread.
+  bool waits_for_lock() const;
+  /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.
+  void note_effect();
   /// Who others are told that has locked rows, from the next transaction on: as env::TxnOptions's session.
   void identify(uint64_t session);
   /// LOCK TABLE has been said: all that it reads from now on is.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {
@@ -18,32 +19,6 @@ Bytes drawn_salt() {
 }
 
 std::unexpected<SqlError> denied_as(Error error) { return std::unexpected(SqlError{std::move(error), "42501", std::nullopt}); }
-
-/// The table or view that an ALTER, a DROP or a CREATE INDEX or TRIGGER is about; zero: there is none.
-uint64_t target_of(const ParsedStatement& s, const Schema& schema) {
-  const auto id_of = [&](const std::string& name) -> uint64_t {
-    if (const Table* table = schema.find_table(name)) return table->id;
-    if (const View* view = schema.find_view(name)) return view->id;
-    if (const Table* table = schema.find_table_of_index(name)) return table->id;
-    for (const auto& [id, trigger] : schema.triggers) {
-      if (!same_name(trigger.name, name)) continue;
-      const Table* const table = schema.find_table(trigger.table);
-      const View* const view = schema.find_view(trigger.table);
-      return table != nullptr ? table->id : view != nullptr ? view->id : 0;
-    }
-    return 0;
-  };
-  const size_t count = s.tokens.size();
-  size_t at = s.is(0, "REINDEX") ? 1 : 2;
-  if (s.head.kind == StatementKind::create) {
-    at = find_word(s, {2, count}, "ON") + 1;
-    if (const size_t of = find_word(s, {2, count}, "OF"); of < at && s.is(1, "TRIGGER")) at = find_word(s, {of, count}, "ON") + 1;
-  } else {
-    while (at < count && (s.is(at, "IF") || s.is(at, "EXISTS") || s.is(at, "ONLY"))) ++at;
-  }
-  if (at + 2 < count && s.symbol(at + 1, ".")) at += 2;
-  return at < count && s.is_name(at) ? id_of(s.name(at)) : 0;
-}
 
 }  // namespace
 
@@ -63,7 +38,7 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
   const auto schema = executor.present_schema();
   const bool of_another = s.head.kind != StatementKind::create || s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER";
   if (of_another) {
-    const uint64_t target = target_of(s, *schema);
+    const uint64_t target = object_changed_by(s, *schema);
     if (target == 0 && s.is(0, "REINDEX")) return may_administer("REINDEX of all tables");
     const bool may =
         target == 0 || rights.owns(target);  // of a trigger, too, for it has the owner's rights: TRIGGER would give them all

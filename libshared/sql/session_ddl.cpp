@@ -88,6 +88,19 @@ SqlResult<void> Session::Impl::keep_drawn(const ParsedStatement& s) const {
   return std::unexpected(to_sql_error({Code::failed, "cannot drop sequence " + table->name + ": the DEFAULT of " + column + " draws from it", "drop that first", {}}));
 }
 
+/// An open transaction that has read the table's previous definition is repeated, if it can be.
+SqlResult<std::unique_ptr<env::KvTxn>> Session::Impl::lock_definition(const ParsedStatement& s) {
+  for (;;) {
+    if (auto begun = open ? executor.begin(as_of) : Result<void>{}; !begun) return std::unexpected(to_sql_error(begun.error()));
+    auto lock = executor.lock_definition(s);
+    if (lock || !open) return lock;
+    const Error& why = lock.error().error;
+    if (executor.transaction_lost() && !worth_restarting(why)) close();
+    if (!worth_restarting(why) || (why.code == Code::deadlock && options.tells_deadlocks)) return replayable = false, std::move(lock);
+    if (auto restarted = restart(lock.error()); !restarted) return std::unexpected(restarted.error());
+  }
+}
+
 SqlResult<StatementResult> Session::Impl::define(const ParsedStatement& s) {
   if (executor.temporary().owns(s)) {
     DiscardRows discard;
@@ -100,10 +113,9 @@ SqlResult<StatementResult> Session::Impl::define(const ParsedStatement& s) {
   // .schema shows them among the user's.
   const bool of_sqlite = s.head.tag == "CREATE TABLE" && !s.head.object.empty() && (is_statistics_table(s.head.object.back()) || same_name(s.head.object.back(), "sqlite_sequence"));
   if (of_sqlite) return result_of(s);
-  if (open) {
-    if (auto begun = executor.begin(); !begun) return std::unexpected(to_sql_error(begun.error()));
-    executor.forget_definitions();
-  }
+  const auto lock = lock_definition(s);
+  if (!lock) return std::unexpected(lock.error());
+  if (open) executor.forget_definitions();
   if (const auto name = internal_name(s, *executor.present_schema())) {
     return refuse("the name " + std::string{s.text.substr(name->offset, name->size)} + " is reserved", Code::refused);
   }

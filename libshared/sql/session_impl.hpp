@@ -15,6 +15,7 @@
 #include "sql/read/as_of.hpp"
 #include "sql/read/route.hpp"
 #include "sql/session.hpp"
+#include "sql/shown_rows.hpp"
 
 namespace ddb::sql {
 
@@ -37,11 +38,14 @@ class Delivery final : public RowSink {
   Result<void> row(std::span<const ValueView> values) override {
     if (auto started = start(); !started) return started;
     ++rows_;
+    if (shown_ != nullptr) (void)shown_->row(values);
     return to_.row(values);
   }
   /// The statement has succeeded.
   Result<void> finish() { return columns_.empty() ? Result<void>{} : start(); }
   void restart() { columns_.clear(); }
+  /// Rows go there too, from now on; nullptr: no more.
+  void copy_to(ShownRows* shown) { shown_ = shown; }
   bool started() const { return started_; }
   uint64_t rows() const { return rows_; }
 
@@ -52,6 +56,7 @@ class Delivery final : public RowSink {
   }
 
   RowSink& to_;
+  ShownRows* shown_ = nullptr;
   std::vector<ColumnInfo> columns_;
   bool started_ = false;
   uint64_t rows_ = 0;
@@ -139,13 +144,18 @@ struct Session::Impl {
   SqlResult<void> go_on(bool all);
   std::optional<SqlError> lost;
 
-  // Restarts.
-  void remember(std::string_view sql, std::span<const Parameter> parameters, const StatementResult& result);
-  SqlResult<void> restart(const SqlError& conflict);
-  SqlResult<void> replay();
+  // Restarts (session_restart.cpp).
+  struct Done;
+  StatementSqlResult run_remembered(const Request& request, Delivery& delivery, env::LockMode locks);
+  void remember(Done done);
+  /// `same_numbers`: it draws the rowids and numbers of sequences that it drew before.
+  SqlResult<void> restart(const SqlError& conflict, bool same_numbers = true);
+  SqlResult<void> replay(env::HeldLocks locks);
+  SqlResult<void> replay(const Done& done);
 
   // Schema.
   StatementSqlResult define(const ParsedStatement& s);
+  SqlResult<std::unique_ptr<env::KvTxn>> lock_definition(const ParsedStatement& s);
   SqlResult<void> keep_duties(const KeyDuties& duties);
   SqlResult<void> keep_drawn(const ParsedStatement& s) const;
   SqlError placed_in(const ParsedStatement& s, SqlError error);
@@ -215,6 +225,7 @@ struct Session::Impl {
   env::Past as_of{};  // if there is one, it only reads, at this
   bool opened_by_savepoint = false;  // whose RELEASE commits
   int attempts = 0;
+  size_t locks_passed = 0;  // to the last one
   std::vector<Later> later;
   std::vector<std::string> granted;              // GRANT and the like, which take effect with its commit
   std::shared_ptr<const Schema> before_making;   // before its first CREATE
@@ -222,15 +233,19 @@ struct Session::Impl {
 
   std::vector<std::pair<uint64_t, int64_t>> set_back_in_transaction;  // tables, with their highest numbers before
 
-  /// What it has done, to do it again. The client has seen the counts, so they must come out the same.
+  /// What it has done, to do it again. The client has seen the counts and the rows, so they must come out the same.
   struct Done {
     std::string sql;
     std::vector<Parameter> parameters;
     StatementResult result;
+    Bytes rows{};  // as ShownRows has them
+    env::LockMode locks = env::LockMode::none;  // of a query
   };
   std::vector<Done> log;
+  Executor::Counters counters_at_begin;
+  bool has_effect = false;  // see Session::note_effect()
   size_t log_bytes = 0;
-  bool replayable = false;  // nothing but counts has been returned, and the log is whole
+  bool replayable = false;  // the log has all that it has done, and all that the client has seen
   static constexpr size_t log_bytes_max = 1 << 20;
 };
 

@@ -1,55 +1,8 @@
-// BEGIN, COMMIT, savepoints, and doing a transaction again after a conflict.
+// BEGIN, COMMIT, savepoints, and the time that a transaction reads at.
 #include "sql/read/as_of.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {
-
-void Session::Impl::remember(std::string_view sql, std::span<const Parameter> parameters,
-                             const StatementResult& result) {
-  if (!replayable) return;
-  log_bytes += sql.size() + sizeof(Done) + parameters.size() * sizeof(Parameter);
-  replayable = log_bytes <= log_bytes_max;
-  if (replayable) {
-    log.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, result});
-  } else {
-    log.clear();
-  }
-}
-
-/// After a conflict: the transaction begins anew and does again what it did, unless the client could tell.
-SqlResult<void> Session::Impl::restart(const SqlError& conflict) {
-  const Executor::Deferring deferring = executor.deferring();
-  executor.rollback();
-  while (replayable && ++attempts < options.attempts_max) {
-    executor.defer_as(deferring);
-    const auto replayed = replay();
-    if (replayed) return {};
-    executor.rollback();
-    if (!worth_restarting(replayed.error().error)) break;
-  }
-  close();
-  SqlError error = conflict;
-  error.error.hint = "restart the transaction";
-  return std::unexpected(std::move(error));
-}
-
-SqlResult<void> Session::Impl::replay() {
-  const int64_t total_changes = executor.counters.total_changes;
-  DiscardRows discard;
-  if (auto begun = executor.begin(as_of); !begun) return std::unexpected(to_sql_error(begun.error()));
-  for (const Done& done : log) {
-    if (done.result.kind >= StatementKind::savepoint && done.result.kind <= StatementKind::rollback_to) {
-      if (auto changed = change_savepoints(done.result.kind, done.sql); !changed) return changed;
-      continue;
-    }
-    const bool now = options.unique_check == UniqueCheck::at_statement;
-    const auto outcome = executor.run({done.sql, done.parameters, nullptr}, discard, now);
-    if (!outcome) return std::unexpected(outcome.error());
-    if (outcome->result != done.result) return refuse("the transaction would not come out the same");
-  }
-  executor.counters.total_changes = total_changes;
-  return {};
-}
 
 void Session::Impl::close() {
   executor.rollback();
@@ -61,6 +14,7 @@ void Session::Impl::close() {
   opened_by_savepoint = false;
   log.clear();
   replayable = false;
+  executor.drawn().record(false);
   later.clear();
   granted.clear();
   before_making.reset();
@@ -92,8 +46,12 @@ SqlResult<StatementResult> Session::Impl::begin(const ParsedStatement& s) {
   as_of = *at;
   open = true;
   attempts = 0;
+  locks_passed = 0;
   log_bytes = 0;
   replayable = true;
+  has_effect = false;
+  counters_at_begin = executor.counters;
+  executor.drawn().record(true);
   return result_of(s);
 }
 
@@ -128,7 +86,7 @@ SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
       return std::unexpected(committed.error());
     }
     const SqlError taken = to_sql_error({Code::conflict, "another gateway has used a rowid that this transaction drew", {}, {}});
-    if (auto restarted = restart(unlucky ? taken : committed.error()); !restarted) return std::unexpected(restarted.error());
+    if (auto restarted = restart(unlucky ? taken : committed.error(), !unlucky); !restarted) return std::unexpected(restarted.error());
   }
 }
 
@@ -144,7 +102,7 @@ SqlResult<StatementResult> Session::Impl::savepoint(const ParsedStatement& s) {
   const bool commits = s.head.kind == StatementKind::release && opened_by_savepoint && executor.transaction().is_outermost(name);
   if (commits) return commit(s);
   if (auto changed = change_savepoints(s.head.kind, name); !changed) return std::unexpected(changed.error());
-  remember(name, {}, result_of(s));
+  remember({.sql = name, .parameters = {}, .result = result_of(s)});
   return result_of(s);
 }
 

@@ -20,6 +20,9 @@ namespace ddb::txn {
 
 class Circle {
  public:
+  /// `before`: at least as many waits and rounds as an earlier transaction of the same id has had.
+  explicit Circle(uint32_t before = 0) : wait_{before}, round_{before} {}
+
   /// The transaction starts to wait.
   void begin() { ++wait_; }
   /// Transaction `self` has been told for whom it waits. True: it has to end.
@@ -29,6 +32,8 @@ class Circle {
 
   /// What it has to say where it has locks; empty: it waits for nobody.
   const std::vector<proto::Waiting>& waits() const { return waits_; }
+  /// After told() was true: the keys that the others wait for, around the circle; of a long circle the first ones.
+  std::vector<Bytes> others_keys() const;
 
  private:
   struct Seen {

@@ -103,10 +103,10 @@ void Coordinator::reply(uint64_t token, RangeReply reply) { calls_.reply(token, 
 void Coordinator::no_answer(uint64_t token, const Error& why) { calls_.no_answer(token, why); }
 
 void Coordinator::give_up() {
-  std::set<Bytes> locked = locked_;
+  LockedRows locked = locked_;
   for (const auto& [id, read] : reads_)
-    if (read.lock != env::LockMode::none) locked.insert(read.key);  // or has its place there
-  if (row_call_ != 0) locked.insert(row_awaited_);
+    if (read.lock != env::LockMode::none) locked.add(read.key);  // or has its place there
+  if (row_call_ != 0) locked.add(row_awaited_);
   timestamp_wanted_ = false;
   moving_ = false;
   while (!reads_.empty()) {
@@ -155,7 +155,7 @@ void Coordinator::drop(ReadId id) {
   if (read) calls_.cancel(read.mapped().call);
   if (read && read.mapped().lock != env::LockMode::none) {
     const std::vector<Bytes>& keys = read.mapped().request.keys;
-    keys.size() == 1 ? unlock(keys.front()) : note_locked(keys, {});  // it may have them
+    keys.size() == 1 ? unlock(keys.front()) : note_locked(keys);  // it may have them
   }
   leave_choice(id);
 }
@@ -197,12 +197,13 @@ void Coordinator::read_answered(ReadId id, RangeReply reply) {
   if (auto* error = std::get_if<Error>(&reply)) return finish_read(id, std::unexpected(std::move(*error)));
   auto* done = std::get_if<proto::ReadReply>(&reply);
   const proto::ReadRequest& asked = read->second.request;
-  if (done == nullptr || done->values.size() != asked.keys.size()) return finish_read(id, std::unexpected(bad_reply()));
+  if (done == nullptr || done->values.size() != asked.keys.size() || done->busy.size() > asked.keys.size())
+    return finish_read(id, std::unexpected(bad_reply()));
   begun_ = true;
   if (choosing_) return choose(id, std::move(*done));
   if (read->second.lock != env::LockMode::none) {
     circle_.end();
-    note_locked(asked.keys, done->busy);
+    note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
   }
   if (DDB_KEEPS("R6") && (moving_ || asked.read_ts != read_ts_)) {  // from before read_ts moved, or amid that: it is read again
     read->second.call = 0;
@@ -285,9 +286,15 @@ void Coordinator::keep(std::span<const Bytes> keys, bool alone) {
   if (isolation_ == env::Isolation::serializable) return;  // it keeps everything
   alone = alone && DDB_KEEPS("P13.locks");
   for (const Bytes& key : keys) {
-    validated_.add({key, alone ? env::shared_lock_of(key) + '\0' : env::shared_lock_of(key)});
-    statements_.keep(key, alone);
+    isolation_ == env::Isolation::read_committed ? statements_.keep(key, alone) : validated_.add(kept_span(key, alone));
   }
+}
+
+void Coordinator::read_anew() {
+  DDB_ASSERT(phase_ == Phase::open);
+  DDB_ASSERT(reads_.empty());
+  if (isolation_ == env::Isolation::read_committed) return next_statement(false);
+  if (read_ts_ && !read_ts_given_) now_since_ = std::exchange(read_ts_, {});
 }
 
 /// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read itself:
@@ -325,8 +332,8 @@ void Coordinator::finish_read(ReadId id, Result<proto::ReadReply> reply) {
 void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
   const proto::ReadRequest& request = read.request;
   for (size_t i = 0; i < request.keys.size(); ++i) {
-    if (std::ranges::find(reply.busy, request.keys[i]) != reply.busy.end()) continue;  // it is read once it is locked
-    const bool referred = read.lock == env::LockMode::key_share && reply.values[i] && there_.size() < there_max;
+    if (i + reply.busy.size() >= request.keys.size()) break;  // the busy ones are the last, and are read once they are locked
+    const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i] && there_.size() < there_max;
     referred ? void(there_.insert(request.keys[i])) : note_span(span_of(request.keys[i]), read.validated);
   }
   if (!request.scan) return;

@@ -28,6 +28,7 @@
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
 #include "txn/circle.hpp"
+#include "txn/locked_rows.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
 
@@ -85,11 +86,17 @@ class Coordinator {
   uint64_t read_now(Bytes key);
   /// Locks keys of one range and reads them; read_ts moves up where one has changed since, all earlier reads with it (K2, K6). One key is
   /// waited for if `waits`; else the reply names the first that others have locked, and all after it. try_again: too many wait for it; deadlock.
-  uint64_t lock(std::vector<Bytes> keys, env::LockMode mode, bool waits);
+  uint64_t lock(std::vector<Bytes> keys, env::Lock mode, bool waits);
   uint64_t read_for_update(Bytes key) { return lock({std::move(key)}, env::LockMode::no_key_update, true); }
   /// K10: says that it lives, where it has locks. To be called every few seconds while it has.
   void keep_locks();
   bool has_locks() const { return !locked_.empty(); }
+  /// As env::KvTxn. No read may be under way; take_locks() comes before the first.
+  env::LockMark lock_mark() const { return {locked_.size(), statements_.kept()}; }
+  void unlock_since(env::LockMark mark);
+  env::HeldLocks pass_locks();
+  void take_locks(const env::HeldLocks& locks);
+  void read_anew();
   /// Something waits for a lock, or may do so.
   bool is_waiting() const;
   /// That ends with this error; of `busy` the key is filled in.
@@ -171,9 +178,9 @@ class Coordinator {
   const std::vector<env::KeySpan>& commit_spans();
 
   // Row locks.
-  void note_locked(const std::vector<Bytes>& keys, const std::vector<Bytes>& busy);
+  void note_locked(std::span<const Bytes> keys);
   void must_wait(ReadId id, const proto::GiveWay& way);
-  std::vector<Bytes> one_of_each_range(const std::set<Bytes>& keys) const;
+  void give_back(std::set<Bytes> keys, bool all, uint32_t number);
   void unlock(const Bytes& key);
   void leave(bool committed);
   void await_row(const Bytes& key, std::function<void()> then);
@@ -233,7 +240,7 @@ class Coordinator {
   There commits_there_;              // those that the commit names
   std::vector<env::KeySpan> commit_spans_;  // with these
 
-  std::set<Bytes> locked_;           // of many not all, but some of each range
+  LockedRows locked_;                // of many not all, but some of each range
   std::set<Bytes> keeping_;          // ranges that have yet to answer keep_locks()
   Circle circle_;
   uint32_t lock_requests_ = 0;

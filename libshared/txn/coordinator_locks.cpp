@@ -10,12 +10,24 @@ namespace ddb::txn {
 
 namespace {
 
-constexpr size_t locked_max = 10'000;     // keys that are remembered; beyond, one of each range
-constexpr size_t looked_for_max = 4'096;  // writes that are looked through for the ranges that they unlock
+constexpr size_t locked_max = 110'000;           // keys that are remembered; beyond, one of each range
+constexpr size_t unlocked_together_max = 1'024;  // keys of one request
+constexpr size_t looked_for_max = 4'096;         // writes that are looked through for the ranges that they unlock
 
-Error deadlock(const Bytes& key) {
-  return {Code::deadlock, "deadlock detected: key " + to_hex(key) + " is locked by transactions that wait for this one",
-          "run it again", key};
+/// `others`: the keys that the other transactions of the circle wait for.
+Error deadlock(const Bytes& key, const std::vector<Bytes>& others) {
+  std::string message = "deadlock detected: key " + to_hex(key);
+  for (size_t i = 0; i < others.size(); ++i) {
+    message += i == 0 ? " is locked by a transaction that waits for " : " whose holder waits for ";
+    message += others[i].empty() ? "a row" : "key " + to_hex(others[i]);
+  }
+  return {Code::deadlock, message + " which this one has locked", "run it again", key};
+}
+
+/// The first key after those of the range that holds `key`.
+std::set<Bytes>::const_iterator range_end(const std::set<Bytes>& keys, const Bytes& key, const Ranges& ranges) {
+  const env::KeySpan range = ranges.range_of(key);
+  return range.end.empty() ? keys.end() : keys.lower_bound(std::max(range.end, key + '\0'));
 }
 
 Error about(const Error& why, const Bytes& key) { return why.code == Code::busy ? busy(key) : why; }
@@ -28,26 +40,28 @@ Error busy(const Bytes& key) {
 
 /// A given read_ts cannot move. Where every replica tells the present hardly anybody writes: a lock would be a far trip more, to spare others
 /// a conflict that does not come (E1).
-uint64_t Coordinator::lock(std::vector<Bytes> keys, env::LockMode mode, bool waits) {
+uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) {
   DDB_ASSERT(!keys.empty());
   const Bytes key = keys.front();
   const bool locks = !read_ts_given_ && !ranges_.reads_near(key);
   proto::ReadRequest request;
   request.keys = std::move(keys);
   request.waits = waits;
+  // Above read committed, a row that appears where FOR UPDATE has found none would end the transaction.
+  const bool guards_gap = mode.mode == env::LockMode::update && isolation_ != env::Isolation::read_committed;
+  if (locks) request.absent_lock = guards_gap ? env::LockMode::update : mode.absent;
   if (locks) circle_.begin();
-  return add_read(key, std::move(request), locks ? mode : env::LockMode::none);
+  return add_read(key, std::move(request), locks ? mode.mode : env::LockMode::none);
 }
 
-void Coordinator::note_locked(const std::vector<Bytes>& keys, const std::vector<Bytes>& busy) {
+void Coordinator::note_locked(std::span<const Bytes> keys) {
   for (const Bytes& key : keys) {
-    if (std::ranges::find(busy, key) != busy.end()) continue;
     if (locked_.size() >= locked_max) {
       const env::KeySpan range = ranges_.range_of(key);
-      const auto known = locked_.lower_bound(range.start);
-      if (known != locked_.end() && (range.end.empty() || *known < range.end)) continue;
+      const auto known = locked_.keys().lower_bound(range.start);
+      if (known != locked_.keys().end() && (range.end.empty() || *known < range.end)) continue;
     }
-    locked_.insert(key);
+    locked_.add(key);
   }
 }
 
@@ -63,47 +77,74 @@ void Coordinator::must_wait(ReadId id, const proto::GiveWay& way) {
     keep_locks();
     return send_read(id);
   }
+  const Error found = deadlock(key, circle_.others_keys());
   unlock(key);
-  finish_read(id, std::unexpected(deadlock(key)));
+  finish_read(id, std::unexpected(found));
 }
 
 /// K10, K11. Where the last word has yet to be answered, the next one has to wait.
 void Coordinator::keep_locks() {
   if (locked_.empty() || !DDB_KEEPS("K10.keep")) return;
-  for (const Bytes& key : one_of_each_range(locked_)) {
-    const Bytes range = ranges_.range_of(key).start;
+  const std::set<Bytes>& keys = locked_.keys();
+  for (auto key = keys.begin(); key != keys.end(); key = range_end(keys, *key, ranges_)) {
+    const Bytes range = ranges_.range_of(*key).start;
     if (!keeping_.insert(range).second) continue;
-    calls_.call(key, proto::KeepRequest{id_.id, key, circle_.waits()}, [this, range](Answer) { keeping_.erase(range); });
+    calls_.call(*key, proto::KeepRequest{id_.id, *key, circle_.waits()}, [this, range](Answer) { keeping_.erase(range); });
   }
-}
-
-std::vector<Bytes> Coordinator::one_of_each_range(const std::set<Bytes>& keys) const {
-  std::vector<Bytes> out;
-  for (auto key = keys.begin(); key != keys.end();) {
-    out.push_back(*key);
-    const env::KeySpan range = ranges_.range_of(*key);
-    key = range.end.empty() ? keys.end() : keys.lower_bound(std::max(range.end, *key + '\0'));
-  }
-  return out;
 }
 
 void Coordinator::unlock(const Bytes& key) {
   circle_.end();
-  if (!locked_.contains(key)) calls_.call(key, proto::LeaveRequest{.update_id = id_.id, .key = key}, [](Answer) {});
+  if (!locked_.keys().contains(key)) give_back({key}, false, lock_requests_);
+}
+
+/// `all`: and whatever else it has locked in their ranges. Otherwise locks of requests after `number` stay (K10). If a range turns out to have
+/// been split, the other half is told next.
+void Coordinator::give_back(std::set<Bytes> keys, bool all, uint32_t number) {
+  while (!keys.empty()) {
+    std::set<Bytes> some;
+    const auto end = range_end(keys, *keys.begin(), ranges_);
+    while (keys.begin() != end && (all || some.size() < unlocked_together_max))
+      some.insert(some.end(), keys.extract(keys.begin()));
+    proto::LeaveRequest request{.update_id = id_.id, .key = *some.begin(), .number = number, .all = all};
+    if (!all) request.more.assign(std::next(some.begin()), some.end());
+    const Bytes first = request.key;
+    calls_.call(first, std::move(request), [this, all, number, some = std::move(some)](Answer) {
+      give_back({range_end(some, *some.begin(), ranges_), some.end()}, all, number);
+    });
+  }
 }
 
 /// K7. A commit has said so itself in the ranges that it has written in.
 void Coordinator::leave(bool committed) {
   circle_.end();
-  if (locked_.empty()) return;
-  std::set<Bytes> written;
-  if (committed && writes_->size() <= looked_for_max) {
-    for (const env::Write& write : *writes_) written.insert(ranges_.range_of(write.key).start);
+  if (locked_.empty() || !DDB_KEEPS("K7")) return;
+  std::set<Bytes> keys = locked_.take_after(0);
+  for (size_t i = 0; committed && i < std::min(writes_->size(), looked_for_max) && !keys.empty(); ++i) {
+    const Bytes& written = (*writes_)[i].key;
+    keys.erase(keys.lower_bound(ranges_.range_of(written).start), range_end(keys, written, ranges_));
   }
-  for (const Bytes& key : one_of_each_range(std::exchange(locked_, {}))) {
-    if (written.contains(ranges_.range_of(key).start)) continue;
-    calls_.call(key, proto::LeaveRequest{.update_id = id_.id, .key = key, .all = true}, [](Answer) {});
-  }
+  give_back(std::move(keys), true, 0);
+}
+
+void Coordinator::unlock_since(env::LockMark mark) {
+  DDB_ASSERT(phase_ == Phase::open);
+  statements_.forget_kept(mark.kept);
+  give_back(locked_.take_after(mark.locked), false, lock_requests_);
+}
+
+env::HeldLocks Coordinator::pass_locks() {
+  if (phase_ != Phase::open || locked_.empty()) return {};
+  const std::set<Bytes> keys = locked_.take_after(0);
+  return {.id = id_.id, .keys = {keys.begin(), keys.end()}, .requests = lock_requests_};
+}
+
+void Coordinator::take_locks(const env::HeldLocks& locks) {
+  DDB_ASSERT(!has_read_);
+  id_.id = locks.id;
+  lock_requests_ = locks.requests;
+  circle_ = Circle{locks.requests};
+  note_locked(locks.keys);
 }
 
 void Coordinator::stop_waiting(const Error& why) {
@@ -161,10 +202,11 @@ void Coordinator::row_answered(proto::RangeReply reply, const std::function<void
       keep_locks();
       return ask_row(then);
     }
+    const Error found = deadlock(row_awaited_, circle_.others_keys());
     unlock(row_awaited_);
-    return phase_ == Phase::settling ? finish(std::unexpected(deadlock(row_awaited_))) : commit_refused(deadlock(row_awaited_));
+    return phase_ == Phase::settling ? finish(std::unexpected(found)) : commit_refused(found);
   }
-  if (std::holds_alternative<proto::ReadReply>(reply)) note_locked({row_awaited_}, {});
+  if (std::holds_alternative<proto::ReadReply>(reply)) note_locked({&row_awaited_, 1});
   circle_.end();
   then();  // an error is the commit's to meet
 }

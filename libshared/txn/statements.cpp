@@ -1,21 +1,36 @@
 #include "txn/statements.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace ddb::txn {
 
+env::KeySpan kept_span(const Bytes& key, bool alone) {
+  return {key, alone ? env::shared_lock_of(key) + '\0' : env::shared_lock_of(key)};
+}
+
+void Statements::forget_kept(size_t count) {
+  kept_.resize(std::min(count, kept_.size()));
+  ended_ = std::min(ended_, kept_.size());
+}
+
 void Statements::end(Timestamp read_ts, const std::vector<env::KeySpan>& spans) {
-  for (const auto& [key, alone] : std::exchange(kept_, {}))
-    if (Timestamp& since = locks_[key]; alone && !since) since = read_ts;
+  for (; ended_ < kept_.size(); ++ended_) kept_[ended_].since = read_ts;
   if (spans.empty()) return;
   SpanSet& read = by_time_.try_emplace(read_ts, spans_max).first->second;
   for (const env::KeySpan& span : spans) read.add(span);
 }
 
 void Statements::add_locks(std::vector<env::Write>& writes) {
-  if (locks_.empty()) return;
-  for (const env::Write& write : writes) locks_.erase(write.key);
-  for (const auto& [key, since] : std::exchange(locks_, {}))
+  forget_kept(ended_);
+  if (kept_.empty()) return;
+  std::map<Bytes, Timestamp> locks;  // by key, since when it is had alone; zero: it is shared
+  for (const Kept& one : kept_) {
+    by_time_.try_emplace(one.since, spans_max).first->second.add(kept_span(one.key, one.alone));
+    if (Timestamp& since = locks[one.key]; one.alone && !since) since = one.since;
+  }
+  for (const env::Write& write : writes) locks.erase(write.key);
+  for (const auto& [key, since] : locks)
     writes.push_back({env::WriteKind::erase, since ? env::lock_of(key) : env::shared_lock_of(key), {}, since});
 }
 

@@ -11,14 +11,21 @@
 
 namespace ddb::txn {
 
+/// A key that is kept, with the marks next to it that others must not have written.
+env::KeySpan kept_span(const Bytes& key, bool alone);
+
 class Statements {
  public:
   /// Of the statement under way: as env::KvTxn::keep().
-  void keep(const Bytes& key, bool alone) { kept_[key] |= alone; }
+  void keep(const Bytes& key, bool alone) { kept_.push_back({.key = key, .alone = alone}); }
+  /// How often keep() was called, for forget_kept().
+  size_t kept() const { return kept_.size(); }
+  /// Only the first `count` are kept from now on.
+  void forget_kept(size_t count);
   /// It is over, has read at this time, and these spans are to be unchanged.
   void end(Timestamp read_ts, const std::vector<env::KeySpan>& spans);
   /// It is run again, and keeps nothing yet.
-  void repeat() { kept_.clear(); }
+  void repeat() { forget_kept(ended_); }
 
   /// At the commit, once: marks at the rows that all have kept. One that is written needs none, for whoever has kept it finds the new version.
   void add_locks(std::vector<env::Write>& writes);
@@ -39,9 +46,15 @@ class Statements {
   // Written keys are many, and a span that joins two would be changed by who has nothing to do with either.
   static constexpr size_t spans_max = 1 << 20;
 
+  struct Kept {
+    Bytes key;
+    bool alone = false;
+    Timestamp since{};  // zero: its statement is under way
+  };
+
   std::map<Timestamp, SpanSet> by_time_;
-  std::map<Bytes, Timestamp> locks_;  // by key, since when it is had alone; zero: it is shared
-  std::map<Bytes, bool> kept_;        // true: alone
+  std::vector<Kept> kept_;  // oldest first
+  size_t ended_ = 0;        // so many of them are of statements that are over
 };
 
 }  // namespace ddb::txn

@@ -15,6 +15,7 @@ pg_up() {
 	[ $# -eq 0 ] || shift
 	setsid ddb-route --pg 127.0.0.1:0 --log "$trash/$pg_name.log" "$@" &
 	pg_pid=$!
+	echo "$pg_pid" >"$trash/$pg_name.pid"
 	test_within 30 grep -q "serves PostgreSQL clients on" "$trash/$pg_name.log" &&
 		PGPORT=$(sed -n 's/.*serves PostgreSQL clients on .*://p' "$trash/$pg_name.log") && export PGPORT
 }

@@ -19,6 +19,7 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
     client_->isolate(options.isolation);
     client_->begin(20s, {options.read_ts, options.newest});
     client_->hold(options.lease);
+    if (options.locks.id) client_->coordinator().take_locks(options.locks);
   }
   ~Txn() override {
     client_->hold(nullptr);
@@ -37,6 +38,30 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
       client_->read({keys.begin(), keys.end()}, done);
     });
     return values ? std::move(*values) : std::unexpected(the_program_ends());
+  }
+
+  ddb::Result<std::vector<std::optional<ddb::Bytes>>> lock(std::span<const ddb::Bytes> keys, ddb::env::Lock mode) override {
+    using Answer = ddb::Result<Client::Values>;
+    Client::Values values;
+    for (const ddb::Bytes& key : keys) {
+      auto one =
+          kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) { client_->lock(key, mode, most_, done); });
+      if (!one || !*one) return one ? std::move(*one) : std::unexpected(the_program_ends());
+      values.push_back(std::move((*one)->front()));
+    }
+    return values;
+  }
+  ddb::Result<std::optional<ddb::Bytes>> get_for_update(const ddb::Bytes& key) override {
+    auto values = lock({&key, 1}, ddb::env::LockMode::no_key_update);
+    if (!values) return std::unexpected(values.error());
+    return std::move(values->front());
+  }
+  void lock_timeout(std::optional<Duration> most) override { most_ = most; }
+  ddb::env::LockMark lock_mark() const override { return client_->coordinator().lock_mark(); }
+  void unlock_since(ddb::env::LockMark mark) override { client_->unlock_since(mark); }
+  ddb::env::HeldLocks pass_locks() override { return client_->coordinator().pass_locks(); }
+  void read_anew() override {
+    if (!kv_.fibers_.stopping()) client_->coordinator().read_anew();
   }
 
   /// A whole span at once: tables are small here.
@@ -72,6 +97,7 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
  private:
   FiberKv& kv_;
   std::unique_ptr<Client> client_;
+  std::optional<Duration> most_;
 };
 
 std::unique_ptr<Client> FiberKv::take() {

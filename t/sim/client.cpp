@@ -82,7 +82,8 @@ void Client::read_piece(ddb::Bytes key, ddb::proto::ReadRequest request, PieceDo
 void Client::read_key(const ddb::Bytes& key, bool locks, PieceDone done) {
   if (locks) {
     constexpr std::array modes{ddb::env::LockMode::share, ddb::env::LockMode::no_key_update, ddb::env::LockMode::update};
-    reads_[coordinator_->lock({key}, modes[world_.random().below(modes.size())], true)] = std::move(done);
+    const ddb::env::LockMode mode = modes[world_.random().below(modes.size())];
+    reads_[coordinator_->lock({key}, {mode, world_.chance(0.5) ? ddb::env::LockMode::update : ddb::env::LockMode::none}, true)] = std::move(done);
     return;
   }
   if (isolation_ != ddb::env::Isolation::read_committed && world_.chance(0.4)) {
@@ -92,6 +93,25 @@ void Client::read_key(const ddb::Bytes& key, bool locks, PieceDone done) {
   ddb::proto::ReadRequest request;
   request.keys = {key};
   read_piece(key, std::move(request), std::move(done));
+}
+
+void Client::lock(const ddb::Bytes& key, ddb::env::Lock mode, std::optional<Duration> most, ReadDone done) {
+  const uint64_t id = coordinator_->lock({key}, mode, true);
+  reads_[id] = [this, key, done = std::move(done)](ddb::Result<ddb::proto::ReadReply> reply) {
+    if (reply) note_read(key);
+    done(reply ? ddb::Result<Values>{std::move(reply->values)} : std::unexpected(reply.error()));
+  };
+  const auto stop = [this, id] {
+    if (reads_.contains(id)) coordinator_->stop_waiting({ddb::Code::busy, {}, {}, {}});
+    pump();
+  };
+  if (most) later(*most, stop);
+  pump();
+}
+
+void Client::unlock_since(ddb::env::LockMark mark) {
+  coordinator_->unlock_since(mark);
+  pump();
 }
 
 /// Each key by itself: whatever range it is in.

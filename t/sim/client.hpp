@@ -32,6 +32,11 @@ class Client {
   void share(std::shared_ptr<ddb::Timestamp> given) { given_ = std::move(given); }
   /// `limit`: it is given up then. `past`: it only reads, at that.
   void begin(Duration limit = 8s, const ddb::env::Past& past = {});
+  /// For what sends nothing, such as marks of locks.
+  ddb::txn::Coordinator& coordinator() { return *coordinator_; }
+  /// `most`: how long it waits; nullopt: as long as the transaction may take.
+  void lock(const ddb::Bytes& key, ddb::env::Lock mode, std::optional<Duration> most, ReadDone done);
+  void unlock_since(ddb::env::LockMark mark);
   /// The transaction commits while this goes on, or not at all. Until it is told otherwise.
   void hold(const ddb::env::Lease* lease) { lease_ = lease; }
   /// P12: what is read from now on must hold at the commit, at any level.

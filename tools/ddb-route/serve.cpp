@@ -16,7 +16,6 @@ namespace ddb::route {
 namespace {
 
 constexpr Duration open_retry = std::chrono::seconds{1};
-constexpr uint32_t row_locks_shown = 10'000;
 constexpr Duration stop_patience = std::chrono::seconds{1};  // with a cluster that does not answer
 
 uint32_t secret() {
@@ -144,12 +143,11 @@ class Daemon {
                                              .open_session = [this](sql::SessionOptions with) { return gateway_.session(std::move(with)); },
                                              .schema = [this] { return gateway_.schema(); },
                                              .random = secret,
-                                             .locks = {&gateway_.meta(), [this] { return gateway_.catalog().gateway_name(); }, sleep, watch_in(gateway_.main())},
+                                             .locks = {&gateway_.meta(), [this] { return gateway_.catalog().gateway_name(); }, sleep, watch_in(gateway_.main()), row_locks()},
                                              .databases = databases(),
                                              .log_ins = &*log_ins_,
                                              .access = [this] { return access(); },
                                              .refused = refused,
-                                             .row_locks = [this] { return gateway_.row_locks(row_locks_shown); },
                                              .isolation = options_.isolation});
       if (!server) return std::unexpected(server.error());
       pg_ = *std::move(server);
@@ -164,6 +162,10 @@ class Daemon {
     return [&database](const std::string& key, Revision from, std::function<void(BytesView)> heard) { database.watch(key, from, std::move(heard)); };
   }
 
+  decltype(pg::LockRoom::row_locks) row_locks() {
+    return [this](bool awaited) { return gateway_.row_locks(pg::row_locks_listed_max, awaited); };
+  }
+
   /// Those beside the main one.
   pg::DatabaseRoom databases() {
     gateway::OtherDatabases& others = gateway_.others();
@@ -175,7 +177,7 @@ class Daemon {
                 connected.open_session = [this, database](sql::SessionOptions with) { return gateway_.session_in(*database, std::move(with)); };
                 connected.schema = [database] { return database->catalog().schema(); };
                 connected.locks = {&database->meta(), [database] { return database->catalog().gateway_name(); },
-                                   [this](Duration time) { gateway_.sleep(time); }, watch_in(*database)};
+                                   [this](Duration time) { gateway_.sleep(time); }, watch_in(*database), row_locks()};
               }
               return connected;
             },

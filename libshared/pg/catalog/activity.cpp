@@ -1,4 +1,4 @@
-// The gateway's clients, and who may see what they do.
+// The clients of all gateways, and who may see what they do.
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/datetime.hpp"
@@ -44,8 +44,8 @@ std::vector<CatalogRow> pg_stat_activity(const Environment& environment, const s
                    shown(moment(one.transaction_at)),
                    shown(moment(one.statement_at)),
                    shown(moment(one.statement_at)),
-                   Value{},
-                   Value{},
+                   shown(one.waits ? text("Lock") : Value{}),
+                   shown(one.waits ? text("tuple") : Value{}),
                    shown(text(one.state)),
                    Value{},
                    Value{},

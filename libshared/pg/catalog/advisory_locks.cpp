@@ -1,9 +1,10 @@
 #include "pg/catalog/advisory_locks.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
+#include <memory>
 
+#include "pg/catalog/circle_watch.hpp"
 #include "proto/meta_keys.hpp"
 
 namespace ddb::pg {
@@ -53,12 +54,27 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   return count(held_.try_emplace(name, Held{.revision = revision, .lease = *lease}).first->second) > 0;
 }
 
-Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit) {
-  for (Duration nap = nap_min;; nap = std::min(2 * nap, nap_max)) {
+Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience) {
+  const auto over = [](bool* waits) { *waits = false; };
+  const std::unique_ptr<bool, decltype(over)> waiting{&waits_, over};
+  CircleWatch watch{room_, owner_};
+  for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
     const auto taken = take(name, until_commit);
     if (!taken) return std::unexpected(taken.error());
     if (*taken) return {};
-    room_.sleep(nap);
+    if (patience && waited >= *patience) return fail(Code::busy, "canceling statement due to lock timeout");
+    waits_ = true;
+    if (holds_any() && watch.is_due(waited)) {
+      const auto holder = room_.meta->range(key_of(name), {});
+      if (!holder) return std::unexpected(holder.error());
+      const auto ends =
+          holder->entries.empty() ? Result<bool>{false} : watch.is_deadlock({session_named(holder->entries[0].value)});
+      if (!ends) return std::unexpected(ends.error());
+      if (*ends) return fail(Code::deadlock, "deadlock detected");
+    }
+    const Duration left = patience ? std::min(nap, *patience - waited) : nap;
+    room_.sleep(left);
+    waited += left;
     if (interrupted_) return fail(Code::failed, "interrupted");
   }
 }
@@ -69,11 +85,8 @@ Result<std::vector<AdvisoryLocks::Taken>> AdvisoryLocks::all_taken() const {
   constexpr std::string_view behind = "advisory_lock0";  // '0' follows '/'
   const auto known = room_.meta->range(key_prefix, behind);
   if (!known) return std::unexpected(known.error());
-  for (const env::MetaEntry& entry : known->entries) {
-    const std::string_view owner = std::string_view{entry.value}.substr(entry.value.rfind('/') + 1);
-    Taken& one = out.emplace_back(Taken{.name = entry.key.substr(key_prefix.size())});
-    (void)std::from_chars(owner.data(), owner.data() + owner.size(), one.owner);
-  }
+  for (const env::MetaEntry& entry : known->entries)
+    out.push_back({.name = entry.key.substr(key_prefix.size()), .owner = session_named(entry.value)});
   return out;
 }
 

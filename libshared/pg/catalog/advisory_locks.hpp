@@ -30,8 +30,9 @@ class AdvisoryLocks {
 
   /// One that the session has already it has once more. False: another has it. conflict: it had it, and has lost it.
   Result<bool> take(const std::string& name, bool until_commit);
-  /// The same, as soon as nobody else has it. failed: "interrupted".
-  Result<void> wait_for(const std::string& name, bool until_commit);
+  /// The same, as soon as nobody else has it. `patience`: how long it waits at most; nullopt: as long as it takes. Errors: busy, deadlock, and
+  /// failed: "interrupted".
+  Result<void> wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience = {});
   /// False: the session has not taken it, or not so often, or has lost it.
   Result<bool> give_back(const std::string& name);
   Result<void> give_all_back();
@@ -41,8 +42,13 @@ class AdvisoryLocks {
   /// Of LOCK TABLE; interrupt() ends a wait of theirs, too.
   TableLocks& tables() { return tables_; }
   Result<TableLocks::Answer> lock_tables(std::span<const TableLock> wanted, std::optional<Duration> patience) {
-    return tables_.take(wanted, patience, interrupted_);
+    waits_ = true;
+    auto answer = tables_.take(wanted, patience, interrupted_, holds_any());
+    waits_ = false;
+    return answer;
   }
+  /// It waits for an advisory lock or for LOCK TABLE.
+  bool waits() const { return waits_; }
 
   /// The lease that all locks, including those of LOCK TABLE, depend on; zero: there are none.
   LeaseId lease() const { return held_.empty() ? tables_.lease() : held_.begin()->second.lease; }
@@ -64,7 +70,8 @@ class AdvisoryLocks {
 
   /// A wait ends soon; the next statement may wait again. From the loop's thread.
   void interrupt() { interrupted_ = true; }
-  void begin_statement() { interrupted_ = false; }
+  /// `holds_rows`: the session has row locks, so others may wait for it.
+  void begin_statement(bool holds_rows = false) { interrupted_ = false, holds_rows_ = holds_rows; }
 
  private:
   struct Held {
@@ -73,6 +80,7 @@ class AdvisoryLocks {
     Revision revision;
     LeaseId lease;
   };
+  bool holds_any() const { return holds_rows_ || lease(); }
   Result<void> end_those_of_transaction();
   void erase_together();
   Result<bool> erase(std::map<std::string, Held>::iterator lock);
@@ -82,6 +90,8 @@ class AdvisoryLocks {
   std::map<std::string, Held> held_;
   TableLocks tables_;
   bool interrupted_ = false;
+  bool holds_rows_ = false;
+  bool waits_ = false;
 };
 
 }  // namespace ddb::pg

@@ -33,7 +33,7 @@ struct Prepared {
   bool by_sql = false;  // PREPARE, and not the protocol
 };
 
-/// One client of the gateway, as pg_stat_activity shows it. Moments are microseconds since 1970; zero: none.
+/// One client of a gateway, as pg_stat_activity shows it. Moments are microseconds since 1970; zero: none.
 struct Activity {
   uint32_t process = 0;
   uint64_t role = sql::everybody;
@@ -46,6 +46,13 @@ struct Activity {
   int64_t connected_at = 0;
   int64_t transaction_at = 0;
   int64_t statement_at = 0;
+  bool waits = false;  // for a lock
+
+  static constexpr auto fields() {
+    return FieldList<&Activity::process, &Activity::role, &Activity::user, &Activity::database, &Activity::application,
+                     &Activity::address, &Activity::state, &Activity::statement, &Activity::connected_at,
+                     &Activity::transaction_at, &Activity::statement_at, &Activity::waits>{};
+  }
 };
 
 struct Environment {
@@ -66,8 +73,9 @@ struct Environment {
   std::function<std::vector<Cursor>()> cursors = {};     // that are open
   std::function<std::vector<Prepared>()> prepared = {};  // with names
   uint64_t role = sql::everybody;                        // whose rights the client has; everybody: all
-  std::function<std::vector<Activity>()> activity = {};  // of all clients of the gateway
-  std::function<Result<std::vector<proto::RowLock>>()> row_locks = {};  // of the database, through any gateway
+  std::function<std::vector<Activity>()> activity = {};  // of all clients of all gateways
+  std::function<Result<std::vector<proto::RowLock>>(bool awaited)> row_locks = {};  // as LockRoom's
+  std::function<void()> note_effect = [] {};                                        // as sql::Session's
   /// Interrupts what one of them runs, or ends its connection. False: there is none of this process.
   std::function<bool(uint32_t process, bool ends)> signal = {};
   std::function<std::shared_ptr<const sql::Access>()> access = {};  // the roles; may be empty, and give nullptr: there are none

@@ -6,6 +6,7 @@
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/array.hpp"
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/row/key_literal.hpp"
 
 namespace ddb::pg {
@@ -15,9 +16,20 @@ namespace {
 using codec::Value;
 using namespace catalog;
 
-std::vector<proto::RowLock> known_locks(const Environment& environment) {
+std::vector<proto::RowLock> known_locks(const Environment& environment, bool awaited) {
   if (!environment.row_locks) return {};
-  return environment.row_locks().value_or(std::vector<proto::RowLock>{});
+  return environment.row_locks(awaited).value_or(std::vector<proto::RowLock>{});
+}
+
+/// So many are listed at most. Rows that somebody waits for are always among them.
+std::vector<proto::RowLock> all_locks(const Environment& environment) {
+  auto all = known_locks(environment, false);
+  if (all.size() < row_locks_listed_max) return all;
+  const Bytes last = all.back().key;
+  std::erase_if(all, [&](const proto::RowLock& one) { return one.key == last; });
+  for (proto::RowLock& one : known_locks(environment, true))
+    if (one.key >= last) all.push_back(std::move(one));
+  return all;
 }
 
 /// As PostgreSQL names the locks of rows.
@@ -30,16 +42,12 @@ std::string_view name_of(env::LockMode mode) {
   }
 }
 
-bool excludes(const proto::RowLock& one, const proto::RowLock& other) {
-  return one.key == other.key && one.id != other.id && static_cast<int>(one.mode) + static_cast<int>(other.mode) > 4;
-}
-
 /// Whom one that waits waits for.
 std::vector<int64_t> blockers(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter) {
   std::vector<int64_t> out;
-  for (const proto::RowLock& one : all) {
-    const auto process = static_cast<int64_t>(one.session);
-    if (one.granted && excludes(one, waiter) && std::ranges::find(out, process) == out.end()) out.push_back(process);
+  for (const proto::RowLock* const one : holders_against(all, waiter)) {
+    const auto process = static_cast<int64_t>(one->session);
+    if (std::ranges::find(out, process) == out.end()) out.push_back(process);
   }
   return out;
 }
@@ -51,9 +59,17 @@ uint64_t table_of(BytesView key) {
 
 }  // namespace
 
+std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter) {
+  std::vector<const proto::RowLock*> out;
+  auto one = std::ranges::lower_bound(all, waiter.key, {}, &proto::RowLock::key);
+  for (; one != all.end() && one->key == waiter.key && one->granted; ++one)
+    if (one->id != waiter.id && static_cast<int>(one->mode) + static_cast<int>(waiter.mode) > 4) out.push_back(&*one);
+  return out;
+}
+
 std::vector<int64_t> blocking(const Environment& environment, int64_t process) {
   std::vector<int64_t> out;
-  const auto all = known_locks(environment);
+  const auto all = known_locks(environment, true);
   for (const proto::RowLock& one : all) {
     if (one.granted || static_cast<int64_t>(one.session) != process) continue;
     for (const int64_t other : blockers(all, one))
@@ -64,8 +80,8 @@ std::vector<int64_t> blocking(const Environment& environment, int64_t process) {
 
 std::vector<CatalogRow> locked_rows(const Environment& environment) {
   NamedRows out{"pg_locks"};
-  for (const proto::RowLock& one : known_locks(environment)) {
-    out.add({{"locktype", text("tuple")},
+  for (const proto::RowLock& one : all_locks(environment)) {
+    out.add({{"locktype", text(sql::is_definition_key(one.key) ? "relation" : "tuple")},
              {"database", number(open_database)},
              {"relation", number(oid_of(table_of(one.key)))},
              {"virtualtransaction", text(std::to_string(one.session) + "/" + std::to_string(one.id.value))},
@@ -81,14 +97,14 @@ std::vector<CatalogRow> locked_rows(const Environment& environment) {
 std::vector<CatalogRow> ddb_row_locks(const Environment& environment, const sql::Schema& schema, sqlite3*) {
   NamedRows out{"ddb_row_locks"};
   const bool sees_keys = may_see(environment, {});
-  const auto all = known_locks(environment);
+  const auto all = all_locks(environment);
   for (const proto::RowLock& one : all) {
     const sql::KeyName name = sql::name_of_key(schema, one.key);
     Array held_up_by;
     if (!one.granted)
       for (const int64_t process : blockers(all, one)) held_up_by.emplace_back(std::to_string(process));
     out.add({{"relation", name.table.empty() ? null() : text(name.table)},
-             {"key", name.table.empty() || !sees_keys ? null() : text(name.literals)},
+             {"key", name.table.empty() || name.literals.empty() || !sees_keys ? null() : text(name.literals)},
              {"pid", number(static_cast<int64_t>(one.session))},
              {"mode", text(name_of(one.mode))},
              {"granted", boolean(one.granted)},

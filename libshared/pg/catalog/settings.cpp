@@ -202,6 +202,11 @@ int64_t Settings::milliseconds(std::string_view name) const {
   return found == state_->values.end() || found->second.value == "0" ? 0 : time_of(found->second.value).value_or(0);
 }
 
+std::optional<Duration> Settings::lock_timeout() const {
+  const int64_t most = milliseconds("lock_timeout");
+  return most > 0 ? std::optional<Duration>{std::chrono::milliseconds{most}} : std::nullopt;
+}
+
 bool Settings::is_off(std::string_view value) {
   const std::string lower = sql::to_lower(value);
   return lower == "off" || lower == "false" || lower == "no" || lower == "0";

@@ -45,6 +45,8 @@ class Settings {
   bool is_on(std::string_view name) const { return get(name) == "on"; }
   /// Of a setting that is a time; zero: none.
   int64_t milliseconds(std::string_view name) const;
+  /// Nullopt: as long as it takes.
+  std::optional<Duration> lock_timeout() const;
   /// "off" and its like.
   static bool is_off(std::string_view value);
 

@@ -76,7 +76,7 @@ Rows counted_sequences(const Environment&, const Schema& schema, sqlite3*) {
   return out.take();
 }
 
-/// Of the database that the client has open; how many clients of this gateway it has is known.
+/// Of the database that the client has open; how many clients it has is known.
 Rows counted_database(const Environment& environment, const Schema&, sqlite3*) {
   constexpr std::string_view relation = "pg_stat_database";
   NamedRows out{relation};

@@ -7,6 +7,7 @@
 
 #include "base/field_list.hpp"
 #include "codec/archive.hpp"
+#include "pg/catalog/circle_watch.hpp"
 
 namespace ddb::pg {
 
@@ -73,6 +74,15 @@ class Everybody {
       return first && !waits_for(other, *session.locks.waits, key, true);
     });
   }
+  /// The sessions that hold what excludes it; if there are none, those that wait for that.
+  std::vector<uint32_t> blockers(const std::string& key, const TableLock& wanted) const {
+    std::vector<uint32_t> out;
+    for (const std::string& holder : holders(key, wanted)) out.push_back(session_named(holder));
+    if (!out.empty()) return out;
+    for (const auto& [other, session] : sessions_)
+      if (other != key && session.locks.waits && clash(*session.locks.waits, wanted)) out.push_back(session_named(other));
+    return out;
+  }
   /// TL2: who holds it waits for the session.
   bool is_deadlock(const std::string& key, const TableLock& wanted) const { return waits_for(key, wanted, key, false); }
 
@@ -114,7 +124,7 @@ class Everybody {
 }  // namespace
 
 Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, std::optional<Duration> patience,
-                                            const bool& interrupted) {
+                                            const bool& interrupted, bool holds_others) {
   if (room_.meta == nullptr) return Answer{};
   const auto lease = room_.lease();
   if (!lease) return std::unexpected(lease.error());
@@ -126,6 +136,7 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
   const auto put = [&](const SessionLocks& locks) {
     return env::MetaOp{.key = key, .value = codec::encode(locks), .end = {}, .lease = *lease};
   };
+  CircleWatch watch{room_, owner_};
   for (Duration nap = lock_nap_min, waited{};;) {
     const auto all = Everybody::read(*room_.meta);
     if (!all) return std::unexpected(all.error());
@@ -145,7 +156,12 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
     else if (interrupted) answer = Answer{Outcome::interrupted, at};
     else if (patience && waited >= *patience) answer = Answer{Outcome::busy, at};
     else if (all->is_deadlock(key, wanted[at])) answer = Answer{Outcome::deadlock, at};
-    else after.waits = wanted[at];
+    if (!answer && (holds_others || !after.held.empty()) && watch.is_due(waited)) {
+      const auto ends = watch.is_deadlock(all->blockers(key, wanted[at]));
+      if (!ends) return std::unexpected(ends.error());
+      if (*ends) answer = Answer{Outcome::deadlock, at};
+    }
+    if (!answer) after.waits = wanted[at];
     if (after != before) {
       key_ = key;
       sure_ = false;

@@ -46,8 +46,9 @@ class TableLocks {
   TableLocks(LockRoom room, uint32_t owner) : room_{std::move(room)}, owner_{owner} {}
 
   /// All of `wanted`, in this order; it keeps what it got. `patience`: how long it waits at most; nullopt: as long as it takes. conflict: it
-  /// has lost what it had.
-  Result<Answer> take(std::span<const TableLock> wanted, std::optional<Duration> patience, const bool& interrupted);
+  /// has lost what it had. `holds_others`: it has locks of other kinds, through which a circle may go (TL4).
+  Result<Answer> take(std::span<const TableLock> wanted, std::optional<Duration> patience, const bool& interrupted,
+                      bool holds_others = false);
 
   void savepoint(std::string_view name) { savepoints_.set(name, held_); }
   void release(std::string_view savepoint) { savepoints_.release(savepoint); }
@@ -55,6 +56,7 @@ class TableLocks {
   Result<void> roll_back_to(std::string_view savepoint);
   /// A statement failed: what came behind the last savepoint goes.
   Result<void> fail();
+  bool has_savepoint() const { return savepoints_.last() != nullptr; }
   Result<void> end_transaction();
   /// That all it has ends with; zero: it has none.
   LeaseId lease() const { return held_.empty() ? LeaseId{} : lease_; }

@@ -74,6 +74,7 @@ void size_words(const Call& call) {
   call.give(std::to_string(unit == 0 ? size : (size + (size < 0 ? -1 : 1)) / 2) + units[unit]);
 }
 void notify(const Call& call) {
+  call.environment().note_effect();
   const auto noted = call.environment().notify(call.text(0), call.text(1));
   noted ? call.give("") : call.fail(noted.error().error.message);
 }
@@ -93,6 +94,7 @@ void current_setting(const Call& call) {
   if (call.integer(1) == 0) call.fail("unrecognized configuration parameter \"" + name + "\"");
 }
 void set_config(const Call& call) {
+  call.environment().note_effect();
   const std::string value = call.text(1);
   if (auto set = call.environment().settings->set(call.text(0), value, call.integer(2) != 0); !set) return call.fail(set.error().error.message);
   call.give(value);
@@ -596,19 +598,23 @@ void type_words(const Call& call) {
 std::string lock_name(const Call& call) { return std::to_string(call.integer(0)) + (call.count() > 1 ? "," + std::to_string(call.integer(1)) : ""); }
 template <bool until_commit>
 void lock_now(const Call& call) {
+  if (!until_commit) call.environment().note_effect();  // these are counted
   const auto taken = call.environment().locks->take(lock_name(call), until_commit);
   taken ? call.give(int64_t{*taken}) : call.fail(taken.error().message);
 }
 template <bool until_commit>
 void lock_when_free(const Call& call) {
-  const auto taken = call.environment().locks->wait_for(lock_name(call), until_commit);
+  if (!until_commit) call.environment().note_effect();
+  const auto taken = call.environment().locks->wait_for(lock_name(call), until_commit, call.environment().settings->lock_timeout());
   taken ? call.give("") : call.fail(taken.error().message);
 }
 void unlock(const Call& call) {
+  call.environment().note_effect();
   const auto given = call.environment().locks->give_back(lock_name(call));
   given ? call.give(int64_t{*given}) : call.fail(given.error().message);
 }
 void unlock_all(const Call& call) {
+  call.environment().note_effect();
   const auto given = call.environment().locks->give_all_back();
   given ? call.give("") : call.fail(given.error().message);
 }

@@ -19,9 +19,10 @@ void signal_client(const Call& call, bool ends) {
     if (!may_see(environment, one))
       return call.fail(std::string{"permission denied: must be a member of the role whose "} +
                        (ends ? "process is being terminated" : "query is being canceled"));
+    environment.note_effect();
     return call.give(int64_t{environment.signal(one.process, ends)});
   }
-  call.give(int64_t{0});  // another gateway's clients are that one's
+  call.give(int64_t{0});
 }
 void cancel(const Call& call) { signal_client(call, false); }
 void terminate(const Call& call) { signal_client(call, true); }

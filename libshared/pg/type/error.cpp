@@ -13,7 +13,9 @@ std::string_view sqlstate_of(std::string_view message) {
   static constexpr std::array known{
       Words{"division by zero", "22012"},
       Words{"more than one row returned", "21000"},
+      Words{"canceling statement due to lock timeout", "55P03"},
       Words{"canceling statement", "57014"},
+      Words{"deadlock detected", "40P01"},
       Words{"invalid value for parameter", "22023"},
       Words{"field value out of range", "22008"},
       Words{"date out of range", "22008"},

@@ -120,6 +120,24 @@ Result<void> Draft::alter(const AlterTable& wanted) {
   return {};
 }
 
+Result<void> Draft::rebase(std::shared_ptr<const Schema> base) {
+  std::vector<std::shared_ptr<const Schema>> all = undo_;
+  all.push_back(schema_);
+  for (auto& one : all) {
+    if (one == nullptr) continue;
+    auto merged = merge(*base_, difference(*base_, *one), *base);
+    if (!merged) return std::unexpected(merged.error());
+    merged->next_id = one->next_id;  // ids come from its own blocks
+    one = sealed(*std::move(merged));
+  }
+  schema_ = std::move(all.back());
+  all.pop_back();
+  undo_ = std::move(all);
+  base_ = std::move(base);
+  shadow_.reset();
+  return {};
+}
+
 void Draft::undo_to(Mark mark) {
   DDB_ASSERT(mark <= undo_.size());
   if (mark == undo_.size()) return;

@@ -32,9 +32,13 @@ class Draft {
   /// The same of a change that SQLite does not know.
   Result<void> alter(const AlterTable& wanted);
 
+  /// SC13: its changes, and its marks, become changes of this newer schema. On an error nothing has changed. conflict: as merge().
+  Result<void> rebase(std::shared_ptr<const Schema> base);
+
   const std::shared_ptr<const Schema>& schema() const { return schema_; }
   bool changes() const { return !difference(*base_, *schema_).empty(); }
   const Schema& base() const { return *base_; }
+  const std::shared_ptr<const Schema>& shared_base() const { return base_; }
   /// A table that the transaction has made: nobody else reads or writes it.
   bool owns(uint64_t table) const { return ticket_.owns(table); }
 

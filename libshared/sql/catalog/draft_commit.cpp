@@ -68,7 +68,9 @@ Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool pl
   const Turn turn{changing_, options_};
   std::map<IndexRef, uint64_t> closed;
   Result<void> done;
+  Place place;
   for (int attempt = 0; done && attempt < draft_attempts_max; ++attempt) {
+    place = queue_after(attempt);
     done = close_dropped(draft, closed);
     const auto doubted = done ? doubt_dropped(draft.base(), *draft.schema()) : std::unexpected(done.error());
     const auto committed = doubted ? try_commit(draft, rows, placed) : std::unexpected(doubted.error());

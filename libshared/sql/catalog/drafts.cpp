@@ -7,6 +7,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/named_txn.hpp"
 
 namespace ddb::sql {
@@ -64,6 +65,7 @@ Result<StoredSchema> Drafts::newest_in_turn() {
 }
 
 Result<IdBlock> Drafts::reserve(DraftTicket& ticket, uint64_t count) {
+  const auto turn = queue_for_schema(kv_);
   for (int attempt = 0; attempt < ticket_attempts_max; ++attempt) {
     if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
     const auto before = newest_in_turn();

@@ -111,11 +111,15 @@ class NamedKv::Txn final : public env::KvTxn {
     return txn_->get_columns(keys, select);
   }
   Result<std::optional<Bytes>> get_for_update(const Bytes& key) override { return txn_->get_for_update(key); }
-  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::LockMode mode) override { return txn_->lock(keys, mode); }
+  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override { return txn_->lock(keys, mode); }
   void lock_timeout(std::optional<Duration> most) override { txn_->lock_timeout(most); }
   Result<env::ScanPage> scan(const env::ScanRequest& request) override { return txn_->scan(request); }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
+  env::LockMark lock_mark() const override { return txn_->lock_mark(); }
+  void unlock_since(env::LockMark mark) override { txn_->unlock_since(mark); }
+  env::HeldLocks pass_locks() override { return txn_->pass_locks(); }
+  void read_anew() override { txn_->read_anew(); }
   void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
   void leave(const env::KeySpan& rest) override { txn_->leave(rest); }
   void trace(std::vector<env::ReadTrace>* to) override { txn_->trace(to); }

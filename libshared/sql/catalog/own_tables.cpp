@@ -79,7 +79,7 @@ Result<std::optional<Bytes>> OwnTables::get_for_update(const Bytes& key) {
 }
 
 /// All of one table.
-Result<std::vector<std::optional<Bytes>>> OwnTables::lock(std::span<const Bytes> keys, env::LockMode mode) {
+Result<std::vector<std::optional<Bytes>>> OwnTables::lock(std::span<const Bytes> keys, env::Lock mode) {
   for (const Bytes& key : keys) touch(key);
   return !keys.empty() && owns(keys.front()) ? get(keys) : shared_.lock(keys, mode);
 }

@@ -47,7 +47,7 @@ class OwnTables final : public env::KvTxn {
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) override;
   Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& select) override;
   Result<std::optional<Bytes>> get_for_update(const Bytes& key) override;
-  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::LockMode mode) override;
+  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override;
   void lock_timeout(std::optional<Duration> most) override { shared_.lock_timeout(most); }
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;

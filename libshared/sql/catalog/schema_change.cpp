@@ -4,6 +4,7 @@
 #include <map>
 
 #include "sql/catalog/backfill.hpp"
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/past.hpp"
 #include "sql/catalog/sides.hpp"
@@ -134,11 +135,19 @@ Result<void> SchemaChanger::forget_bridges() {
   });
 }
 
+SchemaChanger::Place SchemaChanger::queue_after(int attempts) {
+  Place place = place_.lock();
+  if (!place && attempts > 0) place_ = place = queue_for_schema(kv_);
+  return place;
+}
+
 // A statement on the shadow.
 
 Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl) {
   if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
+  Place place;
   for (int attempts = 0; attempts < change_attempts_max; ++attempts) {
+    place = queue_after(attempts);
     auto attempt = try_run(ddl);
     if (!attempt) return std::unexpected(attempt.error());
     if (*attempt) return std::move(**attempt);
@@ -278,7 +287,9 @@ Result<void> SchemaChanger::stamp(const Schema& before, Schema& after) {
 
 /// A change that the shadow did not make, and that it learns of by being opened anew.
 Result<void> SchemaChanger::publish(const std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>& edit) {
+  Place place;
   for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
+    place = queue_after(attempt);
     const auto before = drafts_.settled();
     if (!before) return std::unexpected(before.error());
     Schema after = before->schema;
@@ -314,7 +325,9 @@ Table* edited(Schema& schema, uint64_t id, const std::function<bool(Table&, uint
 }  // namespace
 
 Result<void> SchemaChanger::alter(uint64_t id, const Edit& edit, const std::vector<env::KeySpan>& dropped) {
+  Place place;
   for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
+    place = queue_after(attempt);
     const auto before = drafts_.settled();
     if (!before) return std::unexpected(before.error());
     Schema after = before->schema;

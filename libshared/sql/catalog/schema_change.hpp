@@ -89,6 +89,10 @@ class SchemaChanger {
     bool changes() const { return after.version != before.schema.version; }
   };
 
+  /// SC14: the place in the queue of a change that has lost `attempts` times; nullptr: it needs none yet. Steps within it share that place.
+  using Place = std::shared_ptr<env::KvTxn>;
+  Place queue_after(int attempts);
+
   Result<Attempt> run(std::string_view ddl);
   Result<std::optional<Attempt>> try_run(std::string_view ddl);
   Result<std::optional<Attempt>> run_on_shadow(std::string_view ddl, StoredSchema before);
@@ -157,6 +161,7 @@ class SchemaChanger {
   const CatalogOptions& options_;
   std::atomic<bool> changing_ = false;     // guards what follows but shadow_
   std::atomic<bool> shadow_busy_ = false;  // guards shadow_
+  std::weak_ptr<env::KvTxn> place_;
   std::unique_ptr<ShadowCatalog> shadow_;
   std::unique_ptr<ShadowCatalog> migrated_shadow_;  // of the schema after an open migration
 };

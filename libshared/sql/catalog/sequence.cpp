@@ -153,17 +153,38 @@ SequenceFunctions::SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& re
   add("setval", 3, Calls::set);
 }
 
+Result<int64_t> DrawnNumbers::draw(uint64_t table, const std::function<Result<int64_t>()>& fresh) {
+  constexpr size_t recorded_max = 10'000;  // of one table
+  if (!records_) return fresh();
+  Tape& tape = tapes_[table];
+  if (tape.given < tape.numbers.size()) return tape.numbers[tape.given++];
+  auto number = fresh();
+  if (number && tape.numbers.size() < recorded_max) tape.numbers.push_back(*number), ++tape.given;
+  return number;
+}
+
+void DrawnNumbers::record(bool on) {
+  records_ = on;
+  tapes_.clear();
+}
+
+void DrawnNumbers::rewind(bool same) {
+  if (!same) tapes_.clear();
+  for (auto& [table, tape] : tapes_) tape.given = 0;
+}
+
 Result<int64_t> SequenceFunctions::next(std::string_view name) {
   const auto found = find_sequence(*schema_, name);
   if (!found) return no_sequence(name);
   if (const auto may = may_ && !found->sequence.owned ? may_(*found->table, Use::draw) : Result<void>{}; !may) return std::unexpected(may.error());
   const uint64_t id = found->table->id;
-  const auto number = repeated_.next([&]() -> Result<int64_t> {
+  const auto fresh = [&]() -> Result<int64_t> {
     const auto drawn = ids_.next(id, found->sequence.course());
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
     return fail(Code::failed, "reached maximum value of sequence \"" + found->table->name + "\" (" + std::to_string(found->sequence.max) + ")");
-  });
+  };
+  const auto number = repeated_.next([&] { return drawn_.draw(id, fresh); });
   if (!number) return number;
   drawn_.note(id, *number);
   return found->sequence.value(*number);
@@ -204,6 +225,7 @@ Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, boo
   }
   const uint64_t number = sequence.number(value);
   if (auto done = ids_.set(found->table->id, called ? number + sequence.course().step : number); !done) return std::unexpected(done.error());
+  ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));
   return value;
 }

@@ -61,6 +61,23 @@ struct DrawnNumbers {
     by_table.insert_or_assign(table, number);
     last = table;
   }
+
+  /// K13: a transaction that is repeated gets the numbers that it got before, because its client may have seen them. `fresh` gives others.
+  Result<int64_t> draw(uint64_t table, const std::function<Result<int64_t>()>& fresh);
+  /// A transaction begins that may be repeated, or it ends.
+  void record(bool on);
+  /// It is repeated: with the same numbers, or else with fresh ones.
+  void rewind(bool same);
+
+  uint64_t sets = 0;  // calls of setval()
+
+ private:
+  struct Tape {
+    std::vector<int64_t> numbers;
+    size_t given = 0;
+  };
+  std::map<uint64_t, Tape> tapes_;  // by table
+  bool records_ = false;
 };
 
 /// nextval(), currval(), lastval() and setval() of one connection.

@@ -74,6 +74,7 @@ std::string_view state_of_message(std::string_view message) {
 
 std::string_view sqlstate(const Error& error, int sqlite_code) {
   if (proto::time_to_come_back(error)) return "53000";
+  if (error.code == Code::try_again && error.message.starts_with("too many transactions wait")) return "53300";
   if (error.code != Code::failed) return state_of_code(error.code);
   switch (sqlite_code & 0xff) {
     case SQLITE_CONSTRAINT: return state_of_constraint(sqlite_code);

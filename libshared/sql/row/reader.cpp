@@ -1,6 +1,7 @@
 #include "sql/row/reader.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace ddb::sql {
@@ -8,7 +9,8 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t prefetched_bytes_max = 16u << 20;
-constexpr size_t locked_max = 10'000;  // rows of a transaction; beyond, P3 decides
+constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
+constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
 
 /// What the page covers of the span it was asked for.
 env::KeySpan covered(const env::ScanRequest& request, const env::ScanPage& page) {
@@ -100,13 +102,33 @@ Result<std::optional<Bytes>> Reader::get_locked(const Bytes& key, env::LockMode 
   ++requests_;
   if (mode == env::LockMode::no_key_update) {
     auto value = txn_.get_for_update(key);
-    if (value) note_locked(key, mode);
+    if (value && *value) note_locked(key, mode);
     return value;
   }
   auto values = txn_.lock({&key, 1}, mode);
   if (!values) return std::unexpected(std::move(values.error()));
-  note_locked(key, mode);
+  if (values->front()) note_locked(key, mode);
   return std::move(values->front());
+}
+
+Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Bytes> keys, env::Lock how) {
+  std::vector<Bytes> others;
+  std::ranges::copy_if(keys, std::back_inserter(others), [&](const Bytes& key) { return own_.find(key) == nullptr; });
+  if (others.empty() || claimed_ + others.size() > claimed_max) return get(keys);
+  std::ranges::sort(others);
+  others.erase(std::ranges::unique(others).begin(), others.end());
+  claimed_ += others.size();
+  ++requests_;
+  const auto locked = txn_.lock(others, how);
+  if (!locked) return std::unexpected(locked.error());
+  std::vector<std::optional<Bytes>> values;
+  for (const Bytes& key : keys) {
+    const auto* own = own_.find(key);
+    saw_own_ = saw_own_ || own != nullptr;
+    if (own == nullptr) values.push_back((*locked)[static_cast<size_t>(std::ranges::lower_bound(others, key) - others.begin())]);
+    else values.push_back(own->kind == env::WriteKind::erase ? std::nullopt : std::optional{own->value});
+  }
+  return values;
 }
 
 void Reader::note_locked(const Bytes& key, env::LockMode mode) {

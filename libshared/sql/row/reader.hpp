@@ -25,9 +25,16 @@ class Reader {
   Result<std::optional<Bytes>> get(const Bytes& key);
   /// Locks the row, as one that is about to be changed (K5).
   Result<std::optional<Bytes>> get_locked(const Bytes& key, env::LockMode mode = env::LockMode::no_key_update);
+  /// The same of keys that an INSERT has to look at, all of one table. After many thousands they are only read.
+  Result<std::vector<std::optional<Bytes>>> get_locked(std::span<const Bytes> keys, env::Lock how);
   /// Locks rows that a statement has come to; of many thousands only the first (K5). Where one of them has changed since they were read, what
   /// the statement has read is looked at again: conflict, if it would be otherwise by now (K6).
   Result<void> lock(std::span<const Bytes> keys, env::LockMode mode);
+  /// Some of its locks were given back.
+  void forget_locks() {
+    locked_.clear();
+    drop_prefetched();
+  }
   /// They are to be as they were read when the transaction commits: as env::KvTxn::keep().
   void keep(std::span<const Bytes> keys, bool alone);
   /// From now on, what is read by its key is only referred to: it is enough that it stays there (P12).
@@ -68,6 +75,7 @@ class Reader {
   void note_locked(const Bytes& key, env::LockMode mode);
 
   std::map<Bytes, env::LockMode, std::less<>> locked_;  // the statement may not want that row in the end
+  size_t claimed_ = 0;  // keys
   bool refers_ = false;
   bool keeps_rows_ = false;
   bool saw_own_ = false;

@@ -442,7 +442,7 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
     if (auto told = row_ids_.observe(stage.table->id, *stage.brought, stage.table->autoincrement); !told) return std::unexpected(told.error());
     stage.brought.reset();
   }
-  const auto drawn = row_ids_.next(stage.table->id, stage.table->autoincrement);
+  const auto drawn = numbers_.draw(stage.table->id, [&] { return row_ids_.next(stage.table->id, stage.table->autoincrement); });
   if (!drawn) return drawn;
   stage.drawn = stage.sole = *drawn;
   numbers_.note(stage.table->id, *drawn);
@@ -505,19 +505,16 @@ Result<void> Stages::resolve_claims() {
   return look_up(std::exchange(claimed_, {}));
 }
 
-/// K5: an UPSERT is going to write the row, there or not.
-Result<std::vector<std::optional<Bytes>>> Stages::get_for_update(const Bytes& key) {
-  auto value = reader_->get_locked(key);
-  if (!value) return std::unexpected(std::move(value.error()));
-  return std::vector{*std::move(value)};
+/// K5: an UPSERT is going to write the row, there or not. Outside a transaction several keys are left to the commit (K8).
+Result<std::vector<std::optional<Bytes>>> Stages::get_claimed(std::span<const Bytes> keys, env::LockMode absent) {
+  return keys.size() == 1 || locks_claims_ ? reader_->get_locked(keys, {claim_lock_, absent}) : reader_->get(keys);
 }
 
 Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims) {
   if (claims.empty()) return {};
   std::vector<Bytes> keys;
   for (const auto& [stage, entry] : claims) keys.push_back(entry.key);
-  const bool one_row = claims.size() == 1 && claims.front().second.index == nullptr;
-  const auto values = one_row ? get_for_update(keys.front()) : reader_->get(keys);
+  const auto values = get_claimed(keys, env::LockMode::update);
   if (!values) return std::unexpected(values.error());
   std::vector<std::pair<Stage*, Bytes>> holders;  // rows that hold a unique entry
   for (size_t i = 0; i < claims.size(); ++i) {
@@ -537,7 +534,7 @@ Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& c
   if (holders.empty()) return {};
   keys.clear();
   for (const auto& [stage, key] : holders) keys.push_back(key);
-  const auto rows = reader_->get(keys);
+  const auto rows = get_claimed(keys, env::LockMode::none);
   if (!rows) return std::unexpected(rows.error());
   for (size_t i = 0; i < holders.size(); ++i) {
     const auto& [stage, key] = holders[i];

@@ -83,6 +83,8 @@ class Stages {
   void begin_row(bool alone);
   /// The rows that a load finds from now on are to be changed, and locked so (K5); none: they are not.
   void lock_found(env::LockMode mode) { found_lock_ = mode; }
+  /// How rows are locked that are in the way of an INSERT with a conflict clause. `several`: even if there is more than one key to look up.
+  void lock_claims(env::LockMode mode, bool several) { claim_lock_ = mode, locks_claims_ = several; }
   /// Locks those that it has found. Errors: as Reader::lock().
   Result<void> lock_now();
   /// Of the rows that a load finds from now on, so many are paged in, and the others noted.
@@ -126,7 +128,7 @@ class Stages {
   void note(BytesView key);
   Result<int64_t> draw_rowid(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
-  Result<std::vector<std::optional<Bytes>>> get_for_update(const Bytes& key);
+  Result<std::vector<std::optional<Bytes>>> get_claimed(std::span<const Bytes> keys, env::LockMode absent);
   Result<void> look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims);
   void on_change(int operation, const char* stage_name, int64_t old_rowid, int64_t new_rowid);  // ST1
   Result<void> write_change(Stage& stage, const RowView* before, const RowView* after);
@@ -164,6 +166,8 @@ class Stages {
   bool foreign_keys_on_ = false;
   size_t paged_bytes_ = 0;
   env::LockMode found_lock_ = env::LockMode::none;
+  env::LockMode claim_lock_ = env::LockMode::no_key_update;
+  bool locks_claims_ = false;
   std::vector<Bytes> found_;                           // to be locked
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/doubt.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/named_txn.hpp"
@@ -43,14 +44,16 @@ constexpr size_t placed_bytes = 2 << 20;  // of own tables' rows: worth a reques
 
 }  // namespace
 
-Result<void> LazyTxn::begin() {
+Result<void> LazyTxn::begin(env::HeldLocks locks) {
   if (txn_) return {};
   auto txn = kv_.begin({.read_ts = as_of_.at,
                         .isolation = isolation_,
                         .lease = &lease_,
                         .newest = as_of_.newest,
                         .session = limits_.session,
-                        .interrupted = &limits_.interrupted});
+                        .interrupted = &limits_.interrupted,
+                        .waiting = &limits_.waiting,
+                        .locks = std::move(locks)});
   if (!txn) return std::unexpected(txn.error());
   txn_ = *std::move(txn);
   txn_->trace(trace_);
@@ -94,7 +97,7 @@ Result<std::optional<Bytes>> LazyTxn::get_for_update(const Bytes& key) {
   return vouched(txn_->get_for_update(key));
 }
 
-Result<std::vector<std::optional<Bytes>>> LazyTxn::lock(std::span<const Bytes> keys, env::LockMode mode) {
+Result<std::vector<std::optional<Bytes>>> LazyTxn::lock(std::span<const Bytes> keys, env::Lock mode) {
   if (auto begun = begin(); !begun) return std::unexpected(begun.error());
   txn_->lock_timeout(limits_.timeout);
   return vouched(txn_->lock(keys, mode));
@@ -139,6 +142,25 @@ void Transaction::next_statement(bool again) {
   reader_.forget_own();
   buffer_.read_by(&txn_);
   txn_.next_statement(again);
+}
+
+void Transaction::unlock_since_savepoint() {
+  txn_.unlock_since(savepoints_.empty() ? env::LockMark{} : savepoints_.back().locks);
+  reader_.forget_locks();
+}
+
+/// Not through reads_: it has not touched the table by this, so the table may be another after the wait.
+Result<void> Transaction::lock_definition(uint64_t object) {
+  const bool has_read = txn_.begun();
+  const Bytes key = definition_key(object);
+  if (auto locked = txn_.lock({&key, 1}, definition_lock(env::LockMode::update)); !locked) return std::unexpected(locked.error());
+  if (!has_read) read_anew();
+  return {};
+}
+
+void Transaction::read_anew() {
+  reader_.drop_prefetched();
+  txn_.read_anew();
 }
 
 void Transaction::start_over(SchemaPin pin) {
@@ -251,7 +273,7 @@ Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inse
   if (keys.empty()) return {};
   const bool locks = inserts && locked_absent_ + keys.size() <= locked_absent_max;
   if (locks) locked_absent_ += keys.size();
-  const auto values = locks ? reads_.lock(keys, env::LockMode::update) : reads_.get(keys);
+  const auto values = locks ? reads_.lock(keys, {env::LockMode::key_share, env::LockMode::update}) : reads_.get(keys);
   if (!values) return std::unexpected(values.error());
   for (size_t i = 0; i < keys.size(); ++i) {
     if ((*values)[i]) return fail(Code::exists, "the key exists", {}, keys[i]);
@@ -297,6 +319,7 @@ std::optional<size_t> Transaction::roll_back_to(std::string_view name) {
   if (found == savepoints_.end()) return std::nullopt;
   buffer_.undo_to(found->mark);
   savepoints_.erase(found + 1, savepoints_.end());
+  unlock_since_savepoint();
   return savepoints_.back().definitions;
 }
 

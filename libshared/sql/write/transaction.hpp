@@ -18,11 +18,12 @@
 
 namespace ddb::sql {
 
-/// How a session waits for others' locks, as env::KvTxn says. Only `interrupted` is another thread's matter.
+/// How a session waits for others' locks, as env::KvTxn says. Only `interrupted` and `waiting` are another thread's matter.
 struct LockLimits {
   uint64_t session = 0;
   std::optional<Duration> timeout{};
   std::atomic<bool> interrupted = false;
+  mutable std::atomic<bool> waiting = false;
 };
 
 /// A transaction that begins with its first request: what reads nothing and writes nothing asks nobody.
@@ -41,7 +42,7 @@ class LazyTxn final : public env::KvTxn {
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) override;
   Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& select) override;
   Result<std::optional<Bytes>> get_for_update(const Bytes& key) override;
-  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::LockMode mode) override;
+  Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override;
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;
   void validate_reads(bool on) override;
@@ -49,14 +50,23 @@ class LazyTxn final : public env::KvTxn {
   void keep(std::span<const Bytes> keys, bool alone) override {
     if (txn_) txn_->keep(keys, alone);
   }
+  env::LockMark lock_mark() const override { return txn_ ? txn_->lock_mark() : env::LockMark{}; }
+  void unlock_since(env::LockMark mark) override {
+    if (txn_) txn_->unlock_since(mark);
+  }
+  env::HeldLocks pass_locks() override { return txn_ ? txn_->pass_locks() : env::HeldLocks{}; }
+  void read_anew() override {
+    if (txn_) txn_->read_anew();
+  }
   void leave(const env::KeySpan& rest) override;
   void trace(std::vector<env::ReadTrace>* to) override;
   Result<Timestamp> commit(std::vector<env::Write> writes) override;
   /// Its commit waits for nobody's locks: conflict.
   void wait_no_more() { waits_ = false; }
+  /// Now, if it has not yet, and with these locks.
+  Result<void> begin(env::HeldLocks locks = {});
 
  private:
-  Result<void> begin();
   template <class T>
   Result<T> vouched(Result<T> answer);
 
@@ -144,6 +154,16 @@ class Transaction {
   /// As env::KvTxn. Between statements, or at the end of one.
   void validate_reads(bool on);
   void next_statement(bool again);
+  /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.
+  env::HeldLocks pass_locks() { return txn_.pass_locks(); }
+  Result<void> take_locks(env::HeldLocks locks) { return txn_.begin(std::move(locks)); }
+  bool has_locks() const { return txn_.lock_mark().locked > 0; }
+  /// K7: unlocks what it has locked since the newest savepoint, or all.
+  void unlock_since_savepoint();
+  /// SC13: waits until no other transaction changes the definition of this table or view, and keeps others from it.
+  Result<void> lock_definition(uint64_t object);
+  /// As env::KvTxn. Between statements.
+  void read_anew();
   WriteBuffer& buffer() { return buffer_; }
   Reader& reader() { return reader_; }
   void trace(std::vector<env::ReadTrace>* to) { txn_.trace(to); }
@@ -157,7 +177,7 @@ class Transaction {
 
   /// `definitions`: of the draft (Draft::mark).
   void add_savepoint(std::string name, size_t definitions) {
-    savepoints_.push_back({std::move(name), buffer_.mark(), definitions});
+    savepoints_.push_back({std::move(name), buffer_.mark(), definitions, txn_.lock_mark()});
   }
   /// The newest savepoint of that name becomes the newest of all. Its `definitions`; nullopt: there is none.
   std::optional<size_t> roll_back_to(std::string_view name);
@@ -174,6 +194,7 @@ class Transaction {
     std::string name;
     WriteBuffer::Mark mark;
     size_t definitions;
+    env::LockMark locks;
   };
   Result<void> enter_commit();
   Result<bool> vouch();

@@ -177,9 +177,13 @@ TEST_CASE("K8: who inserts a key that is there waits for whoever may be about to
   DataGroup group;
   group.commit_now({DataGroup::put("k", "1")});
   const Timestamp holder = group.next_timestamp();
-  group.ask<proto::ReadReply>(update(holder, "k"));
+  proto::ReadRequest lock = update(holder, "k");
+  group.ask<proto::ReadReply>(lock);
   auto insert = group.txn({DataGroup::insert("k", "2")});
   insert.minds_locks = true;
+  CHECK(group.ask<Error>(insert).code == Code::exists);  // an UPDATE leaves it there
+  lock.lock = env::LockMode::update;
+  group.ask<proto::ReadReply>(lock);
   CHECK(group.ask<proto::GiveWay>(insert).blockers == std::vector{holder});
   group.ask<proto::CommitReply>(proto::CommitRequest{{holder, group.next_timestamp()}, holder, {DataGroup::erase("k")}, {}});
   CHECK(group.ask<Error>(insert).code == Code::conflict);  // it has changed since
@@ -266,12 +270,14 @@ TEST_CASE("K11: a full queue is answered try_again, a long wait by those who hol
   CHECK(group.answer<proto::GiveWay>(waiting).blockers == std::vector{holder});
 }
 
+using Heir = replica::Machine::Heir;
+
 TEST_CASE("K12: whoever leads next knows who has locked what, and so does the right half of a split") {
   DataGroup group;
   const Timestamp holder = group.next_timestamp();
   group.ask<proto::ReadReply>(update(holder, "k"));
   SUBCASE("a successor") {
-    const auto bequest = group.machine().bequest(false);
+    const auto bequest = group.machine().bequest(Heir::successor);
     REQUIRE(bequest);
     group.members[1].machine->told(ReplicaId{1}, *bequest);
     SUBCASE("at once") {
@@ -291,12 +297,12 @@ TEST_CASE("K12: whoever leads next knows who has locked what, and so does the ri
   SUBCASE("the right half") {
     group.ask<proto::ReadReply>(update(holder, "b"));
     group.ask<proto::SplitReply>(proto::SplitRequest{"g", RangeId{8}});
-    const auto bequest = group.machine().bequest(true);
+    const auto bequest = group.machine().bequest(Heir::right_half);
     REQUIRE(bequest);
     const auto& locks = std::get<proto::LockTable>(*bequest).locks;
     REQUIRE(locks.size() == 1);
     CHECK(locks.front().key == "k");
-    CHECK_FALSE(group.machine().bequest(true));
+    CHECK_FALSE(group.machine().bequest(Heir::right_half));
   }
 }
 
@@ -319,4 +325,82 @@ TEST_CASE("K10: to lose a lock is safe: who goes on without it meets the conflic
   group.ask<proto::CommitReply>(increment(group, second, fresh));
   CHECK(group.ask<Error>(increment(group, first, stale)).code == Code::conflict);
   CHECK(group.value("k") == "1");
+}
+
+namespace {
+
+proto::ReadRequest locking(Timestamp id, env::LockMode of_row, env::LockMode of_absent) {
+  proto::ReadRequest request = update(id, "k");
+  request.lock = of_row;
+  request.absent_lock = of_absent;
+  return request;
+}
+proto::ReadRequest insert(Timestamp id) { return locking(id, env::LockMode::key_share, env::LockMode::update); }
+proto::ReadRequest update_row(Timestamp id) { return locking(id, env::LockMode::no_key_update, env::LockMode::none); }
+
+std::vector<proto::RowLock> listed(DataGroup& group, bool awaited = false) {
+  return group.ask<proto::ListLocksReply>(proto::ListLocksRequest{env::point_span("k"), 100, awaited}).locks;
+}
+
+}  // namespace
+
+TEST_CASE("K5: only an INSERT locks a key without a row, and one that finds a row shares it") {
+  DataGroup group;
+  group.ask<proto::ReadReply>(update_row(group.next_timestamp()));
+  CHECK(listed(group).empty());
+  SUBCASE("no row") {
+    group.ask<proto::ReadReply>(insert(group.next_timestamp()));
+    CHECK_FALSE(group.ask<proto::ReadReply>(update_row(group.next_timestamp())).values[0]);
+    CHECK(listed(group, true).empty());
+    const uint64_t second = group.send(insert(group.next_timestamp()));
+    group.settle();
+    CHECK_FALSE(group.answered(second));
+    CHECK(listed(group, true).size() == 2);
+  }
+  SUBCASE("a row") {
+    group.commit_now({DataGroup::put("k", "1")});
+    group.ask<proto::ReadReply>(update_row(group.next_timestamp()));
+    CHECK(group.ask<proto::ReadReply>(insert(group.next_timestamp())).values[0] == "1");
+  }
+}
+
+TEST_CASE("K6: a row that comes or goes during the wait decides the lock") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("k", "1")});
+  const Timestamp deleter = group.next_timestamp();
+  group.ask<proto::ReadReply>(locking(deleter, env::LockMode::update, env::LockMode::none));
+  const uint64_t waiting = group.send(insert(group.next_timestamp()));
+  group.settle();
+  group.ask<proto::CommitReply>(proto::CommitRequest{{deleter, group.next_timestamp()}, deleter, {{env::WriteKind::erase, "k", ""}}, {}});
+  CHECK_FALSE(group.answer<proto::ReadReply>(waiting).values[0]);
+  const auto locks = listed(group);
+  REQUIRE(locks.size() == 1);
+  CHECK(locks.front().mode == env::LockMode::update);
+}
+
+TEST_CASE("K9: those who wait for a row do not keep out the commit of its holder") {
+  range::DataOptions options;
+  options.requests_max = 4;
+  DataGroup group{options};
+  const Timestamp holder = group.next_timestamp();
+  const auto read = group.ask<proto::ReadReply>(update(holder, "k"));
+  std::vector<uint64_t> waiting;
+  for (int i = 0; i < 20; ++i) {
+    waiting.push_back(group.send(update(group.next_timestamp(), "k")));
+    group.settle();
+  }
+  CHECK_FALSE(group.answered(waiting.back()));
+  group.ask<proto::CommitReply>(increment(group, holder, read));
+  CHECK(group.answer<proto::ReadReply>(waiting.front()).values[0] == "1");
+}
+
+TEST_CASE("K12: a successor does not keep the locks of a transaction that committed during the hand-over") {
+  DataGroup group;
+  const Timestamp holder = group.next_timestamp();
+  const auto read = group.ask<proto::ReadReply>(update(holder, "k"));
+  group.members[1].machine->told(ReplicaId{1}, *group.machine().bequest(Heir::successor));
+  group.ask<proto::CommitReply>(increment(group, holder, read));
+  group.elect(1);
+  group.give();
+  CHECK(group.ask<proto::ReadReply>(update(group.next_timestamp(), "k")).values[0] == "1");
 }

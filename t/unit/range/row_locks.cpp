@@ -256,3 +256,24 @@ TEST_CASE("K5, K9: whatever happens, no two exclude each other, and nobody waits
     CHECK(waiting.empty());
   }
 }
+
+TEST_CASE("bounded: ten thousand wait for one row and get it in order, beside a million locks") {
+  range::RowLocks locks{{}};
+  const auto wish = [](uint64_t id) {
+    return range::RowLocks::Wish{.id = Timestamp{id}, .mode = env::LockMode::update, .from = {}};
+  };
+  using Answer = range::RowLocks::Answer;
+  constexpr uint64_t crowd = 10'000;
+  size_t waiting = 0;
+  for (uint64_t id = 1; id <= crowd; ++id) waiting += locks.lock("hot", wish(id), id, {}) == Answer::waits ? 1 : 0;
+  CHECK(waiting == crowd - 1);
+  CHECK(locks.waiters() == waiting);
+  CHECK(locks.lock("hot", wish(crowd + 1), crowd + 1, {}) == Answer::full);
+  for (uint64_t i = 0; i < 1'000'000; ++i) (void)locks.lock(std::to_string(i), wish(2 * crowd + i / 1000), 0, {});
+  CHECK(locks.lock("1", wish(crowd + 1), 0, {}) == Answer::busy);
+  CHECK(locks.lock("999999", wish(crowd + 1), 0, {}) == Answer::locked);  // beyond the limit nobody has it
+  size_t in_order = 0;
+  for (uint64_t id = 1; id < crowd; ++id) in_order += locks.leave(Timestamp{id}, {}).granted == std::vector{id + 1} ? 1 : 0;
+  CHECK(in_order == crowd - 1);
+  CHECK(locks.waiters() == 0);
+}

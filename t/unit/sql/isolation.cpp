@@ -178,3 +178,41 @@ TEST_CASE("P12: under snapshot isolation two may rely on what the other changes,
     CHECK(run(*one, "PRAGMA transaction_isolation") == "snapshot\n");
   }
 }
+
+TEST_CASE("K13: a serializable transaction is repeated if its client would be shown the same, and only then") {
+  Database database;
+  const auto one = database.session(), other = database.session();
+  script(*one,
+         "CREATE TABLE stock(id INTEGER PRIMARY KEY, n INT, place); INSERT INTO stock VALUES(1, 10, 1);"
+         "CREATE TABLE note(id INTEGER PRIMARY KEY AUTOINCREMENT, text TEXT); BEGIN;");
+  CHECK(run(*one, "SELECT place FROM stock WHERE id = 1") == "1\n");
+  CHECK(run(*one, "INSERT INTO note (text) VALUES ('x') RETURNING id") == "1\n");
+  run(*one, "UPDATE stock SET n = n + 1 WHERE id = 1");
+  bool repeated = false;
+  std::string change = "UPDATE stock SET n = 50";
+  SUBCASE("another column has changed") { repeated = true; }
+  SUBCASE("the value has") { change += ", place = 2"; }
+  SUBCASE("only its type has") { change += ", place = 1.0"; }
+  SUBCASE("a query that had no rows has one") { CHECK(run(*one, "SELECT 1 FROM stock WHERE n > 40").empty()); }
+  SUBCASE("it was shown too much to compare") { run(*one, "SELECT zeroblob(2000000)"); }
+  SUBCASE("it has done something outside of SQL") { one->note_effect(); }
+  SUBCASE("it has set a sequence") { CHECK(run(*one, "SELECT setval('note_id_seq', 9)") == "9\n"); }
+  run(*other, change);
+  if (repeated) CHECK(run(*one, "COMMIT").empty());
+  else CHECK(error_of(*one, "COMMIT").sqlstate == "40001");
+  CHECK(run(*other, "SELECT n, (SELECT group_concat(id) FROM note) FROM stock") == (repeated ? "51|1\n" : "50|\n"));
+}
+
+TEST_CASE("SC13: a definition continues from the table that others have changed since its transaction began") {
+  Database database;
+  const auto one = database.session(), other = database.session();
+  script(
+      *one,
+      "CREATE TABLE t(id INTEGER PRIMARY KEY); INSERT INTO t VALUES(1); CREATE TABLE log(n); BEGIN; INSERT INTO log VALUES(1);");
+  SUBCASE("it has only written another table") {}
+  SUBCASE("it has definitions") { script(*one, "CREATE TABLE own(x); INSERT INTO own VALUES(1); ALTER TABLE log ADD COLUMN m;"); }
+  SUBCASE("it has read the table, and would be shown the same") { CHECK(run(*one, "SELECT id FROM t") == "1\n"); }
+  script(*other, "ALTER TABLE t ADD COLUMN a DEFAULT 2;");
+  script(*one, "ALTER TABLE t ADD COLUMN b DEFAULT 3; COMMIT;");
+  CHECK(run(*other, "SELECT t.*, n FROM t, log") == "1|2|3|1\n");
+}

@@ -140,7 +140,8 @@ class MemoryKv final : public env::Kv {
     }
 
     /// Nobody waits here: a lock that others have is lost to them, unless the caller asks whether it is busy.
-    Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::LockMode mode) override {
+    Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock how) override {
+      const env::LockMode mode = std::max(how.mode, how.absent);
       {
         const std::lock_guard lock{kv_.mutex_};
         for (const Bytes& key : keys) {
@@ -155,6 +156,11 @@ class MemoryKv final : public env::Kv {
       return get(keys);
     }
     void lock_timeout(std::optional<Duration> most) override { most_ = most; }
+    void read_anew() override {
+      const std::lock_guard lock{kv_.mutex_};
+      const auto changed = [&](const Read& read) { return kv_.newer_than(read.span, read.at); };
+      if (!given_ && std::ranges::none_of(read_spans_, changed)) read_ts_ = Timestamp{kv_.clock_};  // else its commit fails
+    }
     ~Txn() override {
       const std::lock_guard lock{kv_.mutex_};
       for (auto& [key, held] : kv_.locked_) held.erase(this);

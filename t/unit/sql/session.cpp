@@ -480,8 +480,12 @@ TEST_CASE("a table that changes under an open transaction restarts it") {
   CHECK(run(*session, "SELECT count(*) FROM t") == "0\n");
   run(*session, "INSERT INTO t VALUES(1, 'x')");
   CHECK(run(*other, "CREATE INDEX i ON t(b)") == "");
-  CHECK(error_of(*session, "COMMIT").sqlstate == "40001");
-  CHECK(run(*session, "INSERT INTO t VALUES(1, 'x')") == "");
+  SUBCASE("unseen") { CHECK(run(*session, "COMMIT") == ""); }
+  SUBCASE("or by an error") {
+    session->note_effect();
+    CHECK(error_of(*session, "COMMIT").sqlstate == "40001");
+    CHECK(run(*session, "INSERT INTO t VALUES(1, 'x')") == "");
+  }
   CHECK(run(*session, "SELECT a FROM t WHERE b = 'x'") == "1\n");
 }
 

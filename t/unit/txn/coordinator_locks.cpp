@@ -151,7 +151,8 @@ TEST_CASE("K11: who is told for whom it waits says so where it has locks, asks a
   REQUIRE(effects.reads.size() == 1);
   CHECK(effects.reads[0].reply.error().code == Code::deadlock);
   REQUIRE(effects.sends.size() == 1);
-  CHECK(std::get<proto::LeaveRequest>(*effects.sends[0].body) == proto::LeaveRequest{.update_id = Timestamp{10}, .key = "l"});
+  CHECK(std::get<proto::LeaveRequest>(*effects.sends[0].body) ==
+        proto::LeaveRequest{.update_id = Timestamp{10}, .key = "l", .number = 4});
   CHECK(world.coordinator.has_locks());
 }
 
@@ -222,4 +223,70 @@ TEST_CASE("K6: a snapshot that the caller has asked for does not move: nothing i
   World world{Options{.read_ts = Timestamp{7}}};
   world.coordinator.read_for_update("k");
   CHECK(world.sent_as<ReadRequest>().update_id == Timestamp{});
+}
+
+namespace {
+
+void lock(World& world, const Bytes& key) {
+  world.coordinator.read_for_update(key);
+  if (!world.coordinator.read_ts()) world.give_timestamp(10);
+  world.sent();
+  world.reply(values({"v"}));
+  CHECK(world.read_done());
+}
+
+}  // namespace
+
+TEST_CASE("K7: rows that were first locked after a mark are unlocked by one request, which spares later locks") {
+  World world;
+  lock(world, "b");
+  const env::LockMark mark = world.coordinator.lock_mark();
+  for (const char* key : {"c", "b", "a"}) lock(world, key);
+  world.coordinator.unlock_since(mark);
+  CHECK(world.sent_as<proto::LeaveRequest>() == proto::LeaveRequest{Timestamp{10}, "a", 4, false, {"c"}});
+  CHECK(world.coordinator.lock_mark().locked == 1);
+}
+
+TEST_CASE("K7: after a split that it has not heard of, a transaction unlocks both halves") {
+  struct Halves final : txn::Ranges {
+    KeySpan range_of(BytesView key) const override {
+      return !split ? KeySpan{} : key < "m" ? KeySpan{{}, "m"} : KeySpan{"m", {}};
+    }
+    bool split = false;
+  } ranges;
+  World world{{.ranges = &ranges}};
+  for (const char* key : {"a", "x"}) lock(world, key);
+  world.coordinator.leave();
+  CHECK(world.sent_as<proto::LeaveRequest>().key == "a");
+  ranges.split = true;
+  world.reply(proto::Done{});
+  CHECK(world.sent_as<proto::LeaveRequest>().key == "x");
+}
+
+TEST_CASE("K13: a transaction that repeats another has its locks, and reads at a timestamp of its own") {
+  World first, second;
+  lock(first, "k");
+  second.coordinator.take_locks(first.coordinator.pass_locks());
+  first.coordinator.leave();
+  CHECK_FALSE(first.coordinator.has_effects());
+  second.coordinator.read_for_update("l");
+  second.give_timestamp(50);
+  const auto asked = second.sent_as<ReadRequest>();
+  CHECK(asked.update_id == Timestamp{10});
+  CHECK(asked.read_ts == Timestamp{50});
+  CHECK(asked.holds_turns);
+  CHECK(asked.number == 2);
+}
+
+TEST_CASE("K2: after read_anew() the next read validates the earlier ones at a fresh timestamp") {
+  World world;
+  world.read("a", 10);
+  world.coordinator.read_anew();
+  world.coordinator.read("b", point("b"));
+  world.give_timestamp(50);
+  const auto validate = world.sent_as<proto::ValidateRequest>();
+  CHECK(validate.read_ts == Timestamp{10});
+  CHECK(validate.at == Timestamp{50});
+  world.reply(proto::Done{});
+  CHECK(world.sent_as<ReadRequest>().read_ts == Timestamp{50});
 }

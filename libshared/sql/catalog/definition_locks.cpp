@@ -1,0 +1,80 @@
+#include "sql/catalog/definition_locks.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "codec/key.hpp"
+#include "sql/catalog/add_primary_key.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+constexpr Duration queue_wait_max = std::chrono::seconds{5};
+
+/// The last part of [schema.]name, which begins at this token.
+std::string name_at(const ParsedStatement& s, size_t token) {
+  if (s.is(token, "IF") && s.is(token + 1, "EXISTS")) token += 2;
+  if (s.symbol(token + 1, ".")) token += 2;
+  return token < s.tokens.size() ? s.name(token) : std::string{};
+}
+
+uint64_t id_of_relation(const Schema& schema, const std::string& name) {
+  if (const Table* const table = schema.find_table(name)) return table->id;
+  const View* const view = schema.find_view(name);
+  return view == nullptr ? 0 : view->id;
+}
+
+}  // namespace
+
+Bytes definition_key(uint64_t object) {
+  Bytes key;
+  codec::append_key_prefix(key, object, 0);
+  return key;
+}
+
+bool is_definition_key(BytesView key) {
+  uint64_t table = 0, index = 0;
+  return codec::take_key_prefix(key, table, index) && table != codec::system_table && index == 0 && key.empty();
+}
+
+env::LockMode mode_outside_transaction(const ParsedStatement& s) {
+  return s.head.kind == StatementKind::alter && !parse_add_primary_key(s.text) ? env::LockMode::no_key_update
+                                                                               : env::LockMode::key_share;
+}
+
+uint64_t object_changed_by(const ParsedStatement& s, const Schema& schema) {
+  if (s.head.kind == StatementKind::create) {
+    const bool attaches = s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER";
+    return attaches ? id_of_relation(schema, name_at(s, find_word(s, {0, s.tokens.size()}, "ON") + 1)) : 0;
+  }
+  const std::string name = name_at(s, s.is(0, "REINDEX") ? 1 : 2);
+  if (name.empty()) return 0;
+  if (!s.is(1, "TRIGGER")) {  // only triggers have names of their own
+    const Table* const table = schema.find_table_of_index(name);
+    return table == nullptr ? id_of_relation(schema, name) : table->id;
+  }
+  const auto trigger = std::ranges::find_if(schema.triggers, [&](const auto& one) { return same_name(one.second.name, name); });
+  return trigger == schema.triggers.end() ? 0 : id_of_relation(schema, trigger->second.table);
+}
+
+bool is_redefined(uint64_t object, const Schema& before, const Schema& now) {
+  const auto was = before.tables.find(object);
+  if (was == before.tables.end()) return before.views.contains(object) && !now.views.contains(object);
+  const auto is = now.tables.find(object);
+  const auto same = [](const Trigger* a, const Trigger* b) { return *a == *b; };
+  return is == now.tables.end() || is->second.version != was->second.version ||
+         !std::ranges::equal(before.triggers_of(was->second.name), now.triggers_of(is->second.name), same);
+}
+
+std::unique_ptr<env::KvTxn> queue_for_schema(env::Kv& kv) {
+  auto txn = kv.begin({});
+  if (!txn) return nullptr;
+  Bytes key;
+  codec::append_key_prefix(key, codec::system_table, codec::schema_queue);
+  (*txn)->lock_timeout(queue_wait_max);
+  (void)(*txn)->lock({&key, 1}, definition_lock(env::LockMode::update));
+  return *std::move(txn);
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,71 @@
+#!/bin/sh
+# Transactions on several gateways wait for each other as in PostgreSQL: the schedules of t/locks, and crowds.
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+. "$top/t/lib/pg.sh"
+/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || test_skip_all 'no psycopg2: install python3-psycopg2'
+
+# schedules FILE LEVEL DATABASE
+schedules() {
+	answer "CREATE DATABASE $3" && /usr/bin/python3 "$top/t/locks/run.py" "$top/t/locks/$1" "$2" "port=$one dbname=$3" "port=$two dbname=$3"
+}
+
+# hold PORT NAME SQL: runs it in a transaction. The file NAME.held says so; the rest of the transaction is written to NAME.in.
+hold() {
+	mkfifo "$2.in" && test_start "$2" sh -c 'exec psql -Xq --port="$1" --set=VERBOSITY=verbose --set=ON_ERROR_STOP=1 0<>"$2.in"' sh "$1" "$2" &&
+		printf 'BEGIN;\n%s;\n\\! touch %s.held\n' "$3" "$2" >"$2.in" && test_within 30 test -e "$2.held"
+}
+finish() {
+	printf '%s;\nCOMMIT;\n\\! touch %s.done\n\\q\n' "$2" "$1" >"$1.in"
+}
+waiting() {
+	test "$(answer "SELECT count(*) FROM ddb_row_locks WHERE NOT granted")" = "$1"
+}
+held_for() {
+	test "$(answer "SELECT count(*) FROM ddb_row_locks WHERE key = '9' AND seconds > $1")" = 1 || { sleep 1 && false; }
+}
+
+test_expect_success 'three gateways' '
+	cluster_up && pg_up three && three=$PGPORT three_pid=$pg_pid && pg_up two && two=$PGPORT && pg_up one && one=$PGPORT &&
+	answer "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock SELECT i, 0 FROM generate_series(1, 9) i"
+'
+
+test_expect_success 'schedules at read committed' '
+	schedules postgresql.txt "read committed" first && schedules ddb.txt "read committed" second
+'
+
+test_expect_success 'schedules at serializable' '
+	schedules postgresql.txt serializable third && schedules ddb.txt serializable fourth
+'
+
+test_expect_success 'locks outlast a merge' '
+	ddb-split at stock 5 && hold "$one" merged "UPDATE stock SET n = 1 WHERE id IN (2, 8)" &&
+	ddb-split merge "$(ddb-split where --no-header stock 2 | cut -f 1)" && ! answer "SELECT * FROM stock WHERE id = 8 FOR UPDATE NOWAIT" 2>err && grep "could not obtain lock" err &&
+	finish merged "SELECT 1" && test_within 30 test -e merged.done
+'
+
+test_expect_success 'a row stays locked for longer than any timeout of the cluster, while a circle is broken by a gateway that stands still' '
+	hold "$two" idle "UPDATE stock SET n = 7 WHERE id = 9" &&
+	hold "$one" a "UPDATE stock SET n = n + 1 WHERE id = 3" && hold "$two" b "UPDATE stock SET n = n + 1 WHERE id = 4" &&
+	hold "$three" c "UPDATE stock SET n = n + 1 WHERE id = 5" &&
+	finish c "UPDATE stock SET n = n + 1 WHERE id = 3" && test_within 30 waiting 1 && kill -STOP "$three_pid" &&
+	finish a "UPDATE stock SET n = n + 1 WHERE id = 4" && finish b "UPDATE stock SET n = n + 1 WHERE id = 5" &&
+	test_within 60 test -e a.done && test_within 30 test -e b.done && kill -CONT "$three_pid" && test_within 60 test -e c.done &&
+	test "$(answer "SELECT string_agg(n::text, '\'' '\'' ORDER BY id) FROM stock WHERE id BETWEEN 3 AND 5")" = "2 2 2" &&
+	test_within 60 held_for 24 &&
+	finish idle "SELECT 1" && test_within 30 test -e idle.done
+'
+
+test_expect_success 'five transactions add a column each, while five others create tables and roll back' '
+	storms= adds= && for i in 1 2 3 4 5; do
+		port=$((i % 2 == 0 ? one : two))
+		yes "BEGIN; CREATE TABLE storm$i (x int); ROLLBACK;" | psql -Xq --port="$port" >/dev/null 2>"storm-$i" & storms="$storms $!"
+		sql --port="$port" -c BEGIN -c "ALTER TABLE stock ADD COLUMN c$i int" -c "CREATE TABLE made$i (x int)" -c COMMIT & adds="$adds $!"
+	done
+	failed=0 && for pid in $adds; do wait "$pid" || failed=1; done
+	answer "CREATE TABLE after_all (x int)" || failed=1
+	kill $storms && test "$failed" = 0 && cat storm-? >err && test_cmp /dev/null err &&
+	answer "SELECT c1, c2, c3, c4, c5 FROM stock, made1, made2, made3, made4, made5, after_all"
+'
+
+test_done
