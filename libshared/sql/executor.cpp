@@ -107,6 +107,7 @@ Result<void> Executor::open() {
   DDB_ASSERT(add_generate_series(db_.get()) == SQLITE_OK);
   if (auto added = add_pragma_tables(*this, catalog_); !added) return added;
   stages_.use_texts(options_.table_text);
+  stages_.watch_by(options_.watcher);
   checks_.refer_by([this](bool on) {
     if (txn_) txn_->reader().refer(on);
   });

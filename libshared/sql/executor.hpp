@@ -154,6 +154,9 @@ class Executor {
 
   /// What the statement is and returns.
   SqlResult<std::shared_ptr<Plan>> plan(std::string_view sql);
+  /// As Session::query_within().
+  SqlResult<std::shared_ptr<Plan>> plan_within(std::string_view sql);
+  SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
   /// The text has a plan: it is a query or a change.
   bool knows(std::string_view sql) { return planner_.find(sql) != nullptr; }
   /// It is a query with a plan.

@@ -22,6 +22,7 @@ namespace ddb::sql {
 
 class Catalog;
 class PausingRows;
+class RowWatcher;
 struct Schema;
 struct Table;
 
@@ -63,6 +64,7 @@ struct SessionOptions {
   std::function<void(TriggerPass)> triggers_run = {};
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
   Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
+  RowWatcher* watcher = nullptr;  // outlives the session
 };
 
 /// Not thread-safe, but for interrupt(). Outside BEGIN every statement is a transaction of its own. It may run at another gateway
@@ -99,6 +101,9 @@ class Session {
     std::vector<std::string> parameters;  // by position; empty for bare ones
   };
   virtual SqlResult<Description> describe(std::string_view sql);
+  /// For a function that the running statement has called: a query in the same transaction. Other statements are refused.
+  SqlResult<Description> describe_within(std::string_view sql);
+  SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
 
   /// The schema that the next statement will see: in an explicit transaction always the same, but at read committed. Errors: of env::Meta.
   virtual Result<std::shared_ptr<const Schema>> schema();

@@ -276,7 +276,7 @@ void ReadTables::expect_other_values(bool any) { impl_->context.other_values = a
 
 void ReadTables::end_statement() { impl_->context.forget(); }
 
-void ReadTables::read_totals(TotalsRead* read) { impl_->context.totals = read; }
+TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }
 
 void ReadTables::tell(RouteLog* log) { impl_->context.log = log; }
 

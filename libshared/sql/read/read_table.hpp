@@ -70,8 +70,8 @@ class ReadTables {
   void end_statement();
 
   /// The next statement asks the table that `read` names for what it wants of it, and finds no rows there; nullptr: reads
-  /// are reads again. Between statements only.
-  void read_totals(TotalsRead* read);
+  /// are reads again. Returns the previous one.
+  TotalsRead* read_totals(TotalsRead* read);
 
   /// Cursors say there what they read; nullptr: nowhere. Between statements only.
   void tell(RouteLog* log);

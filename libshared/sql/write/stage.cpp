@@ -176,6 +176,7 @@ struct Stages::Hooks {
                         sqlite3_int64 new_rowid) {
     Stages& self = *static_cast<Stages*>(stages);
     if (std::string_view{schema} != "temp") return self.on_change(operation, table, old_rowid, new_rowid);
+    if (self.watcher_ != nullptr) self.watcher_->changes_temporary(operation, table, old_rowid, new_rowid);
     if (self.temporary_keys_ != nullptr) self.temporary_keys_->on_change(operation, table, old_rowid, new_rowid);
   }
 };
@@ -223,6 +224,7 @@ void Stages::use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_m
   reader_ = reader;
   buffer_ = buffer;
   bytes_max_ = bytes_max;
+  if (watcher_ != nullptr && buffer != nullptr) watcher_->transaction_begins();
 }
 
 Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
@@ -364,6 +366,7 @@ void Stages::forget_noted() {
 }
 
 void Stages::begin_statement() {
+  if (watcher_ != nullptr) watcher_->statement_begins();
   found_.clear();
   absent_.clear();
   drawn_.clear();
@@ -442,8 +445,10 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
     if (auto told = row_ids_.observe(stage.table->id, *stage.brought, stage.table->autoincrement); !told) return std::unexpected(told.error());
     stage.brought.reset();
   }
-  const auto drawn = row_ids_.next(stage.table->id, stage.table->autoincrement);
+  const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
+  const auto drawn = earlier ? Result<int64_t>{*earlier} : row_ids_.next(stage.table->id, stage.table->autoincrement);
   if (!drawn) return drawn;
+  if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
   stage.drawn = stage.sole = *drawn;
   numbers_.note(stage.table->id, *drawn);
   return drawn;
@@ -628,6 +633,7 @@ Result<std::optional<Row>> Stages::row_beyond(Stage& stage, const RowView& row, 
 Result<void> Stages::write_change(Stage& stage, const RowView* before, const RowView* after) {
   const Table& table = *stage.table;
   written_.insert(table.id);
+  if (watcher_ != nullptr) watcher_->changes(table, before, after);
   if (foreign_keys_on_) foreign_keys_.on_change(table.id, before, after);
   deferred_unique_.on_change(table.id, before, after);
   const bool tells_beyond = foreign_keys_on_ && stage.beyond != nullptr;  // SC10

@@ -31,6 +31,7 @@
 #include "sql/catalog/sequence.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/write_buffer.hpp"
+#include "sql/write/row_watcher.hpp"
 #include "sql/write/temporary_keys.hpp"
 
 struct sqlite3;
@@ -57,6 +58,8 @@ class Stages {
   void use_texts(std::function<std::string(const Table&, std::string_view)> text) { table_text_ = std::move(text); }
   /// Changes of the connection's temporary tables go there: SQLite has one hook for all.
   void tell_temporary(TemporaryKeys& keys) { temporary_keys_ = &keys; }
+  /// As SessionOptions::watcher.
+  void watch_by(RowWatcher* watcher) { watcher_ = watcher; }
   /// Triggers of users are made for stages, or not: those that are there stay as they are. False: it was so.
   bool use_triggers(bool on) { return std::exchange(triggers_, on) != on; }
   /// Called behind each row that has changed where foreign keys have to act at once. Before the first stage.
@@ -143,6 +146,7 @@ class Stages {
   ForeignKeyChecks& foreign_keys_;
   DeferredUnique& deferred_unique_;
   TemporaryKeys* temporary_keys_ = nullptr;
+  RowWatcher* watcher_ = nullptr;
   const Schema* schema_ = nullptr;
   Reader* reader_ = nullptr;
   WriteBuffer* buffer_ = nullptr;
