@@ -50,6 +50,12 @@ Result<void> Answer::row(std::span<const sql::ValueView> values) {
   return {};
 }
 
+void Answer::set(const std::string& name, const sql::ValueView& value) {
+  const sql::ColumnInfo column{name, ""};
+  (void)columns({&column, 1});
+  (void)row({&value, 1});
+}
+
 void Answer::clear() {
   columns_.clear();
   values_.clear();

@@ -13,6 +13,8 @@ class Answer final : public sql::RowSink {
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
   void clear();
+  /// One row of one column.
+  void set(const std::string& name, const sql::ValueView& value);
 
   const std::vector<sql::ColumnInfo>& columns() const { return columns_; }
   size_t rows() const { return rows_; }

@@ -6,6 +6,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sqlite/calls.hpp"
+#include "sqlite/prepare.hpp"
 
 namespace ddb::sqlite {
 
@@ -13,7 +14,7 @@ namespace {
 
 constexpr int hidden_columns = 2;  // statement, arguments
 /// Declaring columns takes time, and few statements have many.
-constexpr size_t narrow = 64, wide = 2000 + spare_columns;
+constexpr size_t narrow = 64;
 constexpr size_t arguments_max = 100;  // of one call; SQLite takes 127
 
 struct Table : sqlite3_vtab {
@@ -70,6 +71,25 @@ int tell(sqlite3_vtab* table, const Trouble& trouble) {
   return trouble.code;
 }
 
+bool same_column(const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
+  return a.name == b.name && a.declared_type == b.declared_type;
+}
+
+/// What belongs to the transaction outside of the session begins and ends with it.
+sql::SqlResult<sql::StatementResult> run(const Statement& statement, Answer& answer) {
+  using enum sql::StatementKind;
+  Connection& connection = statement.connection;
+  auto result =
+      statement.instead ? statement.instead(statement, answer) : connection.run(statement.sql, statement.arguments, answer);
+  const sql::StatementKind kind = result ? statement.about.kind : empty;
+  if (kind == create || kind == drop || kind == alter || kind == rollback || kind == rollback_to)
+    connection.mirror().forget();  // temporary objects may have changed
+  const auto stored = connection.numbers.follow(connection, statement.sql, kind);
+  const auto followed = connection.beside.follow(connection, statement.sql, kind);
+  if (!stored || !followed) return std::unexpected((stored ? followed : stored).error());
+  return result;
+}
+
 int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** values) {
   Cursor& cursor = of(where);
   Connection& connection = *static_cast<Table*>(where->pVtab)->connection;
@@ -77,17 +97,19 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
   cursor.row = 0;
   Statement* const statement = connection.find(sqlite3_value_int64(values[0]));
   if (statement == nullptr) return tell(where->pVtab, {SQLITE_MISUSE, "this table is the library's own"});
-  const auto result = statement->transfer ? run_transfer(connection, *statement->transfer, statement->arguments)
-                                          : connection.run(statement->sql, statement->arguments, cursor.answer);
-  if (!result) return tell(where->pVtab, trouble_of(result.error()));
-  connection.beside.follow(connection, result->kind);
+  if (const auto denied = judge_again(*statement)) return tell(where->pVtab, *denied);
+  if (statement->ignored) return SQLITE_OK;
+  const auto result = run(*statement, cursor.answer);
+  if (!result) return tell(where->pVtab, connection.trouble(result.error()));
   auto& columns = statement->about.columns;
+  const auto& given = cursor.answer.columns();
   if (columns.empty()) {
     cursor.answer.clear();
-  } else if (cursor.answer.columns().size() != columns.size()) {
-    if (cursor.answer.columns().size() > statement->width)
+  } else if (!std::ranges::equal(columns, given, same_column)) {  // the schema has changed
+    if (given.size() > statement->width)
       return tell(where->pVtab, {SQLITE_ERROR, "database schema has changed: prepare the statement again"});
-    columns = cursor.answer.columns();
+    columns = given;
+    statement->origins.reset();
   }
   return SQLITE_OK;
 }
@@ -127,7 +149,7 @@ constexpr sqlite3_module module_of() {
   module.xRowid = row_id;
   return module;
 }
-constexpr sqlite3_module narrow_module = module_of<narrow>(), wide_module = module_of<wide>();
+constexpr sqlite3_module narrow_module = module_of<narrow>(), wide_module = module_of<width_max>();
 
 /// ddb_arguments(statement, from, values...): what the program has bound, from that position on.
 void take_arguments(sqlite3_context* context, int count, sqlite3_value** values) {

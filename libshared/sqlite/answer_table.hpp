@@ -18,5 +18,7 @@ std::string select_for(const Statement& statement);
 
 /// Columns of a program's query that it may get beyond those that it had when it was prepared: SELECT * after ALTER TABLE.
 constexpr size_t spare_columns = 8;
+/// SQLite allows a table 2000 columns, and this one needs two for itself.
+constexpr size_t width_max = 1998;
 
 }  // namespace ddb::sqlite

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/connection.hpp"
@@ -12,8 +12,6 @@
 namespace ddb::sqlite {
 
 namespace {
-
-constexpr std::string_view savepoint_name = "\"$transfer\"";
 
 std::set<std::string> attached_to(sqlite3* outer) {
   std::set<std::string> names;
@@ -33,15 +31,186 @@ bool names_one_of(const sql::ParsedStatement& s, const std::set<std::string>& da
   return false;
 }
 
-bool mentions(const sql::ParsedStatement& s, std::string_view table) {
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && sql::same_name(s.name(i), table)) return true;
-  return false;
+/// The cluster has a table, view, index or trigger of this name.
+bool is_in(const sql::Schema& schema, const std::string& name) {
+  const auto has_index = [&](const auto& table) {
+    return std::ranges::any_of(table.second.indexes, [&](const sql::Index& index) { return sql::same_name(index.name, name); });
+  };
+  const auto is_trigger = [&](const auto& trigger) { return sql::same_name(trigger.second.name, name); };
+  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+         std::ranges::any_of(schema.tables, has_index) || std::ranges::any_of(schema.triggers, is_trigger);
 }
 
-sql::SqlError error_at(sqlite3* outer) { return sql::to_sql_error(sql::sqlite_error(outer), sqlite3_extended_errcode(outer)); }
+/// The existing tables and the like that a statement names without their database.
+std::vector<std::string> objects_of(const sql::ParsedStatement& s) {
+  std::vector<std::string> names;
+  for (const sql::SourceName& source : sql::sources_of(s))
+    if (source.schema == source.name) names.push_back(s.name(source.name));
+  if (changes_rows(s.head.kind) && s.head.dml.schema.empty()) names.push_back(s.head.dml.table);
+  if (s.head.kind == sql::StatementKind::drop && s.head.object.size() == 1) names.push_back(s.head.object.front());
+  if (s.head.kind == sql::StatementKind::alter && !s.symbol(3, ".")) names.push_back(s.name(2));
+  const sql::PragmaHead& pragma = s.head.pragma;
+  if (s.head.kind == sql::StatementKind::pragma && pragma.assigns && pragma.schema.empty()) names.push_back(pragma.value);
+  return names;
+}
+
+bool has_object(sqlite3* outer, const std::string& database, const std::string& name) {
+  const Inside inside;
+  const auto query =
+      sql::Query::prepare(outer, "SELECT 1 FROM " + sql::quote_name(database) + ".sqlite_schema WHERE name = ? COLLATE NOCASE");
+  if (query) query->bind(1, std::string_view{name});
+  return query && query->step() == SQLITE_ROW;
+}
+
+bool creates_temporary_virtual(const sql::ParsedStatement& s) {
+  return s.is(0, "CREATE") && s.is(1, "VIRTUAL") && s.head.object.size() == 2 && sql::same_name(s.head.object.front(), "temp");
+}
+
+/// Temporary virtual tables are SQLite's, because their modules call it on the program's connection while a statement runs.
+std::set<std::string> virtual_tables(sqlite3* outer) {
+  const Inside inside;
+  std::set<std::string> names;
+  const auto tables = sql::Query::prepare(outer, "SELECT lower(name) FROM sqlite_temp_schema WHERE type = 'table'");
+  while (tables && tables->step() == SQLITE_ROW) names.insert(tables->text(0));
+  return names;
+}
+
+/// The statement creates, changes or drops one of those.
+bool aims_at_virtual(sqlite3* outer, const sql::ParsedStatement& s) {
+  const bool drops = s.head.kind == sql::StatementKind::drop && !s.head.object.empty();
+  const std::string database = drops ? (s.head.object.size() == 2 ? s.head.object.front() : "") : s.head.dml.schema;
+  const bool may_be = database.empty() || sql::same_name(database, "temp");
+  return creates_temporary_virtual(s) ||
+         (may_be && virtual_tables(outer).contains(sql::to_lower(drops ? s.head.object.back() : s.head.dml.table)));
+}
+
+Result<void> run_outer(sqlite3* outer, const std::string& sql) {
+  const Inside inside;
+  if (sqlite3_exec(outer, sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return {};
+  return std::unexpected(sql::sqlite_error(outer));
+}
+
+/// The views that stand for SQLite's own tables have this before their names, because SQLite reserves those.
+constexpr std::string_view own_table_mark = "$";
+
+/// Makes a view in SQLite's own database for each table or view of the session that the statement may mean.
+Result<void> show_tables(Connection& connection, const sql::Schema& schema, const sql::ParsedStatement& statement) {
+  std::set<std::string> seen;
+  for (size_t i = 0; i < statement.tokens.size(); ++i) {
+    if (!statement.is_name(i) || !seen.insert(sql::to_lower(statement.name(i))).second) continue;
+    const std::string name = statement.name(i);
+    const auto show = [&](const std::string& database, const std::string& source) -> Result<void> {
+      const auto select = connection.reader_of("SELECT * FROM " + source);
+      if (!select) return std::unexpected(select.error());
+      const std::string view = database + "." + sql::quote_name(name);
+      return run_outer(connection.outer(), "DROP VIEW IF EXISTS " + view + "; CREATE VIEW " + view + " AS " + *select);
+    };
+    Result<void> shown;
+    if (name.starts_with(std::string{own_table_mark} + "sqlite_"))
+      shown = show("main", sql::quote_name(name.substr(own_table_mark.size())));
+    if (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr)
+      shown = show("main", "main." + sql::quote_name(name));
+    if (shown && connection.is_temporary(name)) shown = show("temp", "temp." + sql::quote_name(name));
+    if (!shown) return shown;
+  }
+  return {};
+}
+
+/// Views of tables that the session no longer has would hide those of attached databases.
+void hide_dropped(Connection& connection, const sql::Schema& schema) {
+  const Inside inside;
+  std::string drops;
+  const auto views = sql::Query::prepare(
+      connection.outer(),
+      "SELECT name, 0 FROM sqlite_schema UNION ALL SELECT name, 1 FROM sqlite_temp_schema WHERE type = 'view'");
+  while (views && views->step() == SQLITE_ROW) {
+    const std::string name = views->text(0);
+    const bool temporary = views->integer(1) != 0;
+    if (temporary ? connection.is_temporary(name) : is_in(schema, name) || name.starts_with(own_table_mark)) continue;
+    drops += (temporary ? "DROP VIEW temp." : "DROP VIEW main.") + sql::quote_name(name) + ";";
+  }
+  (void)run_outer(connection.outer(), drops);
+}
+
+/// Hears what SQLite would do to run a statement. Its own main and temp databases are not the program's, so it must not change them, nor
+/// show their schema.
+struct Warden {
+  Authorizer authorizer;
+  bool defines = false;
+  bool is_virtual = false;  // what it is about
+  bool strays = false;
+  static int ask(void* warden, int action, const char* a, const char* b, const char* database, const char* view) {
+    auto& self = *static_cast<Warden*>(warden);
+    const bool ours = database != nullptr && !is_attached(database);
+    const bool writes = action == SQLITE_INSERT || action == SQLITE_UPDATE || action == SQLITE_DELETE;
+    const bool of_schema = action == SQLITE_READ && std::string_view{a}.starts_with("sqlite_");
+    // ALTER TABLE looks for temporary triggers and views to rewrite.
+    const bool looks = self.defines && ours && ::sqlite3_stricmp(database, "temp") == 0 && action != SQLITE_INSERT;
+    self.strays = self.strays || (ours && (writes || of_schema) && !looks && !self.is_virtual);
+    const bool of_library = view != nullptr && (ours || action == SQLITE_FUNCTION);
+    if (self.authorizer.authorize == nullptr || of_library) return SQLITE_OK;
+    const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, database, view);
+    return said == SQLITE_IGNORE ? SQLITE_DENY : said;
+  }
+};
+
+/// nullopt: SQLite can run the text by itself.
+std::optional<Trouble> check(Connection& connection, std::string_view text, bool defines, bool is_virtual) {
+  const Inside inside;
+  sqlite3* const outer = connection.outer();
+  Warden warden{connection.hooks.authorizer, defines, is_virtual};
+  own.sqlite3_set_authorizer(outer, Warden::ask, &warden);
+  const bool prepared = sql::Query::prepare(outer, text).has_value();
+  const Trouble trouble{sqlite3_extended_errcode(outer), sqlite3_errmsg(outer)};
+  own.sqlite3_set_authorizer(outer, nullptr, nullptr);
+  if (warden.strays)
+    return Trouble{SQLITE_ERROR,
+                   "a statement about an attached database cannot change the schema of the adopted one: use two statements"};
+  return prepared ? std::nullopt : std::optional{trouble};
+}
+
+std::string numbered(const sql::ParsedStatement& statement, sql::TokenSpan span) {
+  sql::Edits edits{statement.text};
+  sql::number_parameters(statement, edits);
+  return edits.apply(statement.tokens[span.first].offset, statement.tokens[span.last - 1].end());
+}
+
+/// nullopt: the statement has no form that copies rows.
+std::optional<Transfer> transfer_of(const sql::ParsedStatement& s) {
+  const auto before = [&](size_t token) { return std::string{s.text.substr(0, s.tokens[token].offset)}; };
+  if (const sql::CreateAsHead& head = s.head.create_as; !head.select.empty())
+    return Transfer{numbered(s, head.select), "INSERT INTO " + std::string{s.cut(head.name)}, before(head.name.last)};
+  const sql::DmlHead& dml = s.head.dml;
+  const bool plain = s.head.kind == sql::StatementKind::insert && !dml.source.empty() && dml.upsert.empty() &&
+                     dml.returning.empty() && dml.with.empty();
+  if (!plain) return std::nullopt;
+  return Transfer{numbered(s, dml.source), before(dml.source.first), ""};
+}
+
+/// The statement changes a table of the cluster, or creates one there from a query.
+bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, const sql::Schema& schema) {
+  if (const sql::CreateAsHead& head = s.head.create_as; !head.select.empty())
+    return head.name.last - head.name.first == 1 || !is_attached(s.name(head.name.first).c_str());
+  const sql::DmlHead& dml = s.head.dml;
+  return changes_rows(s.head.kind) &&
+         (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
+}
 
 }  // namespace
+
+std::string with_schema_views(const sql::ParsedStatement& statement) {
+  sql::Edits edits{statement.text};
+  for (const sql::SourceName& source : sql::sources_of(statement)) {
+    std::string name = sql::to_lower(statement.name(source.name));
+    const std::string database = source.schema == source.name ? "main" : statement.name(source.schema);
+    const bool is_schema = name.starts_with("sqlite_") && (name.ends_with("_master") || name.ends_with("_schema"));
+    if (!is_schema || is_attached(database.c_str())) continue;
+    if (!is_main(database.c_str())) name = "sqlite_temp_schema";
+    edits.replace(statement.tokens[source.schema].offset, statement.tokens[source.name].end(),
+                  sql::quote_name(std::string{own_table_mark} + name));
+  }
+  return edits.apply();
+}
 
 bool Beside::takes(const sql::ParsedStatement& statement) {
   const bool attaches = statement.is(0, "ATTACH"), detaches = statement.is(0, "DETACH");
@@ -49,122 +218,87 @@ bool Beside::takes(const sql::ParsedStatement& statement) {
   return attaches || detaches;
 }
 
-Result<bool> Beside::runs(Connection& connection, const sql::ParsedStatement& statement, std::optional<Transfer>& transfer) {
+bool Beside::is_named(Connection& connection, const sql::ParsedStatement& statement) {
+  if (creates_temporary_virtual(statement)) return used_ = has_virtual_ = true;
   if (!used_) return false;
-  const auto databases = attached_to(connection.outer());
-  if (!names_one_of(statement, databases)) return false;
-  if (auto shown = show_tables(connection, statement); !shown) return std::unexpected(shown.error());
-  const auto kind = statement.head.kind;
-  const sql::DmlHead& dml = statement.head.dml;
-  const bool changes =
-      kind == sql::StatementKind::insert || kind == sql::StatementKind::update || kind == sql::StatementKind::erase;
-  if (!changes || databases.contains(sql::to_lower(dml.schema))) return true;
-  const bool plain = kind == sql::StatementKind::insert && dml.rows.empty() && !dml.default_values && dml.upsert.empty() &&
-                     dml.returning.empty() && dml.with.empty();
-  if (!plain)
-    return fail(Code::refused, "an attached database can only be copied from, by INSERT INTO ... SELECT",
-                "copy its rows into a table first");
-  sql::Edits numbered{statement.text};
-  sql::number_parameters(statement, numbered);
-  const size_t source = statement.tokens[dml.source.first].offset, end = statement.tokens[dml.source.last - 1].end();
-  transfer = Transfer{numbered.apply(source, end), std::string{statement.text.substr(0, source)}};
-  return true;
-}
-
-/// Views of those that the statement may mean, in the place of the tables.
-Result<void> Beside::show_tables(Connection& connection, const sql::ParsedStatement& statement) {
-  std::shared_ptr<const sql::Schema> schema;
-  if (auto seen = connection.with_session([&](sql::Session& session) -> Result<void> {
-        auto now = session.schema();
-        if (!now) return std::unexpected(now.error());
-        schema = *std::move(now);
-        return {};
-      });
-      !seen)
-    return seen;
-  const auto run = [&](const std::string& sql) -> Result<void> {
-    if (sqlite3_exec(connection.outer(), sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return {};
-    return std::unexpected(sql::sqlite_error(connection.outer()));
-  };
-  const auto exists = [&](const std::string& name) {
-    return own.sqlite3_table_column_metadata(connection.outer(), "main", name.c_str(), nullptr, nullptr, nullptr, nullptr,
-                                             nullptr, nullptr) == SQLITE_OK;
-  };
-  const bool outdated = schema != schema_;
-  const auto show = [&](const std::string& name) -> Result<void> {
-    if (!mentions(statement, name) || (!outdated && exists(name))) return {};
-    const std::string quoted = sql::quote_name(name);
-    const auto select = connection.reader_of("SELECT * FROM main." + quoted);
-    if (!select) return std::unexpected(select.error());
-    const Inside inside;
-    if (auto gone = run("DROP VIEW IF EXISTS main." + quoted); !gone) return gone;
-    return run("CREATE VIEW main." + quoted + " AS " + *select);
-  };
-  for (const auto& [id, table] : schema->tables)
-    if (auto shown = show(table.name); !shown) return shown;
-  for (const auto& [id, view] : schema->views)
-    if (auto shown = show(view.name); !shown) return shown;
-  schema_ = schema;
-  return {};
-}
-
-void Beside::follow(Connection& connection, sql::StatementKind kind) const {
-  if (!used_) return;
-  const char* const sql = kind == sql::StatementKind::begin      ? "BEGIN"
-                          : kind == sql::StatementKind::commit   ? "COMMIT"
-                          : kind == sql::StatementKind::rollback ? "ROLLBACK"
-                                                                 : nullptr;
-  const Inside inside;
-  if (sql != nullptr) sqlite3_exec(connection.outer(), sql, nullptr, nullptr, nullptr);
-}
-
-std::string Beside::list(Connection& connection) const {
-  std::string selects;
-  if (!used_) return selects;
-  for (int i = 2;; ++i) {
-    const char* const name = sqlite3_db_name(connection.outer(), i);
-    if (name == nullptr) return selects;
-    const char* const file = own.sqlite3_db_filename(connection.outer(), name);
-    selects += " UNION ALL SELECT " + std::to_string(i) + "," + sql::quote_text(name) + "," +
-               sql::quote_text(file == nullptr ? "" : file);
+  if (has_virtual_) {
+    const auto tables = virtual_tables(connection.outer());
+    const auto is_virtual = [&](const sql::SourceName& source) {
+      return tables.contains(sql::to_lower(statement.name(source.name)));
+    };
+    if (aims_at_virtual(connection.outer(), statement) || std::ranges::any_of(sql::sources_of(statement), is_virtual) ||
+        tables.contains(sql::to_lower(statement.head.pragma.value)))
+      return true;
   }
+  const auto databases = attached_to(connection.outer());
+  if (databases.empty()) return false;
+  if (names_one_of(statement, databases)) return true;
+  if (statement.is(0, "VACUUM") && databases.contains(sql::to_lower(statement.name(1)))) return true;
+  const auto schema = connection.schema();
+  return schema && std::ranges::any_of(objects_of(statement), [&](const std::string& name) {
+           const auto has_it = [&](const std::string& database) { return has_object(connection.outer(), database, name); };
+           return !is_in(**schema, name) && !name.starts_with("sqlite_") && !connection.is_temporary(name) &&
+                  std::ranges::any_of(databases, has_it);
+         });
 }
 
-sql::SqlResult<sql::StatementResult> run_transfer(Connection& connection, const Transfer& transfer,
-                                                  std::span<const sql::Parameter> arguments) {
-  const auto run = [&](const std::string& sql, std::span<const sql::Parameter> values = {}) {
-    Answer none;
-    return connection.run(sql, values, none);
-  };
-  const std::string name{savepoint_name};
-  if (auto begun = run("SAVEPOINT " + name); !begun) return begun;
-  sql::StatementResult result{.kind = sql::StatementKind::insert, .tag = "INSERT"};
-  const auto copy = [&]() -> sql::SqlResult<void> {
-    const Inside inside;
-    const auto query = sql::Query::prepare(connection.outer(), transfer.query);
-    if (!query) return std::unexpected(error_at(connection.outer()));
-    for (int i = 0; i < query->parameters() && static_cast<size_t>(i) < arguments.size(); ++i)
-      query->bind(i + 1, codec::to_view(arguments[static_cast<size_t>(i)].value));
-    std::string insert = transfer.insert + " VALUES (?";
-    for (int i = 1; i < query->columns(); ++i) insert += ",?";
-    insert += ")";
-    int code = query->step();
-    for (; code == SQLITE_ROW; code = query->step()) {
-      std::vector<sql::Parameter> values;
-      for (int i = 0; i < query->columns(); ++i) values.push_back({"", codec::to_owned(query->column(i))});
-      const auto inserted = run(insert, values);
-      if (!inserted) return std::unexpected(inserted.error());
-      result.changes += inserted->changes;
-      result.last_insert_rowid = inserted->last_insert_rowid;
-    }
-    return code == SQLITE_DONE ? sql::SqlResult<void>{} : std::unexpected(error_at(connection.outer()));
-  };
-  const auto copied = copy();
-  if (!copied) (void)run("ROLLBACK TO " + name);
-  if (auto released = run("RELEASE " + name); !released) return released;
-  if (!copied) return std::unexpected(copied.error());
-  connection.set_changes(result.changes);
-  return result;
+std::expected<std::optional<Transfer>, Trouble> Beside::plan(Connection& connection,
+                                                             const sql::ParsedStatement& statement) const {
+  const auto schema = connection.schema();
+  if (!schema) return std::unexpected(trouble_of(schema.error()));
+  hide_dropped(connection, **schema);
+  const bool defines = may_write(statement.head.kind) && !changes_rows(statement.head.kind);
+  // Definitions in a file can only be about its own tables.
+  if (!defines || !statement.head.create_as.select.empty()) {
+    if (auto shown = show_tables(connection, **schema, statement); !shown) return std::unexpected(trouble_of(shown.error()));
+  }
+  std::optional<Transfer> transfer;
+  const bool is_virtual = aims_at_virtual(connection.outer(), statement);
+  if (!is_virtual && aims_at_cluster(connection, statement, **schema)) {
+    transfer = transfer_of(statement);
+    if (!transfer)
+      return std::unexpected(Trouble{SQLITE_ERROR,
+                                     "only INSERT and CREATE TABLE AS can change the adopted database by an attached one: copy "
+                                     "its rows into a table first"});
+  }
+  if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual))
+    return std::unexpected(*std::move(wrong));
+  return transfer;
+}
+
+sql::SqlResult<void> Beside::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  if (!used_) return {};
+  sqlite3* const outer = connection.outer();
+  const bool open = own.sqlite3_get_autocommit(outer) == 0;
+  if (connection.in_transaction()) {
+    if (!open) (void)run_outer(outer, "BEGIN");
+    if (kind == savepoint || kind == release) (void)run_outer(outer, std::string{sql});
+    // SQLite lacks a savepoint that is older than the first ATTACH, and all its changes came after that one.
+    if (kind == rollback_to && !run_outer(outer, std::string{sql})) (void)run_outer(outer, "ROLLBACK; BEGIN");
+    return {};
+  }
+  if (!open) return {};
+  const bool commits = kind == commit || kind == release;
+  const auto ended = run_outer(outer, commits ? "COMMIT" : "ROLLBACK");
+  if (ended || !commits) return {};
+  (void)run_outer(outer, "ROLLBACK");
+  const std::string message = "the adopted database has committed, but the attached ones have not: " + ended.error().message;
+  return std::unexpected(sql::SqlError{{Code::io, message, {}, {}}, "08006", std::nullopt});
+}
+
+int Beside::step(Connection& connection, sqlite3_stmt* stmt) {
+  sqlite3* const outer = connection.outer();
+  const Guard guard{outer};
+  if (connection.in_transaction() && own.sqlite3_get_autocommit(outer) != 0) (void)run_outer(outer, "BEGIN");
+  const int64_t before = own.sqlite3_total_changes64(outer);
+  own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());
+  const int code = own.sqlite3_step(stmt);
+  connection.set_last_insert_rowid(own.sqlite3_last_insert_rowid(outer));
+  const int64_t total = own.sqlite3_total_changes64(outer) - before;
+  if (total > 0 || (code == SQLITE_DONE && changes_rows(sql::parse_statement(own.sqlite3_sql(stmt)).head.kind)))
+    connection.count_attached(own.sqlite3_changes64(outer), total);
+  return code;
 }
 
 }  // namespace ddb::sqlite

@@ -2,45 +2,41 @@
 // cluster's tables are views over the statements that read them.
 #pragma once
 
-#include <memory>
+#include <expected>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 
 #include "sql/parse/head.hpp"
 #include "sql/session.hpp"
+#include "sqlite/errors.hpp"
+#include "sqlite/transfer.hpp"
 
 namespace ddb::sqlite {
 
 class Connection;
 
-/// INSERT INTO a table of the cluster, from a query that SQLite runs.
-struct Transfer {
-  std::string query;   // parameters by number
-  std::string insert;  // up to VALUES
-};
-
 class Beside {
  public:
   /// ATTACH or DETACH: it is SQLite's.
   bool takes(const sql::ParsedStatement& statement);
-  /// An attached database is named, so SQLite runs the statement, or the query of `transfer`. An error: it cannot be run.
-  Result<bool> runs(Connection& connection, const sql::ParsedStatement& statement, std::optional<Transfer>& transfer);
-  /// After the session has run BEGIN, COMMIT or ROLLBACK: the attached databases have one transaction with it, though two commits.
-  void follow(Connection& connection, sql::StatementKind kind) const;
-  /// Of PRAGMA database_list: those behind the main one, as SELECTs.
-  std::string list(Connection& connection) const;
+  /// The statement names an attached database, an object that only one of them has, or a temporary virtual table.
+  bool is_named(Connection& connection, const sql::ParsedStatement& statement);
+  /// Of such a statement. nullopt: SQLite runs it as it is.
+  std::expected<std::optional<Transfer>, Trouble> plan(Connection& connection, const sql::ParsedStatement& statement) const;
+  /// After each statement of the session; `kind`: empty if it has failed. The attached databases have one transaction with the
+  /// session, though their own commit, after its.
+  sql::SqlResult<void> follow(Connection& connection, std::string_view sql, sql::StatementKind kind);
+  /// Runs a statement that SQLite has for itself, and counts its changes.
+  int step(Connection& connection, sqlite3_stmt* stmt);
+  bool is_used() const { return used_; }
 
  private:
-  Result<void> show_tables(Connection& connection, const sql::ParsedStatement& statement);
-
   bool used_ = false;
-  std::shared_ptr<const sql::Schema> schema_;  // that the views are of
+  bool has_virtual_ = false;  // or has had
 };
 
-/// All rows, or none.
-sql::SqlResult<sql::StatementResult> run_transfer(Connection& connection, const Transfer& transfer,
-                                                  std::span<const sql::Parameter> arguments);
+/// The statement for SQLite's own connection, where sqlite_schema and the like would be about the wrong database.
+std::string with_schema_views(const sql::ParsedStatement& statement);
 
 }  // namespace ddb::sqlite

@@ -79,6 +79,10 @@ int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const 
                       sqlite3_blob** blob) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
+  if (is_attached(schema)) {
+    const Inside inside;
+    return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
+  }
   *blob = nullptr;
   const std::string place = sql::quote_name(schema == nullptr ? "main" : schema);
   auto made =

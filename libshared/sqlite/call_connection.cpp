@@ -37,9 +37,8 @@ int sqlite3_get_autocommit(sqlite3* db) {
 }
 int sqlite3_txn_state(sqlite3* db, const char* schema) {
   const auto* const connection = Connection::find(db);
-  if (connection == nullptr) return own.sqlite3_txn_state(db, schema);
-  if (!is_main(schema)) return -1;
-  return !connection->in_transaction() ? SQLITE_TXN_NONE : connection->has_written() ? SQLITE_TXN_WRITE : SQLITE_TXN_READ;
+  if (connection == nullptr || !is_main(schema)) return own.sqlite3_txn_state(db, schema);
+  return connection->transaction_state();
 }
 
 void sqlite3_interrupt(sqlite3* db) {
@@ -52,6 +51,7 @@ int sqlite3_busy_timeout(sqlite3* db, int ms) {
     const Guard guard{db};
     connection->patience = {.timeout_ms = std::max(ms, 0)};
   }
+  const Inside inside;  // SQLite sets a busy handler of its own
   return own.sqlite3_busy_timeout(db, ms);
 }
 int sqlite3_busy_handler(sqlite3* db, int (*handler)(void*, int), void* app) {
@@ -64,20 +64,20 @@ int sqlite3_busy_handler(sqlite3* db, int (*handler)(void*, int), void* app) {
 
 const char* sqlite3_db_filename(sqlite3* db, const char* schema) {
   const auto* const connection = Connection::find(db);
-  if (connection == nullptr) return own.sqlite3_db_filename(db, schema);
-  return is_main(schema) ? connection->file_name() : nullptr;
+  return connection != nullptr && is_main(schema) ? connection->file_name() : own.sqlite3_db_filename(db, schema);
 }
 int sqlite3_db_readonly(sqlite3* db, const char* schema) {
   const auto* const connection = Connection::find(db);
-  if (connection == nullptr) return own.sqlite3_db_readonly(db, schema);
-  return is_main(schema) ? static_cast<int>(connection->read_only) : -1;
+  return connection != nullptr && is_main(schema) ? static_cast<int>(connection->read_only) : own.sqlite3_db_readonly(db, schema);
 }
 
 int sqlite3_table_column_metadata(sqlite3* db, const char* schema, const char* table, const char* column, const char** type,
                                   const char** collation, int* not_null, int* primary_key, int* autoincrement) {
   auto* const connection = Connection::find(db);
-  if (connection == nullptr)
+  if (connection == nullptr || is_attached(schema)) {
+    const Inside inside;
     return own.sqlite3_table_column_metadata(db, schema, table, column, type, collation, not_null, primary_key, autoincrement);
+  }
   sqlite3* const mirror = connection->fitted_mirror().db();
   const int code =
       own.sqlite3_table_column_metadata(mirror, schema, table, column, type, collation, not_null, primary_key, autoincrement);

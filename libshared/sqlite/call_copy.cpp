@@ -70,6 +70,8 @@ int sqlite3_backup_finish(sqlite3_backup* backup) {
 unsigned char* sqlite3_serialize(sqlite3* db, const char* schema, sqlite3_int64* bytes, unsigned flags) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_serialize(db, schema, bytes, flags);
+  const Inside inside;
+  if (is_attached(schema)) return own.sqlite3_serialize(db, schema, bytes, flags);
   if (bytes != nullptr) *bytes = -1;
   if (!is_main(schema) || (flags & SQLITE_SERIALIZE_NOCOPY) != 0)
     return nullptr;  // there is no such database, or nothing but a copy
@@ -85,7 +87,7 @@ int sqlite3_deserialize(sqlite3* db, const char* schema, unsigned char* data, sq
   const OwnDatabase copy = memory();
   int code = own.sqlite3_deserialize(copy.get(), "main", data, bytes, room, flags);
   if (!is_main(schema)) return set_error(db, unknown(schema));
-  if (code == SQLITE_OK) code = sqlite3_exec(copy.get(), "SELECT count(*) FROM sqlite_schema", nullptr, nullptr, nullptr);
+  if (code == SQLITE_OK) code = own.sqlite3_exec(copy.get(), "SELECT count(*) FROM sqlite_schema", nullptr, nullptr, nullptr);
   if (code != SQLITE_OK) return set_error(db, {code, sqlite3_errmsg(copy.get())});
   const auto copied = copy_in(copy.get(), *connection);
   return copied ? SQLITE_OK : tell(*connection, copied.error());

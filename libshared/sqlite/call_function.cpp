@@ -23,10 +23,10 @@ struct Function {
   Destroy destroy;
 };
 
-/// What a function that runs now gets from sqlite3_user_data().
+/// What a function that runs now gets from sqlite3_user_data() and sqlite3_context_db_handle().
 struct Running {
   const sqlite3_context* context;
-  void* app;
+  const Function& function;
   const Running* before;
 };
 thread_local const Running* running = nullptr;
@@ -34,11 +34,15 @@ thread_local const Running* running = nullptr;
 template <class Body>
 void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
-  const LendsTurn others{function.connection.home().turn()};
-  const Running now{context, function.app, running};
+  Connection& connection = function.connection;
+  const LendsTurn others{connection.home().turn()};
+  const Running now{context, function, running};
   running = &now;
+  ++connection.functions_running;
   body(function);
+  --connection.functions_running;
   running = now.before;
+  if (connection.failed_within) sqlite3_result_error(context, connection.failed_within->error.message.c_str(), -1);
 }
 
 void call_function(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -94,7 +98,7 @@ int on_inner(Connection& connection, Body body) {
 }
 
 int add(Connection& connection, const char* name, int arguments, int encoding, const Function& function) {
-  connection.mirror().add_function(name, arguments, function.function == nullptr);
+  connection.mirror().forget();
   // For queries that name attached databases, which SQLite runs by itself.
   if (function.value == nullptr)
     own.sqlite3_create_function_v2(connection.outer(), name, arguments, encoding, function.app, function.function, function.step,
@@ -117,7 +121,6 @@ int add(Connection& connection, const char* name, int arguments, int encoding, c
 }
 
 int add(Connection& connection, const char* name, int encoding, const Collation& collation) {
-  connection.mirror().add_collation(name);
   if (collation.compare == nullptr)
     return on_inner(connection, [&](sqlite3* inner) {
       return own.sqlite3_create_collation_v2(inner, name, encoding, nullptr, nullptr, nullptr);
@@ -134,8 +137,15 @@ int add(Connection& connection, const char* name, int encoding, const Collation&
 
 void* sqlite3_user_data(sqlite3_context* context) {
   for (const Running* one = running; one != nullptr; one = one->before)
-    if (one->context == context) return one->app;
+    if (one->context == context) return one->function.app;
   return own.sqlite3_user_data(context);
+}
+
+sqlite3* sqlite3_context_db_handle(sqlite3_context* context) {
+  // SQLite asks, too, while it computes a result for the function.
+  for (const Running* one = Inside::now ? nullptr : running; one != nullptr; one = one->before)
+    if (one->context == context) return one->function.connection.outer();
+  return own.sqlite3_context_db_handle(context);
 }
 
 int sqlite3_create_function_v2(sqlite3* db, const char* name, int arguments, int encoding, void* app, Step function, Step step,
@@ -213,6 +223,7 @@ int sqlite3_collation_needed16(sqlite3* db, void* app, void (*needed)(void*, sql
 int sqlite3_create_module_v2(sqlite3* db, const char* name, const sqlite3_module* module, void* app, Destroy destroy) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_create_module_v2(db, name, module, app, destroy);
+  own.sqlite3_create_module_v2(db, name, module, app, nullptr);  // for tables in temp and attached databases
   return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_create_module_v2(inner, name, module, app, destroy); });
 }
 int sqlite3_create_module(sqlite3* db, const char* name, const sqlite3_module* module, void* app) {
@@ -243,6 +254,7 @@ int sqlite3_load_extension(sqlite3* db, const char* file, const char* entry, cha
   if (connection == nullptr) return own.sqlite3_load_extension(db, file, entry, error);
   int allowed = 0;
   sqlite3_db_config(db, SQLITE_DBCONFIG_ENABLE_LOAD_EXTENSION, -1, &allowed);
+  connection->mirror().forget();
   return on_inner(*connection, [&](sqlite3* inner) {
     sqlite3_db_config(inner, SQLITE_DBCONFIG_ENABLE_LOAD_EXTENSION, allowed, nullptr);
     const int code = own.sqlite3_load_extension(inner, file, entry, error);

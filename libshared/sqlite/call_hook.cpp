@@ -22,9 +22,13 @@ int trace_all(unsigned event, void* data, void* subject, void* detail) {
   const bool traces = event == SQLITE_TRACE_STMT && hooks.old_trace.trace != nullptr;
   const bool profiles = event == SQLITE_TRACE_PROFILE && hooks.profile.profile != nullptr;
   if (!traces && !profiles) return 0;
+  if (profiles) {
+    const auto nanoseconds = static_cast<sqlite3_uint64>(*static_cast<sqlite3_int64*>(detail));
+    hooks.profile.profile(hooks.profile.app, call::sqlite3_sql(stmt), nanoseconds);
+    return 0;
+  }
   char* const text = call::sqlite3_expanded_sql(stmt);
-  if (traces) hooks.old_trace.trace(hooks.old_trace.app, text);
-  else hooks.profile.profile(hooks.profile.app, text, static_cast<sqlite3_uint64>(*static_cast<sqlite3_int64*>(detail)));
+  hooks.old_trace.trace(hooks.old_trace.app, text);
   ::sqlite3_free(text);
   return 0;
 }
@@ -62,13 +66,14 @@ void* sqlite3_profile(sqlite3* db, void (*profile)(void*, const char*, sqlite3_u
   return before;
 }
 
-/// Asked when a statement is prepared, as in SQLite.
+/// Asked when a statement is prepared, and about earlier statements when they run next, as in SQLite.
 int sqlite3_set_authorizer(sqlite3* db, int (*authorize)(void*, int, const char*, const char*, const char*, const char*),
                            void* app) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_set_authorizer(db, authorize, app);
   const Guard guard{db};
   connection->hooks.authorizer = {authorize, app};
+  ++connection->hooks.authorizers;
   return SQLITE_OK;
 }
 
@@ -92,12 +97,6 @@ void* sqlite3_rollback_hook(sqlite3* db, void (*hook)(void*), void* app) {
   if (connection == nullptr) return own.sqlite3_rollback_hook(db, hook, app);
   const Guard guard{db};
   return std::exchange(connection->hooks.rollback, {hook, app}).app;
-}
-void* sqlite3_update_hook(sqlite3* db, void (*hook)(void*, int, const char*, const char*, sqlite3_int64), void* app) {
-  auto* const connection = Connection::find(db);
-  if (connection == nullptr) return own.sqlite3_update_hook(db, hook, app);
-  if (hook != nullptr) ::sqlite3_log(SQLITE_WARNING, "ddb-sqlite: sqlite3_update_hook is not called for an adopted database");
-  return nullptr;
 }
 
 }  // namespace ddb::sqlite::call

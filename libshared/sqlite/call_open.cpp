@@ -1,4 +1,7 @@
 // Opening a database: an adopted file, or any other.
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <cstdlib>
 #include <filesystem>
 
@@ -23,9 +26,10 @@ int fail_open(sqlite3** db, const Error& error) {
 
 int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) {
   if (Inside::now) return own.sqlite3_open_v2(name, db, flags, vfs);
-  const auto file = file_of(name == nullptr ? "" : name);
+  const std::string_view given = name == nullptr ? "" : name;
+  const auto file = (flags & SQLITE_OPEN_MEMORY) != 0 ? std::nullopt : file_of(given);
   if (!file) {
-    const auto instead = memory_database();
+    const auto instead = memory_database(shared_name_of(given));
     if (!instead) return fail_open(db, instead.error());
     return *instead ? Connection::open("", **instead, flags, db) : own.sqlite3_open_v2(name, db, flags, vfs);
   }
@@ -34,7 +38,9 @@ int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) 
   if (!*stub) return own.sqlite3_open_v2(name, db, flags, vfs);
   std::error_code none;
   const std::string path = std::filesystem::canonical(file->path, none).string();
-  return Connection::open(path, **stub, file->read_only ? flags | SQLITE_OPEN_READONLY : flags, db);
+  // As SQLite opens a file that the user may not write to.
+  const bool read_only = file->read_only || ::faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) != 0;
+  return Connection::open(path, **stub, read_only ? flags | SQLITE_OPEN_READONLY : flags, db);
 }
 
 int sqlite3_open(const char* name, sqlite3** db) {

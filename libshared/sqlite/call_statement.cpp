@@ -35,10 +35,12 @@ const char* origin(Statement& statement, int column, std::string Origin::*part) 
 
 }  // namespace
 
-/// SQLite may prepare the SELECT anew.
 int sqlite3_step(sqlite3_stmt* stmt) {
-  const Inside inside{Inside::now || (stmt != nullptr && Connection::find(sqlite3_db_handle(stmt)) != nullptr)};
-  return own.sqlite3_step(stmt);
+  Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
+  if (connection == nullptr) return own.sqlite3_step(stmt);
+  const bool of_attached = connection->beside.is_used() && Connection::find(stmt) == nullptr;
+  const Inside inside;  // SQLite may prepare the SELECT anew
+  return of_attached ? connection->beside.step(*connection, stmt) : own.sqlite3_step(stmt);
 }
 
 const char* sqlite3_sql(sqlite3_stmt* stmt) {

@@ -26,6 +26,8 @@
   X(int, sqlite3_prepare16_v3,                                                                                                   \
     (sqlite3 * db, const void* sql, int bytes, unsigned flags, sqlite3_stmt** stmt, const void** tail),                          \
     (db, sql, bytes, flags, stmt, tail))                                                                                         \
+  X(int, sqlite3_exec, (sqlite3 * db, const char* sql, sqlite3_callback callback, void* app, char** error),                      \
+    (db, sql, callback, app, error))                                                                                             \
   X(int, sqlite3_step, (sqlite3_stmt * stmt), (stmt))                                                                            \
   X(int, sqlite3_finalize, (sqlite3_stmt * stmt), (stmt))                                                                        \
   X(const char*, sqlite3_sql, (sqlite3_stmt * stmt), (stmt))                                                                     \
@@ -132,6 +134,12 @@
     (db, schema, table, column, rowid, flags, blob))                                                                             \
   X(int, sqlite3_blob_reopen, (sqlite3_blob * blob, sqlite3_int64 rowid), (blob, rowid))                                         \
   X(int, sqlite3_blob_close, (sqlite3_blob * blob), (blob))                                                                      \
+  X(void*, sqlite3_preupdate_hook, (sqlite3 * db, ddb::sqlite::PreupdateHook hook, void* app), (db, hook, app))                  \
+  X(int, sqlite3_preupdate_old, (sqlite3 * db, int column, sqlite3_value** value), (db, column, value))                          \
+  X(int, sqlite3_preupdate_new, (sqlite3 * db, int column, sqlite3_value** value), (db, column, value))                          \
+  X(int, sqlite3_preupdate_count, (sqlite3 * db), (db))                                                                          \
+  X(int, sqlite3_preupdate_depth, (sqlite3 * db), (db))                                                                          \
+  X(sqlite3*, sqlite3_context_db_handle, (sqlite3_context * context), (context))                                                 \
   X(int, sqlite3_blob_bytes, (sqlite3_blob * blob), (blob))                                                                      \
   X(int, sqlite3_blob_read, (sqlite3_blob * blob, void* to, int bytes, int offset), (blob, to, bytes, offset))                   \
   X(int, sqlite3_blob_write, (sqlite3_blob * blob, const void* from, int bytes, int offset), (blob, from, bytes, offset))        \
@@ -146,14 +154,17 @@
 
 namespace ddb::sqlite {
 
+using PreupdateHook = void (*)(void*, sqlite3*, int, const char*, const char*, sqlite3_int64, sqlite3_int64);
+
 /// One function for each. nullptr: an older SQLite has none.
 struct Calls {
 // A member's name takes no parentheses. NOLINTNEXTLINE(bugprone-macro-parentheses)
 #define DDB_SQLITE_MEMBER(result, name, parameters, arguments) decltype(&::name) name = nullptr;
   DDB_SQLITE_CALLS(DDB_SQLITE_MEMBER)
 #undef DDB_SQLITE_MEMBER
-  /// sqlite3_db_config(SQLITE_DBCONFIG_ENABLE_FKEY), whose arguments are of any number. `on`: negative asks. False: it is no adopted file.
-  bool (*foreign_keys)(sqlite3* db, int on, int* now) = nullptr;
+  /// sqlite3_db_config(), whose arguments are of any number, for options that are on or off. `on`: negative asks. False: SQLite is to
+  /// hear of it, too, and to answer.
+  bool (*configure)(sqlite3* db, int option, int on, int* now) = nullptr;
 };
 
 /// What the preloaded library asks the other one for, by name: given SQLite's own functions, it returns those to call instead, for all

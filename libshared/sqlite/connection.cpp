@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/parse/head.hpp"
+#include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/directory_server.hpp"
@@ -10,9 +10,6 @@
 namespace ddb::sqlite {
 
 namespace {
-
-constexpr Duration first_pause = std::chrono::milliseconds{1};
-constexpr Duration longest_pause = std::chrono::milliseconds{50};
 
 /// Never destroyed: programs close databases while they end.
 Handles<sqlite3, Connection>& connections() {
@@ -24,15 +21,27 @@ Handles<sqlite3_stmt, Statement>& statements() {
   return *all;
 }
 
-bool may_pass(const sql::SqlResult<sql::StatementResult>& result) { return !result && is_passing(result.error()); }
-
-sql::SqlError is_locked() {
-  return {{Code::conflict, "another transaction has changed what this one has read", "roll it back, and begin again", {}},
-          "40001",
-          std::nullopt};
+/// The text that SQLite gives for two rows with the same PRIMARY KEY in this table.
+std::string same_key(const sql::Table& table) {
+  std::string columns;
+  for (const sql::KeyColumn& part : table.primary_key) {
+    const sql::Column* const column = table.column(part.column);
+    if (column != nullptr) columns += (columns.empty() ? "" : ", ") + table.name + "." + column->name;
+  }
+  return "UNIQUE constraint failed: " + columns;
 }
 
 }  // namespace
+
+bool changes_rows(sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  return kind == insert || kind == update || kind == erase;
+}
+
+bool may_write(sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  return changes_rows(kind) || kind == create || kind == drop || kind == alter;
+}
 
 void hold_handles() {
   connections().hold();
@@ -79,14 +88,39 @@ std::unique_ptr<Statement> Connection::remove(sqlite3_stmt* stmt) {
   return forgotten;
 }
 
-Mirror& Connection::fitted_mirror() {
-  (void)with_session([&](sql::Session& session) -> Result<void> {
-    const auto schema = session.schema();
-    if (!schema) return std::unexpected(schema.error());
-    mirror_.fit(*schema);
-    return {};
+Result<std::shared_ptr<const sql::Schema>> Connection::schema() {
+  Result<std::shared_ptr<const sql::Schema>> now;
+  const auto asked = with_inner([&](sqlite3*) {
+    if (busy_) now = seat_.session->present_schema();
+    else now = seat_.session->schema();
   });
+  return asked ? now : std::unexpected(asked.error());
+}
+
+bool Connection::is_temporary(const std::string& name) {
+  bool found = false;
+  (void)with_inner([&](sqlite3* inner) {
+    const auto query = sql::Query::prepare(inner, "SELECT 1 FROM sqlite_temp_schema WHERE name = ?1 COLLATE NOCASE OR ?1 = ''");
+    if (query) query->bind(1, std::string_view{name});
+    found = query && query->step() == SQLITE_ROW;
+  });
+  return found;
+}
+
+Mirror& Connection::fitted_mirror() {
+  if (const auto now = schema()) (void)with_inner([&](sqlite3* inner) { mirror_.fit(*now, inner); });
   return mirror_;
+}
+
+Trouble Connection::trouble(const sql::SqlError& error) {
+  Trouble found = trouble_of(error);
+  if (found.code != SQLITE_CONSTRAINT_UNIQUE) return found;
+  (void)with_inner([&](sqlite3*) {
+    const auto present = seat_.session->present_schema();
+    for (const auto& [id, table] : present->tables)
+      if (found.message.contains(table.name) && found.message == same_key(table)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
+  });
+  return found;
 }
 
 int Connection::open(const std::string& path, const Stub& stub, int flags, sqlite3** outer) {
@@ -128,6 +162,7 @@ Trouble Connection::enter(const Stub& stub) {
   const HasTurn turn{home_->turn()};
   sql::SessionOptions options;
   options.foreign_keys = false;
+  options.watcher = &rows_;
   options.yield = [this] { ask_progress(); };
   options.extend = [this](sqlite3* inner) -> Result<void> {
     inner_ = inner;
@@ -136,6 +171,7 @@ Trouble Connection::enter(const Stub& stub) {
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
+  database_ = stub.database;
   if (!read_only) return {};
   const auto set = seat_.session->execute("PRAGMA query_only = ON");
   return set ? Trouble{} : trouble_of(set.error());
@@ -150,12 +186,14 @@ Connection::~Connection() {
   connections().remove(outer_);
   sqlite3_free_filename(file_name_);
   if (!home_ || home_->is_inherited()) {  // other threads of the parent may have been in it
+    (void)write_lock_.release();
     (void)seat_.session.release();
     (void)std::make_unique<Seat>(std::move(seat_)).release();
     return;
   }
   const HasTurn turn{home_->turn()};
   seat_.session.reset();
+  write_lock_.reset();
   seat_.database.reset();
 }
 
@@ -164,75 +202,35 @@ bool Connection::leave() {
   const HasTurn turn{home_->turn()};
   if (busy_) return false;
   seat_.session.reset();
+  write_lock_.reset();
   seat_.database.reset();
   return true;
 }
 
 sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view sql) {
-  return use([&] { return seat_.session->describe(sql); }, [](sql::SqlError error) { return error; });
-}
-
-sql::SqlResult<sql::StatementResult> Connection::run(std::string_view sql, std::span<const sql::Parameter> parameters,
-                                                     Answer& answer) {
-  return use([&] { return run_hooked(sql, parameters, answer); }, [](sql::SqlError error) { return error; });
-}
-
-sql::SqlResult<sql::StatementResult> Connection::run_once(std::string_view sql, std::span<const sql::Parameter> parameters,
-                                                          Answer& answer) {
-  if (lost_) return run_lost(sql);
-  const Instant began = net::Loop::now();
-  const bool open = seat_.session->in_transaction();
-  auto result = history_.run(*seat_.session, sql, parameters, answer);
-  for (int times = 0; may_pass(result); ++times) {
-    const bool ended = open && !seat_.session->in_transaction();
-    if (open && !ended && !wait(times, began)) return result;
-    if (!open && !wait(times, began)) return result;
-    if (ended) {
-      // At least once, however impatient the program is: SQLite's own readers and writers would not have met at all.
-      if (times > 0 && !wait(times - 1, began)) return lost_ = true, std::unexpected(is_locked());
-      const int64_t before = seat_.session->total_changes();
-      const auto repeated = history_.repeat(*seat_.session);
-      repeated_changes_ += seat_.session->total_changes() - before;
-      if (repeated && !*repeated) return lost_ = true, std::unexpected(is_locked());
-      if (!repeated) {
-        result = std::unexpected(repeated.error());
-        if (may_pass(result)) continue;
-        return lost_ = true, result;
-      }
-    }
-    answer.clear();
-    result = history_.run(*seat_.session, sql, parameters, answer);
+  if (functions_running > 0) {
+    const HasTurn turn{home_->turn()};
+    return seat_.session->describe_within(sql);
   }
-  return result;
+  const auto body = [&] {
+    auto about = seat_.session->describe(sql);
+    if (about || health_ == Health::whole) return about;
+    // The statement may name a table that the transaction has created.
+    const auto resumed = resume();
+    return resumed ? seat_.session->describe(sql) : std::unexpected(resumed.error());
+  };
+  return use(body, [](sql::SqlError error) { return error; });
 }
 
-/// The program believes its transaction to be open, and learns that it is lost by SQLITE_BUSY, until it has rolled it back.
-sql::SqlResult<sql::StatementResult> Connection::run_lost(std::string_view sql) {
-  const auto s = sql::parse_statement(sql);
-  if (s.head.kind != sql::StatementKind::rollback) return std::unexpected(is_locked());
-  lost_ = false;
-  history_.clear();
-  return sql::StatementResult{.kind = s.head.kind, .tag = s.head.tag};
+Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
+  const Guard guard{outer_};
+  return functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
 }
 
-/// False: the program's patience is at its end.
-bool Connection::wait(int times, Instant began) {
-  if (patience.handler != nullptr) {
-    const LendsTurn others{home_->turn()};
-    return patience.handler(patience.app, times) != 0;
-  }
-  const Duration left = began + std::chrono::milliseconds{patience.timeout_ms} - net::Loop::now();
-  if (left <= Duration::zero()) return false;
-  home_->sleep(std::min({left, longest_pause, first_pause * (1 << std::min(times, 6))}));
-  return true;
-}
-
-void Connection::take_counts() {
-  const sql::Session& session = *seat_.session;
-  changes_ = session.changes();
-  total_changes_ = session.total_changes() - repeated_changes_;
-  if (const int64_t rowid = session.last_insert_rowid(); rowid != session_rowid_) last_insert_rowid_ = session_rowid_ = rowid;
-  in_transaction_ = session.in_transaction() || lost_;
+void Connection::count_attached(int64_t changes, int64_t total_changes) {
+  changes_ = changes;
+  total_changes_ += total_changes;
+  uncounted_changes_ -= total_changes;
 }
 
 void Connection::ask_progress() {
@@ -243,6 +241,7 @@ void Connection::ask_progress() {
 
 void Connection::interrupt() {
   if (!home_ || home_->is_inherited()) return;
+  interrupted_ = true;
   if (auto* const session = seat_.session.get()) session->interrupt();
 }
 

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -14,12 +15,15 @@
 
 #include "sqlite/answer.hpp"
 #include "sqlite/beside.hpp"
+#include "sqlite/calls.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
 #include "sqlite/history.hpp"
 #include "sqlite/home.hpp"
 #include "sqlite/inside.hpp"
 #include "sqlite/mirror.hpp"
+#include "sqlite/numbers.hpp"
+#include "sqlite/row_log.hpp"
 #include "sqlite/stub.hpp"
 
 namespace ddb::sqlite {
@@ -33,8 +37,11 @@ struct Statement {
   std::string sql;
   std::string shown;  // as the program has written it
   sql::Session::Description about;
-  std::vector<sql::Parameter> arguments{};       // of the run that begins
-  std::optional<Transfer> transfer{};            // what it does instead
+  std::vector<sql::Parameter> arguments{};  // of the run that begins
+  /// What the library does itself, in place of the session; empty: the session runs `sql`.
+  std::function<sql::SqlResult<sql::StatementResult>(const Statement&, Answer&)> instead{};
+  unsigned authorizer = 0;                       // Hooks::authorizers when it was judged
+  bool ignored = false;                          // the authorizer wants it to do nothing
   size_t width = 0;                              // columns that the SELECT has
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
@@ -50,6 +57,20 @@ struct Patience {
 /// What a program wants to be told.
 struct Hooks {
   Authorizer authorizer;
+  unsigned authorizers = 0;  // how many the program has set
+  struct {
+    void (*hook)(void*, int, const char*, const char*, sqlite3_int64) = nullptr;
+    void* app = nullptr;
+  } update;
+  struct {
+    PreupdateHook hook = nullptr;
+    void* app = nullptr;
+  } preupdate;
+  /// While the preupdate hook runs: its row, and the values that it has asked for.
+  struct Reported {
+    const RowChange* change = nullptr;
+    std::vector<sqlite3_value*> values;
+  } reported;
   struct {
     unsigned mask = 0;
     int (*trace)(unsigned, void*, void*, void*) = nullptr;
@@ -110,12 +131,18 @@ class Connection {
   /// The same as SQLite wants to have it: sqlite3_filename_database() and others read before its begin.
   const char* file_name() const { return file_name_; }
 
-  /// The following take the turn by themselves, and fail where the process has forked, or a function calls that a statement of this
-  /// connection has called.
+  /// The following take the turn by themselves, and fail where the process has forked. A function that a statement of this connection
+  /// has called can only run queries.
 
   sql::SqlResult<sql::Session::Description> describe(std::string_view sql);
   /// Repeated as long as others disturb it, the program is patient, and cannot tell.
   sql::SqlResult<sql::StatementResult> run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  /// The schema that the next statement will see.
+  Result<std::shared_ptr<const sql::Schema>> schema();
+  /// The session has a temporary object of this name; empty: any.
+  bool is_temporary(const std::string& name);
+  /// With SQLite's extended code, as far as the schema tells it.
+  Trouble trouble(const sql::SqlError& error);
   /// Anything else in the session.
   template <class Body>
   Result<void> with_session(Body body);
@@ -130,7 +157,7 @@ class Connection {
   void add(sqlite3_stmt* stmt, std::unique_ptr<Statement> statement);
   /// The caller lets it go, once SQLite knows nothing of the statement any more.
   std::unique_ptr<Statement> remove(sqlite3_stmt* stmt);
-  /// A SELECT, for SQLite's own connection, of what a query of the session returns.
+  /// A SELECT, for SQLite's own connection, of what a query of the session returns. It is valid as long as the connection.
   Result<std::string> reader_of(const std::string& query);
   int64_t next_number() { return ++last_number_; }
 
@@ -138,10 +165,13 @@ class Connection {
   int64_t total_changes() const { return total_changes_; }
   int64_t last_insert_rowid() const { return last_insert_rowid_; }
   void set_changes(int64_t changes) { changes_ = changes; }
+  /// A statement has changed rows of an attached database.
+  void count_attached(int64_t changes, int64_t total_changes);
   void set_last_insert_rowid(int64_t rowid) { last_insert_rowid_ = rowid; }
   /// As the program sees it: also while it does not yet know that the transaction is lost.
   bool in_transaction() const { return in_transaction_; }
-  bool has_written() const { return has_written_; }
+  /// As sqlite3_txn_state().
+  int transaction_state() const { return state_; }
   void interrupt();
   /// The process ends: gives the session back, unless it is in use.
   bool leave();
@@ -150,6 +180,10 @@ class Connection {
   Patience patience;
   Hooks hooks;
   Beside beside;
+  Numbers numbers;
+  int functions_running = 0;  // of the program, called by the session
+  /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
+  std::optional<sql::SqlError> failed_within;
   std::string journal_mode = "delete";
   int64_t data_version = 0;
   std::map<int, int> limits;  // by number: what the program has set, and nobody keeps
@@ -164,13 +198,21 @@ class Connection {
   /// `body`, with the turn and the session; or why not, as `as` puts it.
   template <class Body, class As>
   auto use(Body body, As as) -> decltype(body());
-  sql::SqlResult<sql::StatementResult> run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters,
-                                                  Answer& answer);
-  bool may_commit();
-  sql::SqlResult<sql::StatementResult> run_once(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
-  sql::SqlResult<sql::StatementResult> run_lost(std::string_view sql);
+  using Ran = sql::SqlResult<sql::StatementResult>;
+  // connection_hooks.cpp, without the turn:
+  Ran run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  Ran run_reported(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  void report(const RowChange& change, bool replaced);
+  // connection_repeat.cpp:
+  Ran run_plain(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  Ran run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  Ran attempt(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer, Duration wait);
+  sql::SqlResult<void> resume();
+  Ran give_up(std::string_view sql);
+  Duration patience_left(Instant began) const;
   bool wait(int times, Instant began);
-  void take_counts();
+  void take_counts(const Ran& result);
+  Ran run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void ask_progress();
 
   const std::string path_;
@@ -179,17 +221,28 @@ class Connection {
   sqlite3* inner_ = nullptr;
   std::string unopened_;  // why there is no session
   std::shared_ptr<Home> home_;
+  std::string database_;  // its name in the cluster
+  RowLog rows_;           // outlives the session
   Seat seat_;
   bool busy_ = false;  // with the turn: a statement runs
   History history_;
-  bool lost_ = false;             // another transaction has disturbed the open one, and the program is yet to roll it back
-  int64_t repeated_changes_ = 0;  // that the session has counted twice
-  int64_t session_rowid_ = 0;     // the last that it has inserted
+  /// Of the transaction that the program believes to be open:
+  ///
+  ///   whole -a conflict-> broken -repeated with the same answers-> whole
+  ///                       broken -other answers-> lost          broken, lost -ROLLBACK-> whole
+  enum class Health : uint8_t { whole, broken, lost };
+  Health health_ = Health::whole;
+  std::unique_ptr<env::KvTxn> write_lock_;  // of BEGIN IMMEDIATE, see Home::lock_database()
+  std::atomic<bool> interrupted_ = false;   // ends the wait for it
+  int64_t uncounted_changes_ = 0;           // that the session has counted, and the program is not to
 
   std::atomic<int64_t> changes_ = 0, total_changes_ = 0, last_insert_rowid_ = 0;
-  std::atomic<bool> in_transaction_ = false, has_written_ = false;
+  std::atomic<bool> in_transaction_ = false;
+  std::atomic<int> state_ = SQLITE_TXN_NONE;
 
   Mirror mirror_;
+
+  std::map<std::string, int64_t> readers_;  // statements of reader_of(), by query
 
   mutable std::mutex mutex_;  // of what follows
   int64_t last_number_ = 0;
@@ -202,7 +255,7 @@ class KeepsCounts {
   explicit KeepsCounts(Connection& connection)
       : connection_{connection}, changes_{connection.changes_}, total_changes_{connection.total_changes_} {}
   ~KeepsCounts() {
-    connection_.repeated_changes_ += connection_.total_changes_ - total_changes_;
+    connection_.uncounted_changes_ += connection_.total_changes_ - total_changes_;
     connection_.total_changes_ = total_changes_;
     connection_.changes_ = changes_;
   }
@@ -214,8 +267,15 @@ class KeepsCounts {
   const int64_t changes_, total_changes_;
 };
 
+/// The statement may change the database.
+bool may_write(sql::StatementKind kind);
+bool changes_rows(sql::StatementKind kind);
+
 /// nullptr means it, too.
 inline bool is_main(const char* schema) { return schema == nullptr || sqlite3_stricmp(schema, "main") == 0; }
+
+/// Of the outer connection, which has the attached databases.
+inline bool is_attached(const char* schema) { return !is_main(schema) && sqlite3_stricmp(schema, "temp") != 0; }
 
 /// Around fork().
 void hold_handles();
@@ -235,11 +295,10 @@ auto Connection::use(Body body, As as) -> decltype(body()) {
     return no("this connection is of the process before its fork()", "open the database again in the child");
   const HasTurn turn{home_->turn()};
   if (!seat_.session) return no("the program is ending", "");
-  if (busy_) return no("a function cannot run statements on the connection that calls it", "open another connection for them");
+  if (busy_) return no("this connection is running a statement", "use another connection in the callback");
   busy_ = true;
   auto done = body();
   busy_ = false;
-  take_counts();
   return done;
 }
 

@@ -1,53 +1,63 @@
-// Commits that the program wants to be asked about, and rollbacks that it wants to hear of.
+// What the program's hooks are told about a statement: its changed rows, its commit, its rollback.
 #include "sql/parse/head.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
 
-namespace {
-
-bool may_write(sql::StatementKind kind) {
-  using enum sql::StatementKind;
-  return kind == insert || kind == update || kind == erase || kind == create || kind == drop || kind == alter;
+/// The rows are reported once the statement has succeeded, because the session may run it several times.
+Connection::Ran Connection::run_reported(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
+  using enum RowLog::Detail;
+  const RowLog::Detail detail = hooks.preupdate.hook != nullptr ? values : hooks.update.hook != nullptr ? rowids : none;
+  if (!busy_) rows_.note_changes(inner_, detail);
+  Ran result = run_plain(sql, parameters, answer);
+  if (detail == none || !result || !changes_rows(result->kind)) return result;
+  const std::string target = sql::parse_statement(sql).head.dml.table;
+  for (const RowChange& change : rows_.take_changes()) {
+    const bool deleted = change.operation == SQLITE_DELETE && change.depth == 0 && sql::same_name(change.table, target);
+    report(change, deleted && result->kind != sql::StatementKind::erase);
+  }
+  return result;
 }
 
-}  // namespace
-
-bool Connection::may_commit() {
-  const LendsTurn others{home_->turn()};
-  return hooks.commit.hook(hooks.commit.app) == 0;
+/// As in SQLite, the update hook hears nothing of WITHOUT ROWID tables, nor of rows that REPLACE removes.
+void Connection::report(const RowChange& change, bool replaced) {
+  const Inside outside{false};
+  const char* const table = change.table.c_str();
+  if (hooks.preupdate.hook != nullptr) {
+    auto before = std::exchange(hooks.reported, {&change, {}});
+    hooks.preupdate.hook(hooks.preupdate.app, outer_, change.operation, change.schema, table, change.old_rowid, change.new_rowid);
+    for (sqlite3_value* value : std::exchange(hooks.reported, std::move(before)).values) sqlite3_value_free(value);
+  }
+  if (hooks.update.hook != nullptr && change.has_rowid && !replaced)
+    hooks.update.hook(hooks.update.app, change.operation, change.schema, table, change.new_rowid);
 }
 
-sql::SqlResult<sql::StatementResult> Connection::run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters,
-                                                            Answer& answer) {
-  if (hooks.commit.hook == nullptr && hooks.rollback.hook == nullptr) return run_once(sql, parameters, answer);
-  const sql::StatementKind kind = sql::parse_statement(sql).head.kind;
-  const bool open = seat_.session->in_transaction() || lost_;
-  const bool alone = !open && may_write(kind) && hooks.commit.hook != nullptr;
+Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
+  if (hooks.commit.hook == nullptr && hooks.rollback.hook == nullptr) return run_reported(sql, parameters, answer);
+  const Inside outside{false};
   const auto control = [&](std::string_view what) {
     Answer none;
-    return run_once(what, {}, none);
+    return run_plain(what, {}, none);
   };
-  sql::SqlResult<sql::StatementResult> result;
-  // A change outside of a transaction gets one, so that the program is asked between the two.
-  if (alone) result = control("BEGIN");
-  if (result && kind != sql::StatementKind::commit) result = run_once(sql, parameters, answer);
-  const bool commits = result && (alone || (open && kind == sql::StatementKind::commit));
-  const bool refused = commits && hooks.commit.hook != nullptr && !may_commit();
-  if (commits && !refused) {
-    const auto committed = control("COMMIT");
-    if (!committed) result = std::unexpected(committed.error());
-    else if (!alone) result = committed;
+  const sql::StatementKind kind = sql::parse_statement(sql).head.kind;
+  const bool open = in_transaction_;
+  // A change outside of a transaction gets one, so that the program is asked between the change and its commit.
+  const bool alone = !open && may_write(kind) && hooks.commit.hook != nullptr;
+  const bool ends = open && kind == sql::StatementKind::commit;
+  Ran result = alone ? control("BEGIN") : Ran{};
+  if (result && !ends) result = run_reported(sql, parameters, answer);
+  const bool commits = result && (alone || ends);
+  const bool asks = commits && hooks.commit.hook != nullptr && state_ == SQLITE_TXN_WRITE;
+  const bool refused = asks && hooks.commit.hook(hooks.commit.app) != 0;
+  if (refused) {
+    result = std::unexpected(sql::SqlError{{Code::failed, std::string{commit_refused}, {}, {}}, "23000", std::nullopt});
+  } else if (commits) {
+    Ran committed = control("COMMIT");
+    if (!committed || ends) result = std::move(committed);
   }
-  if (refused) result = std::unexpected(sql::SqlError{{Code::failed, "constraint failed", {}, {}}, "23000", std::nullopt});
-  if (refused || (alone && !result && seat_.session->in_transaction())) (void)control("ROLLBACK");
-  if (kind == sql::StatementKind::commit && !open) return run_once(sql, parameters, answer);
-  const bool rolled_back =
-      (open || alone) && !seat_.session->in_transaction() && !lost_ && (!result || kind == sql::StatementKind::rollback);
-  if (rolled_back && hooks.rollback.hook != nullptr) {
-    const LendsTurn others{home_->turn()};
-    hooks.rollback.hook(hooks.rollback.app);
-  }
+  if (in_transaction_ && (refused || alone)) (void)control("ROLLBACK");
+  const bool rolled_back = (open || may_write(kind)) && !in_transaction_ && (!result || kind == sql::StatementKind::rollback);
+  if (rolled_back && hooks.rollback.hook != nullptr) hooks.rollback.hook(hooks.rollback.app);
   return result;
 }
 

@@ -2,6 +2,7 @@
 
 #include "shell/dump.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 
@@ -139,6 +140,20 @@ Result<void> copy_out(Connection& from, sqlite3* to) {
     into.end();
     return done ? into.statement("COMMIT") : done;
   });
+}
+
+sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_view sql,
+                                                 std::span<const sql::Parameter> arguments) {
+  const auto no = [](const Error& error) { return std::unexpected(sql::to_sql_error(error)); };
+  if (from.in_transaction()) return no({Code::failed, "cannot VACUUM from within a transaction", {}, {}});
+  const OwnDatabase copy = memory();
+  if (const auto copied = copy_out(from, copy.get()); !copied) return no(copied.error());
+  const auto vacuum = sql::Query::prepare(copy.get(), sql);
+  if (!vacuum) return no(vacuum.error());
+  std::vector<sql::ValueView> values;
+  for (const sql::Parameter& argument : arguments) values.push_back(codec::to_view(argument.value));
+  if (const auto written = vacuum->run(values); !written) return no(written.error());
+  return sql::StatementResult{.kind = sql::StatementKind::other, .tag = "VACUUM"};
 }
 
 Result<void> copy_in(sqlite3* from, Connection& to) {

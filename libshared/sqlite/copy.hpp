@@ -20,4 +20,8 @@ Result<void> copy_out(Connection& from, sqlite3* to);
 /// All that was there goes, and all of `from` comes: in one transaction.
 Result<void> copy_in(sqlite3* from, Connection& to);
 
+/// VACUUM INTO, which SQLite runs on a copy.
+sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_view sql,
+                                                 std::span<const sql::Parameter> arguments);
+
 }  // namespace ddb::sqlite

@@ -14,7 +14,7 @@ struct State {
   std::string_view part;  // of the message; empty: any
   int code;
 };
-constexpr std::array<State, 22> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_ROWID},
+constexpr std::array<State, 24> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_ROWID},
                                         {"23505", "", SQLITE_CONSTRAINT_UNIQUE},
                                         {"23502", "", SQLITE_CONSTRAINT_NOTNULL},
                                         {"23503", "", SQLITE_CONSTRAINT_FOREIGNKEY},
@@ -22,7 +22,9 @@ constexpr std::array<State, 22> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_RO
                                         {"22018", "datatype mismatch", SQLITE_MISMATCH},
                                         {"22018", "cannot store", SQLITE_CONSTRAINT_DATATYPE},
                                         {"22018", "", SQLITE_MISMATCH},
-                                        {"23000", "", SQLITE_CONSTRAINT},
+                                        {"23000", "", SQLITE_CONSTRAINT_TRIGGER},
+                                        {"40P01", "", SQLITE_BUSY},
+                                        {"55P03", "", SQLITE_BUSY},
                                         {"40001", "", SQLITE_BUSY_SNAPSHOT},
                                         {"53000", "", SQLITE_BUSY},
                                         {"57014", "interrupt", SQLITE_INTERRUPT},
@@ -42,11 +44,13 @@ constexpr std::string_view raise_text = "SELECT ddb_raise(?, ?)";
 /// What ddb adds to a message of SQLite's: programs compare texts.
 std::string in_words(const sql::SqlError& error, int code) {
   if ((code & 0xff) == SQLITE_BUSY) return "database is locked";
+  if (code == SQLITE_READONLY) return "attempt to write a readonly database";
   std::string message = error.error.message;
   if ((code & 0xff) == SQLITE_CONSTRAINT) {
     if (const size_t more = message.find(": a row with"); more != std::string::npos) message.resize(more);
     return message;
   }
+  if (message.contains(" tables are not supported: ")) return message + ": create it in temp, or in an attached file";
   const bool own = !error.error.hint.empty() && (code == SQLITE_ERROR || code == SQLITE_IOERR || code == SQLITE_FULL);
   return own ? to_string(error.error) : message;
 }
@@ -66,13 +70,17 @@ Trouble trouble_of(const sql::SqlError& error) {
     break;
   }
   if (error.error.message == "not authorized") code = SQLITE_AUTH;
+  if (error.error.message == "interrupted") code = SQLITE_INTERRUPT;
+  if (code == SQLITE_CONSTRAINT_TRIGGER && error.error.message == commit_refused) code = SQLITE_CONSTRAINT_COMMITHOOK;
   return {code, in_words(error, code)};
 }
 
 Trouble trouble_of(const Error& error) { return trouble_of(sql::SqlError{error, "", std::nullopt}); }
 
+bool is_conflict(const sql::SqlError& error) { return error.sqlstate == "40001" || error.sqlstate == "40P01"; }
+
 bool is_passing(const sql::SqlError& error) {
-  return error.sqlstate == "40001" || error.sqlstate == "53000" || error.error.code == Code::try_again;
+  return is_conflict(error) || error.sqlstate == "53000" || error.error.code == Code::try_again || error.error.code == Code::busy;
 }
 
 void add_raise(sqlite3* outer) {

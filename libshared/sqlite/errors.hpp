@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "sql/parse/answer.hpp"
 
@@ -20,6 +21,11 @@ Trouble trouble_of(const Error& error);
 
 /// Other transactions were faster, or the cluster is busy for a while: to do it again may help.
 bool is_passing(const sql::SqlError& error);
+/// Of those: another transaction has changed what this one has read, or the two waited for each other.
+bool is_conflict(const sql::SqlError& error);
+
+/// The message of a commit that the program's hook has turned into a rollback.
+inline constexpr std::string_view commit_refused = "constraint failed";
 
 /// The last error of SQLite's own connection from now on. Returns its code as the program wants to see it: extended or not.
 int set_error(sqlite3* outer, const Trouble& trouble);

@@ -48,4 +48,9 @@ std::optional<FileName> file_of(std::string_view name) {
   return FileName{decoded(name.substr(0, end)), says(query, "mode=ro")};
 }
 
+std::string shared_name_of(std::string_view name) {
+  const size_t end = std::min(name.find_first_of("?#"), name.size());
+  return name.starts_with(scheme) && says(name.substr(end), "cache=shared") ? std::string{name.substr(0, end)} : std::string{};
+}
+
 }  // namespace ddb::sqlite

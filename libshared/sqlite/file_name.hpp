@@ -15,4 +15,7 @@ struct FileName {
 /// nullopt: a database in memory, or a temporary one.
 std::optional<FileName> file_of(std::string_view name);
 
+/// Of a database in memory: the name under which connections of this process share it; empty: it is private.
+std::string shared_name_of(std::string_view name);
+
 }  // namespace ddb::sqlite

@@ -1,8 +1,10 @@
 #include "sqlite/history.hpp"
 
 #include <bit>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
+#include "sqlite/errors.hpp"
 
 namespace ddb::sqlite {
 
@@ -10,9 +12,10 @@ namespace {
 
 uint64_t digest_of(const sql::SqlResult<sql::StatementResult>& result, const Answer& answer) {
   if (!result) return mix(1, result.error().error.message);
-  const uint64_t counts =
-      mix(mix(answer.digest(), std::bit_cast<uint64_t>(result->changes)), std::bit_cast<uint64_t>(result->last_insert_rowid));
-  return mix(counts, result->rows);
+  // Other statements report the rowid of an earlier INSERT, or of an earlier attempt.
+  const bool inserted = result->kind == sql::StatementKind::insert && result->changes > 0;
+  const uint64_t rowid = inserted ? std::bit_cast<uint64_t>(result->last_insert_rowid) : 0;
+  return mix(mix(mix(answer.digest(), std::bit_cast<uint64_t>(result->changes)), rowid), result->rows);
 }
 
 size_t size_of(const sql::Value& value) {
@@ -20,8 +23,6 @@ size_t size_of(const sql::Value& value) {
   if (const auto* blob = std::get_if<codec::Blob>(&value)) return sizeof value + blob->bytes.size();
   return sizeof value;
 }
-
-bool is_conflict(const sql::SqlResult<sql::StatementResult>& result) { return !result && result.error().sqlstate == "40001"; }
 
 bool begins_with_lock(std::string_view sql) {
   const auto tokens = sql::tokenize(sql);
@@ -31,7 +32,7 @@ bool begins_with_lock(std::string_view sql) {
   return is(0, "BEGIN") && (is(1, "IMMEDIATE") || is(1, "EXCLUSIVE"));
 }
 
-/// After BEGIN IMMEDIATE nobody else is to change what the program reads: those who read the same rows so take turns.
+/// After BEGIN IMMEDIATE nobody else is to change the rows that the program reads.
 auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<const sql::Parameter> parameters,
              Answer& answer) {
   if (locks) session.lock_reads();
@@ -42,38 +43,41 @@ auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<
 
 sql::SqlResult<sql::StatementResult> History::run(sql::Session& session, std::string_view sql,
                                                   std::span<const sql::Parameter> parameters, Answer& answer) {
-  const bool locks = !steps_.empty() && begins_with_lock(steps_.front().sql);
-  auto result = execute(session, locks, sql, parameters, answer);
-  if (!session.in_transaction()) {
-    if (!is_conflict(result)) clear();
-    return result;
-  }
+  const bool open = session.in_transaction();
+  auto result = execute(session, immediate_, sql, parameters, answer);
+  has_last_ = false;
+  if (!session.in_transaction() || (!result && is_passing(result.error()))) return result;
+  if (!open) immediate_ = begins_with_lock(sql);
   if (bytes_ > bytes_max) return result;
   bytes_ += sql.size() + sizeof(Step);
   for (const auto& one : parameters) bytes_ += size_of(one.value);
-  if (bytes_ <= bytes_max)
-    steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, digest_of(result, answer)});
+  has_last_ = bytes_ <= bytes_max;
+  if (has_last_) steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, digest_of(result, answer)});
   else steps_ = {};
   return result;
 }
 
 sql::SqlResult<bool> History::repeat(sql::Session& session) {
   if (steps_.empty() || bytes_ > bytes_max) return false;
-  const bool locks = begins_with_lock(steps_.front().sql);
   for (const Step& step : steps_) {
     Answer answer;
-    const auto result = execute(session, locks && session.in_transaction(), step.sql, step.parameters, answer);
-    if (!session.in_transaction()) return result ? sql::SqlResult<bool>{false} : std::unexpected(result.error());
-    if (digest_of(result, answer) == step.digest) continue;
+    const auto result = execute(session, immediate_, step.sql, step.parameters, answer);
+    if (session.in_transaction() && digest_of(result, answer) == step.digest) continue;
+    const bool failed = !result && (!session.in_transaction() || is_passing(result.error()));
     session.rollback();
-    return false;
+    return failed ? std::unexpected(result.error()) : sql::SqlResult<bool>{false};
   }
   return true;
+}
+
+void History::forget_last() {
+  if (std::exchange(has_last_, false)) steps_.pop_back();
 }
 
 void History::clear() {
   steps_.clear();
   bytes_ = 0;
+  immediate_ = has_last_ = false;
 }
 
 }  // namespace ddb::sqlite

@@ -13,14 +13,17 @@ namespace ddb::sqlite {
 
 class History {
  public:
-  /// Runs a statement, and remembers it with what it answers; `answer` has its rows.
+  /// Runs a statement. If a transaction is open then, remembers it with what it answers, unless that is an error that may pass.
   sql::SqlResult<sql::StatementResult> run(sql::Session& session, std::string_view sql,
                                            std::span<const sql::Parameter> parameters, Answer& answer);
   /// After the session has lost the transaction. True: it is open again, and as far as it was. False: it is not, since the program has
   /// been told something that is no longer so, or too much to be remembered. An error: of the attempt, which may be repeated.
   sql::SqlResult<bool> repeat(sql::Session& session);
   void clear();
-  bool empty() const { return steps_.empty(); }
+  /// The program has not been told what the last run() returned.
+  void forget_last();
+  /// The transaction began with BEGIN IMMEDIATE or EXCLUSIVE.
+  bool is_immediate() const { return immediate_; }
 
  private:
   struct Step {
@@ -31,7 +34,9 @@ class History {
   static constexpr size_t bytes_max = 64 << 20;
 
   std::vector<Step> steps_;
-  size_t bytes_ = 0;  // over the limit: it is not whole
+  bool immediate_ = false;
+  bool has_last_ = false;  // the last run() has added a step
+  size_t bytes_ = 0;       // over the limit: it is not whole
 };
 
 }  // namespace ddb::sqlite

@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "cli/settings.hpp"
+#include "codec/key.hpp"
 #include "net/keys.hpp"
 
 namespace ddb::sqlite {
@@ -15,6 +16,9 @@ namespace ddb::sqlite {
 namespace {
 
 constexpr Duration farewell_max = std::chrono::seconds{1};
+
+/// Of codec::system_table: keys that are locked, and never written.
+constexpr uint64_t database_locks = 3;
 
 std::atomic<unsigned> forks = 0;
 
@@ -116,6 +120,18 @@ Result<Seat> Home::open(const std::string& database, sql::SessionOptions options
   if (!session) return std::unexpected(session.error());
   seat.session = *std::move(session);
   return seat;
+}
+
+Result<std::unique_ptr<env::KvTxn>> Home::lock_database(const std::string& database, Duration wait,
+                                                        const std::atomic<bool>& interrupted) {
+  Bytes key;
+  codec::append_key_prefix(key, codec::system_table, database_locks);
+  codec::append_key_part(key, std::string_view{database});
+  auto holder = gateway_.kv().begin({.interrupted = &interrupted});
+  if (!holder) return holder;
+  (*holder)->lock_timeout(wait);
+  if (auto locked = (*holder)->lock({&key, 1}, env::LockMode::update); !locked) return std::unexpected(locked.error());
+  return holder;
 }
 
 bool Home::is_inherited() const { return forks_ != forks; }

@@ -1,6 +1,7 @@
 // A cluster as the threads of this process use it: one loop, one gateway, and sessions in its databases.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <thread>
@@ -30,6 +31,10 @@ class Home {
   Result<Seat> open(const std::string& database, sql::SessionOptions options);
   /// With the turn. exists: it is there.
   Result<void> create(const std::string& database) { return gateway_.others().create(database); }
+  /// With the turn. The lock that BEGIN IMMEDIATE takes, one for each database, held until the result is destroyed. It only orders
+  /// transactions: each is still validated at its commit. busy: another one has held it for all of `wait`.
+  Result<std::unique_ptr<env::KvTxn>> lock_database(const std::string& database, Duration wait,
+                                                    const std::atomic<bool>& interrupted);
   /// With the turn: so long it gives way to others.
   void sleep(Duration time) { gateway_.sleep(time); }
   Result<Timestamp> now() { return gateway_.kv().now(); }

@@ -4,20 +4,26 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <ctime>
 
+#include "sqlite/answer.hpp"
 #include "sqlite/home.hpp"
 
 namespace ddb::sqlite {
 
-Result<std::optional<Stub>> memory_database() {
+Result<std::optional<Stub>> memory_database(const std::string& shared) {
   static std::atomic<unsigned> count = 0;
   const char* const oracles = std::getenv("DDB_SQLITE_MEMORY");
   if (oracles == nullptr || *oracles == '\0') return std::nullopt;
-  Stub stub{.oracles = oracles, .database = "memory-" + std::to_string(::getpid()) + "-" + std::to_string(++count)};
+  // The time tells processes of the same id apart.
+  static const std::string since = std::to_string(std::time(nullptr));
+  const std::string own_part = shared.empty() ? std::to_string(++count) : "s" + std::to_string(mix(0, shared));
+  Stub stub{.oracles = oracles, .database = "memory-" + std::to_string(::getpid()) + "-" + since + "-" + own_part};
   const auto home = Home::find(stub.oracles);
   if (!home) return std::unexpected(home.error());
   const HasTurn turn{(*home)->turn()};
-  if (auto made = (*home)->create(stub.database); !made) return std::unexpected(made.error());
+  const auto made = (*home)->create(stub.database);
+  if (!made && (shared.empty() || made.error().code != Code::exists)) return std::unexpected(made.error());
   return stub;
 }
 

@@ -8,7 +8,7 @@
 
 namespace ddb::sqlite {
 
-/// nullopt: it stays in memory. Errors: of the cluster.
-Result<std::optional<Stub>> memory_database();
+/// `shared`: the name by which the process finds it again; empty: none. nullopt: it stays in memory. Errors: of the cluster.
+Result<std::optional<Stub>> memory_database(const std::string& shared);
 
 }  // namespace ddb::sqlite

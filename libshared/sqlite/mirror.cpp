@@ -1,7 +1,10 @@
 #include "sqlite/mirror.hpp"
 
 #include <cstring>
+#include <set>
 
+#include "sql/read/generate_series.hpp"
+#include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -14,39 +17,59 @@ int same(void*, int, const void*, int, const void*) { return 0; }
 
 std::string text_of(const char* text) { return text == nullptr ? "" : text; }
 
-/// What the program said to each question, and whether it wants something hidden from the statement.
+/// Passes SQLite's questions on to the program, and notes what it wants ignored.
 struct Judge {
   Authorizer authorizer;
-  bool hides = false;
-  static int ask(void* judge, int action, const char* a, const char* b, const char* c, const char* d) {
+  bool hides = false;    // a part of the statement
+  bool ignores = false;  // all of it
+  static int ask(void* judge, int action, const char* a, const char* b, const char* c, const char* trigger) {
     auto& self = *static_cast<Judge*>(judge);
-    const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, c, d);
-    self.hides = self.hides || said == SQLITE_IGNORE;
+    const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, c, trigger);
+    if (said != SQLITE_IGNORE || action == SQLITE_DELETE) return said;  // SQLite deletes the rows all the same
+    const bool part = action == SQLITE_READ || action == SQLITE_UPDATE || action == SQLITE_FUNCTION || action == SQLITE_SELECT ||
+                      action == SQLITE_RECURSIVE || trigger != nullptr;
+    (part ? self.hides : self.ignores) = true;
     return said;
   }
 };
+
+template <class Body>
+void each_row(sqlite3* db, std::string_view query, Body body) {
+  const auto rows = sql::Query::prepare(db, query);
+  while (rows && rows->step() == SQLITE_ROW) body(*rows);
+}
 
 }  // namespace
 
 Mirror::~Mirror() { ::sqlite3_close(db_); }
 
-void Mirror::open() {
+/// The mirror only prepares statements, so a function needs its name and kind alone.
+void Mirror::copy_functions(sqlite3* inner) {
+  std::set<std::string> known;
+  each_row(db_, "PRAGMA function_list", [&](const sql::Query& row) { known.insert(row.text(0) + "/" + row.text(4)); });
+  each_row(inner, "PRAGMA function_list", [&](const sql::Query& row) {
+    const std::string name = row.text(0);
+    const int arguments = static_cast<int>(row.integer(4));
+    if (known.contains(name + "/" + row.text(4))) return;
+    if (row.text(2) == "s")
+      own.sqlite3_create_function_v2(db_, name.c_str(), arguments, SQLITE_UTF8, nullptr, nothing, nullptr, nullptr, nullptr);
+    else
+      own.sqlite3_create_window_function(db_, name.c_str(), arguments, SQLITE_UTF8, nullptr, nothing, no_result, no_result,
+                                         nothing, nullptr);
+  });
+}
+
+void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inner) {
+  if (schema == schema_ && db_ != nullptr) return;
   ::sqlite3_close(db_);
   db_ = nullptr;
   if (own.sqlite3_open_v2(":memory:", &db_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr) != SQLITE_OK) return;
-  for (const Function& one : functions_) {
-    const auto call = one.aggregate ? nullptr : nothing;
-    own.sqlite3_create_function_v2(db_, one.name.c_str(), one.arguments, SQLITE_UTF8, nullptr, call,
-                                   one.aggregate ? nothing : nullptr, one.aggregate ? no_result : nullptr, nullptr);
-  }
-  for (const std::string& name : collations_)
-    own.sqlite3_create_collation_v2(db_, name.c_str(), SQLITE_UTF8, nullptr, same, nullptr);
-}
-
-void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema) {
-  if (schema == schema_ && db_ != nullptr) return;
-  open();
   schema_ = schema;
+  copy_functions(inner);
+  sql::add_generate_series(db_);
+  own.sqlite3_collation_needed(db_, nullptr, [](void*, sqlite3* db, int, const char* name) {
+    own.sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, same, nullptr);
+  });
   const auto run = [&](const std::string& sql) { ::sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr); };
   run("BEGIN");
   for (const auto& [id, table] : schema->tables) run(table.sql);
@@ -54,17 +77,10 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema) {
     for (const sql::Index& index : table.indexes) run(index.sql);
   for (const auto& [id, view] : schema->views) run(view.sql);
   for (const auto& [id, trigger] : schema->triggers) run(trigger.sql);
+  // SQLite keeps these without the word TEMP, which an index does not take.
+  each_row(inner, "SELECT iif(type = 'index', sql, 'CREATE TEMP' || substr(sql, 7)) FROM sqlite_temp_schema WHERE sql NOT NULL",
+           [&](const sql::Query& object) { run(object.text(0)); });
   run("COMMIT");
-}
-
-void Mirror::add_function(const std::string& name, int arguments, bool aggregate) {
-  functions_.push_back({name, arguments, aggregate});
-  schema_.reset();
-}
-
-void Mirror::add_collation(const std::string& name) {
-  collations_.push_back(name);
-  schema_.reset();
 }
 
 std::vector<Origin> Mirror::origins(const std::string& sql) const {
@@ -79,7 +95,7 @@ std::vector<Origin> Mirror::origins(const std::string& sql) const {
   return found;
 }
 
-std::optional<Trouble> Mirror::judge(const std::string& sql, const Authorizer& authorizer) const {
+Verdict Mirror::judge(const std::string& sql, const Authorizer& authorizer) const {
   Judge judge{authorizer};
   own.sqlite3_set_authorizer(db_, Judge::ask, &judge);
   sqlite3_stmt* stmt = nullptr;
@@ -87,10 +103,13 @@ std::optional<Trouble> Mirror::judge(const std::string& sql, const Authorizer& a
   const std::string message = sqlite3_errmsg(db_);
   own.sqlite3_finalize(stmt);
   own.sqlite3_set_authorizer(db_, nullptr, nullptr);
-  if ((code & 0xff) == SQLITE_AUTH || message == "authorizer malfunction") return Trouble{code, message};
+  if ((code & 0xff) == SQLITE_AUTH || message == "authorizer malfunction" || message.starts_with("not authorized to use"))
+    return {.denied = Trouble{code, message}};
   // NULL in place of a column, or a change that is left out: the session has no such thing.
-  if (judge.hides) return Trouble{SQLITE_AUTH, "not authorized: an adopted database denies what an authorizer wants ignored"};
-  return std::nullopt;
+  if (judge.hides)
+    return {.denied =
+                Trouble{SQLITE_AUTH, "not authorized: an adopted database denies a statement of which a part is to be ignored"}};
+  return {.ignored = judge.ignores, .whole = code == SQLITE_OK};
 }
 
 std::optional<Trouble> Mirror::beyond(const std::string& sql, const std::map<int, int>& limits) const {

@@ -27,6 +27,13 @@ struct Authorizer {
   void* app = nullptr;
 };
 
+/// What an authorizer has said of a statement.
+struct Verdict {
+  std::optional<Trouble> denied{};
+  bool ignored = false;  // the statement is to do nothing
+  bool whole = true;     // false: SQLite could not prepare the statement, so the authorizer has not heard all of it
+};
+
 class Mirror {
  public:
   Mirror() = default;
@@ -34,29 +41,21 @@ class Mirror {
   Mirror(const Mirror&) = delete;
   Mirror& operator=(const Mirror&) = delete;
 
-  void fit(const std::shared_ptr<const sql::Schema>& schema);
-  /// So that statements with it can be prepared.
-  void add_function(const std::string& name, int arguments, bool aggregate);
-  void add_collation(const std::string& name);
+  /// `inner`: the session's connection, which has the temporary objects and the functions.
+  void fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inner);
+  /// Those of `inner` have changed.
+  void forget() { schema_.reset(); }
 
   std::vector<Origin> origins(const std::string& sql) const;
-  /// nullopt: the program allows it, or the statement is wrong, which others will tell.
-  std::optional<Trouble> judge(const std::string& sql, const Authorizer& authorizer) const;
+  Verdict judge(const std::string& sql, const Authorizer& authorizer) const;
   /// The statement is too large for a limit that the program has set; by the limits' numbers.
   std::optional<Trouble> beyond(const std::string& sql, const std::map<int, int>& limits) const;
   sqlite3* db() const { return db_; }
 
  private:
-  void open();
-  struct Function {
-    std::string name;
-    int arguments;
-    bool aggregate;
-  };
+  void copy_functions(sqlite3* inner);
 
   std::shared_ptr<const sql::Schema> schema_;
-  std::vector<Function> functions_;
-  std::vector<std::string> collations_;
   sqlite3* db_ = nullptr;
 };
 

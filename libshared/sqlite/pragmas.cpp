@@ -8,8 +8,8 @@ namespace ddb::sqlite {
 
 namespace {
 
-/// SQLite keeps them for its database in memory, and does nothing there that anybody could notice.
-constexpr std::array<std::string_view, 33> of_outer{"analysis_limit",
+/// SQLite keeps them for its database in memory, so a program reads back what it has set. They have no effect on the cluster.
+constexpr std::array<std::string_view, 34> of_outer{"analysis_limit",
                                                     "auto_vacuum",
                                                     "automatic_index",
                                                     "cache_size",
@@ -41,55 +41,67 @@ constexpr std::array<std::string_view, 33> of_outer{"analysis_limit",
                                                     "synchronous",
                                                     "temp_store",
                                                     "threads",
-                                                    "wal_autocheckpoint"};
+                                                    "wal_autocheckpoint",
+                                                    "writable_schema"};
 constexpr std::array<std::string_view, 6> journal_modes{"delete", "truncate", "persist", "memory", "wal", "off"};
 /// Their argument says what about.
 constexpr std::array<std::string_view, 10> with_subject{"table_info",      "table_xinfo", "table_list",       "index_list",
                                                         "index_info",      "index_xinfo", "foreign_key_list", "foreign_key_check",
                                                         "integrity_check", "quick_check"};
 
-std::string one(std::string_view name, const std::string& value) { return "SELECT " + value + " AS " + std::string{name}; }
-
-std::string busy_timeout(Connection& connection, const sql::PragmaHead& pragma) {
+void busy_timeout(Connection& connection, const sql::PragmaHead& pragma, Answer& answer) {
   if (pragma.assigns) {
     int ms = 0;
     std::from_chars(pragma.value.data(), pragma.value.data() + pragma.value.size(), ms);
     connection.patience = {.timeout_ms = std::max(ms, 0)};
+    const Inside inside;
+    own.sqlite3_busy_timeout(connection.outer(), ms);
   }
-  return one("timeout", std::to_string(connection.patience.timeout_ms));
+  answer.set("timeout", int64_t{connection.patience.timeout_ms});
 }
 
-std::string journal_mode(Connection& connection, const sql::PragmaHead& pragma) {
+void journal_mode(Connection& connection, const sql::PragmaHead& pragma, Answer& answer) {
   const std::string wanted = sql::to_lower(pragma.value);
   if (pragma.assigns && std::ranges::count(journal_modes, wanted) > 0) connection.journal_mode = wanted;
-  return one("journal_mode", sql::quote_text(connection.journal_mode));
+  answer.set("journal_mode", std::string_view{connection.journal_mode});
 }
 
-/// A page for each object, as a small file has it.
-std::string page_count(Connection& connection) {
-  Answer answer;
-  const auto counted = connection.run("SELECT count(*) + 1 FROM sqlite_schema", {}, answer);
-  const auto* const pages = counted && answer.rows() == 1 ? std::get_if<int64_t>(&answer.at(0, 0)) : nullptr;
-  return one("page_count", std::to_string(pages != nullptr ? *pages : 1));
+void database_list(Connection& connection, Answer& answer) {
+  const sql::ColumnInfo columns[] = {{"seq", ""}, {"name", ""}, {"file", ""}};
+  (void)answer.columns(columns);
+  for (int i = 0; const char* const name = sqlite3_db_name(connection.outer(), i); ++i) {
+    if (i == 1 && !connection.is_temporary("")) continue;
+    const char* const file = i == 0 ? connection.file_name() : own.sqlite3_db_filename(connection.outer(), name);
+    const sql::ValueView row[] = {int64_t{i}, std::string_view{name}, std::string_view{file == nullptr ? "" : file}};
+    (void)answer.row(row);
+  }
 }
 
 }  // namespace
 
-std::optional<std::string> own_pragma(Connection& connection, const sql::ParsedStatement& statement) {
-  const sql::PragmaHead& pragma = statement.head.pragma;
-  if (std::ranges::count(of_outer, pragma.name) > 0 || pragma.name == "wal_checkpoint") return std::string{statement.text};
-  if (pragma.name == "busy_timeout") return busy_timeout(connection, pragma);
-  if (pragma.name == "journal_mode") return journal_mode(connection, pragma);
-  if (pragma.name == "page_count") return page_count(connection);
-  if (pragma.name == "database_list")
-    return "SELECT 0 AS seq, 'main' AS name, " + sql::quote_text(connection.path()) + " AS file" +
-           connection.beside.list(connection);
-  // Another one may have committed at any time: whoever asks looks again.
-  if (pragma.name == "data_version") return one("data_version", std::to_string(++connection.data_version));
-  if (pragma.name == "query_only" && connection.read_only) return one("query_only", "1");
-  return std::nullopt;
+bool is_of_outer(const sql::PragmaHead& pragma) {
+  return std::ranges::count(of_outer, pragma.name) > 0 || pragma.name == "wal_checkpoint";
 }
 
-bool only_asks(const sql::PragmaHead& pragma) { return !pragma.assigns || std::ranges::count(with_subject, pragma.name) > 0; }
+sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer) {
+  const sql::ParsedStatement statement = sql::parse_statement(sql);
+  const sql::PragmaHead& pragma = statement.head.pragma;
+  if (Numbers::has(pragma)) return connection.numbers.run(connection, statement, answer);
+  // A page for each object, as a small file has it.
+  if (pragma.name == "page_count") return connection.run("SELECT count(*) + 1 AS page_count FROM sqlite_schema", {}, answer);
+  if (pragma.name == "busy_timeout") busy_timeout(connection, pragma, answer);
+  else if (pragma.name == "journal_mode") journal_mode(connection, pragma, answer);
+  else if (pragma.name == "database_list") database_list(connection, answer);
+  // Another connection may have committed at any time, so the program is to read again.
+  else if (pragma.name == "data_version") answer.set("data_version", ++connection.data_version);
+  else if (pragma.name == "query_only" && connection.read_only) answer.set("query_only", int64_t{1});
+  else return connection.run(sql, {}, answer);
+  return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
+}
+
+bool returns_rows(const sql::PragmaHead& pragma) {
+  return !pragma.assigns || std::ranges::count(with_subject, pragma.name) > 0 || pragma.name == "busy_timeout" ||
+         pragma.name == "journal_mode";
+}
 
 }  // namespace ddb::sqlite

@@ -1,19 +1,20 @@
 // PRAGMAs about a file that is none any more.
 #pragma once
 
-#include <optional>
-#include <string>
+#include <string_view>
 
 #include "sql/parse/head.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
 
-/// What SQLite's own connection runs instead: the PRAGMA itself, or a SELECT of what it answers. Takes effect at once. nullopt: it is the
-/// session's.
-std::optional<std::string> own_pragma(Connection& connection, const sql::ParsedStatement& statement);
+/// SQLite's own connection runs it.
+bool is_of_outer(const sql::PragmaHead& pragma);
 
-/// It changes nothing, and may be run to see what it returns.
-bool only_asks(const sql::PragmaHead& pragma);
+/// Runs any other PRAGMA, here or in the session.
+sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer);
+
+/// It may return rows, and can be run an extra time to learn their columns.
+bool returns_rows(const sql::PragmaHead& pragma);
 
 }  // namespace ddb::sqlite

@@ -1,10 +1,18 @@
 #include "sqlite/prepare.hpp"
 
+#include <algorithm>
+#include <cstdlib>
+
+#include "shell/dump.hpp"
+#include "sql/access/statement.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
+#include "sqlite/copy.hpp"
 #include "sqlite/pragmas.hpp"
 
 namespace ddb::sqlite {
@@ -44,10 +52,120 @@ int refuse(Connection& connection, const sql::SqlError& error, size_t begin) {
   return set_error(connection.outer(), trouble_of(error));
 }
 
-/// The columns of a PRAGMA are known once it has run. Those that change something return none.
-void find_columns(Connection& connection, const std::string& sql, sql::Session::Description& about) {
+Verdict judge(Connection& connection, std::string_view text) {
+  const Authorizer& authorizer = connection.hooks.authorizer;
+  return authorizer.authorize == nullptr ? Verdict{} : connection.fitted_mirror().judge(std::string{text}, authorizer);
+}
+
+/// A statement that the session would run although the authorizer has not heard all of it. Others fail when they run.
+bool escapes(const Verdict& verdict, sql::StatementKind kind) {
+  return !verdict.whole && (kind == sql::StatementKind::select || changes_rows(kind));
+}
+Trouble unjudged() { return {SQLITE_AUTH, "not authorized: an adopted database cannot ask the authorizer about this statement"}; }
+
+/// The session only parses definitions and the like when they run; a program expects to hear of their syntax now.
+std::optional<sql::SqlError> syntax_error(Connection& connection, const sql::ParsedStatement& parsed) {
+  using enum sql::StatementKind;
+  const sql::StatementKind kind = parsed.head.kind;
+  const bool of_ddb = sql::access_statement(parsed) || parsed.is(0, "TRUNCATE");
+  if (of_ddb || (kind != other && kind != create && kind != drop)) return std::nullopt;
+  const Inside inside;
+  const auto tried = sql::Query::prepare(connection.outer(), parsed.text);
+  if (tried) return std::nullopt;
+  sql::SqlError error = sql::to_sql_error(tried.error());
+  if (error.sqlstate != "42601") return std::nullopt;
+  if (const int offset = own.sqlite3_error_offset(connection.outer()); offset >= 0)
+    error.position = sql::position_at(parsed.text, static_cast<size_t>(offset));
+  return error;
+}
+
+/// The session changes SQLite's own tables by itself, without a plan, and takes no parameters for them.
+sql::SqlResult<sql::StatementResult> change_own_table(const Statement& statement, Answer& answer) {
+  sql::Edits numbering{statement.sql};
+  sql::number_parameters(sql::parse_statement(statement.sql), numbering);
+  const std::string numbered = numbering.apply();
+  sql::Edits values{numbered};
+  const shell::Literals literals;
+  for (const sql::Token& token : sql::tokenize(numbered)) {
+    if (token.kind != sql::TokenKind::parameter) continue;
+    const size_t position = std::strtoul(numbered.c_str() + token.offset + 1, nullptr, 10);
+    if (position == 0 || position > statement.arguments.size()) continue;
+    std::string literal = "(";
+    literals.append(literal, codec::to_view(statement.arguments[position - 1].value));
+    values.replace(token.offset, token.end(), literal + ")");
+  }
+  return statement.connection.run(values.apply(), {}, answer);
+}
+
+/// SQLite's VACUUM would empty the database then.
+bool resets(sqlite3* outer) {
+  int on = 0;
+  ::sqlite3_db_config(outer, SQLITE_DBCONFIG_RESET_DATABASE, -1, &on);
+  return on != 0;
+}
+
+/// Says what the statement returns, and who runs it.
+sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& parsed) {
+  Connection& connection = statement.connection;
+  if (auto wrong = syntax_error(connection, parsed)) return std::unexpected(*std::move(wrong));
+  if (changes_rows(parsed.head.kind) && sql::to_lower(parsed.head.dml.table).starts_with("sqlite_")) {
+    statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
+    statement.instead = change_own_table;
+    return {};
+  }
+  if (parsed.is(0, "VACUUM") && resets(connection.outer()))
+    return std::unexpected(sql::to_sql_error({Code::refused, "an adopted database cannot be reset", "drop its tables", {}}));
+  auto about = connection.describe(parsed.text);
+  if (!about) return std::unexpected(about.error());
+  statement.about = *std::move(about);
+  if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
+    statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
+  if (parsed.head.kind != sql::StatementKind::pragma) return {};
+  statement.instead = [](const Statement& self, Answer& answer) { return run_pragma(self.connection, self.sql, answer); };
+  // The columns of a PRAGMA are known once it has run.
   Answer answer;
-  if (connection.run(sql, {}, answer)) about.columns = answer.columns();
+  if (!statement.ignored && returns_rows(parsed.head.pragma) && statement.instead(statement, answer))
+    statement.about.columns = answer.columns();
+  return {};
+}
+
+void describe(Statement& statement, const sql::ParsedStatement& parsed, Transfer transfer) {
+  statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
+  statement.instead = [transfer = std::move(transfer)](const Statement& self, Answer&) {
+    return run_transfer(self.connection, transfer, self.arguments);
+  };
+}
+
+/// The statement is about an attached database. Returns as prepare_for().
+std::optional<int> prepare_beside(Statement& statement, const sql::ParsedStatement& parsed, unsigned flags, sqlite3_stmt** stmt) {
+  Connection& connection = statement.connection;
+  const std::string text = with_schema_views(parsed);
+  const auto fitted = sql::parse_statement(text);
+  auto transfer = connection.beside.plan(connection, fitted);
+  if (!transfer) return set_error(connection.outer(), transfer.error());
+  if (!*transfer) return prepare_own(connection, text, flags, stmt);
+  describe(statement, parsed, **std::move(transfer));
+  return std::nullopt;
+}
+
+/// Prepares what is not SQLite's alone. A result: the statement is not needed, because of an error, or since SQLite runs the text.
+std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flags, sqlite3_stmt** stmt) {
+  Connection& connection = statement.connection;
+  const auto parsed = sql::parse_statement(statement.sql);
+  if (connection.beside.is_named(connection, parsed)) return prepare_beside(statement, parsed, flags, stmt);
+  const Verdict verdict = judge(connection, parsed.text);
+  if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
+  statement.ignored = verdict.ignored;
+  const bool of_file = parsed.head.kind == sql::StatementKind::pragma && is_of_outer(parsed.head.pragma);
+  if (connection.beside.takes(parsed) || of_file)
+    return prepare_own(connection, verdict.ignored ? "SELECT 1 WHERE 0" : parsed.text, flags, stmt);
+  if (!connection.limits.empty()) {
+    if (const auto beyond = connection.fitted_mirror().beyond(statement.sql, connection.limits))
+      return set_error(connection.outer(), *beyond);
+  }
+  if (const auto described = describe(statement, parsed); !described) return refuse(connection, described.error(), begin);
+  if (escapes(verdict, statement.about.kind)) return set_error(connection.outer(), unjudged());
+  return std::nullopt;
 }
 
 }  // namespace
@@ -55,13 +173,28 @@ void find_columns(Connection& connection, const std::string& sql, sql::Session::
 Result<std::string> Connection::reader_of(const std::string& query) {
   auto about = describe(query);
   if (!about) return std::unexpected(about.error().error);
-  auto statement = std::make_unique<Statement>(
-      Statement{.connection = *this, .number = next_number(), .sql = query, .shown = query, .about = *std::move(about)});
-  statement->width = statement->about.columns.size();
-  std::string select = select_for(*statement);
+  const auto [known, is_new] = readers_.try_emplace(query, 0);
+  if (is_new) known->second = next_number();
   const std::lock_guard lock{mutex_};
-  statements_[statement->number] = std::move(statement);
-  return select;
+  auto& statement = statements_[known->second];
+  if (is_new)
+    statement = std::make_unique<Statement>(
+        Statement{.connection = *this, .number = known->second, .sql = query, .shown = query, .about = {}});
+  statement->about = *std::move(about);
+  statement->width = statement->about.columns.size();
+  statement->authorizer = hooks.authorizers;
+  return select_for(*statement);
+}
+
+std::optional<Trouble> judge_again(Statement& statement) {
+  const unsigned present = statement.connection.hooks.authorizers;
+  if (statement.authorizer == present) return std::nullopt;
+  const Verdict verdict = judge(statement.connection, statement.sql);
+  if (verdict.denied) return verdict.denied;
+  if (escapes(verdict, statement.about.kind)) return unjudged();
+  statement.ignored = verdict.ignored;
+  statement.authorizer = present;
+  return std::nullopt;
 }
 
 int prepare(Connection& connection, std::string_view script, unsigned flags, sqlite3_stmt** stmt, size_t& taken) {
@@ -74,39 +207,20 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
   taken = cut.end;
   const std::string_view text = script.substr(cut.begin, cut.end - cut.begin);
   if (sql::is_blank(text)) return prepare_own(connection, "", flags, stmt);
-  if (const auto& authorizer = connection.hooks.authorizer; authorizer.authorize != nullptr) {
-    if (const auto denied = connection.fitted_mirror().judge(std::string{text}, authorizer))
-      return set_error(connection.outer(), *denied);
-  }
-  const auto parsed = sql::parse_statement(text);
-  if (connection.beside.takes(parsed)) return prepare_own(connection, text, flags, stmt);
-  std::optional<Transfer> transfer;
-  const auto beside = connection.beside.runs(connection, parsed, transfer);
-  if (!beside) return set_error(connection.outer(), trouble_of(beside.error()));
-  if (*beside && !transfer) return prepare_own(connection, text, flags, stmt);
-  if (!connection.limits.empty()) {
-    if (const auto beyond = connection.fitted_mirror().beyond(std::string{text}, connection.limits))
-      return set_error(connection.outer(), *beyond);
-  }
-  auto about = transfer
-                   ? sql::SqlResult<sql::Session::Description>{{sql::StatementKind::insert, {}, sql::parameter_names(parsed)}}
-                   : connection.describe(text);
-  if (!about) return refuse(connection, about.error(), cut.begin);
-  if (about->parameters.size() > static_cast<size_t>(own.sqlite3_limit(connection.outer(), SQLITE_LIMIT_VARIABLE_NUMBER, -1)))
-    return set_error(connection.outer(), {SQLITE_ERROR, "too many SQL variables"});
   auto statement = std::make_unique<Statement>(Statement{.connection = connection,
                                                          .number = connection.next_number(),
                                                          .sql = std::string{text},
                                                          .shown = std::string{script.substr(0, cut.end)},
-                                                         .about = *std::move(about)});
-  if (statement->about.kind == sql::StatementKind::pragma) {
-    if (const auto instead = own_pragma(connection, parsed)) return prepare_own(connection, *instead, flags, stmt);
-    if (only_asks(parsed.head.pragma)) find_columns(connection, statement->sql, statement->about);
-  }
-  statement->transfer = std::move(transfer);
-  statement->arguments.resize(statement->about.parameters.size());
+                                                         .about = {},
+                                                         .authorizer = connection.hooks.authorizers});
+  if (const auto code = prepare_for(*statement, cut.begin, flags, stmt)) return *code;
+  const size_t parameters = statement->about.parameters.size();
+  if (parameters > static_cast<size_t>(own.sqlite3_limit(connection.outer(), SQLITE_LIMIT_VARIABLE_NUMBER, -1)))
+    return set_error(connection.outer(), {SQLITE_ERROR, "too many SQL variables"});
+  statement->arguments.resize(parameters);
   statement->width = statement->about.columns.size();
-  if (statement->width > 0 && may_widen(text)) statement->width += spare_columns;
+  if (statement->width > width_max) return set_error(connection.outer(), {SQLITE_ERROR, "too many columns in result set"});
+  if (statement->width > 0 && may_widen(text)) statement->width = std::min(statement->width + spare_columns, width_max);
   const int code = prepare_own(connection, select_for(*statement), flags, stmt);
   if (code == SQLITE_OK) connection.add(*stmt, std::move(statement));
   return code;

@@ -1,6 +1,7 @@
 // Preparing a program's statement: the session says what it returns, and SQLite gets a SELECT of the same form.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "sqlite/connection.hpp"
@@ -18,5 +19,8 @@ Cut first_statement(std::string_view script);
 /// `flags`: of sqlite3_prepare_v3, or `legacy` for sqlite3_prepare. Returns SQLite's code, and leaves its message at the connection.
 constexpr unsigned legacy = 1U << 31;
 int prepare(Connection& connection, std::string_view script, unsigned flags, sqlite3_stmt** stmt, size_t& taken);
+
+/// Before a statement runs: asks an authorizer that was set after it was prepared. nullopt: it is not denied.
+std::optional<Trouble> judge_again(Statement& statement);
 
 }  // namespace ddb::sqlite

@@ -110,6 +110,17 @@ DDB_SQLITE_EXPORT int sqlite3_open16(const void* name, sqlite3** db) {
   return attach() ? present()->sqlite3_open16(name, db) : cannot_open(db);
 }
 
+/// PHP loads its modules with RTLD_DEEPBIND, which binds their calls to SQLite and passes this library by. So a module with "sqlite" in its
+/// name is loaded without that flag. The last call must be a jump: the C library finds the search path by the address of its caller.
+// NOLINTNEXTLINE(clang-diagnostic-unknown-attributes)
+DDB_SQLITE_EXPORT __attribute__((optimize("O2"))) void* dlopen(const char* file, int flags) noexcept {
+  static void* next = nullptr;
+  if (__atomic_load_n(&next, __ATOMIC_RELAXED) == nullptr) __atomic_store_n(&next, dlsym(RTLD_NEXT, "dlopen"), __ATOMIC_RELAXED);
+  const char* const slash = file != nullptr ? strrchr(file, '/') : nullptr;
+  if (file != nullptr && strstr(slash != nullptr ? slash : file, "sqlite") != nullptr) flags &= ~RTLD_DEEPBIND;
+  return reinterpret_cast<decltype(&dlopen)>(__atomic_load_n(&next, __ATOMIC_RELAXED))(file, flags);
+}
+
 /// Each option has arguments of its own.
 DDB_SQLITE_EXPORT int sqlite3_db_config(sqlite3* db, int option, ...) {
   static decltype(&sqlite3_db_config) config = nullptr;
@@ -127,9 +138,7 @@ DDB_SQLITE_EXPORT int sqlite3_db_config(sqlite3* db, int option, ...) {
   } else {
     const int on = va_arg(arguments, int);
     int* const result = va_arg(arguments, int*);
-    const bool adopted =
-        option == SQLITE_DBCONFIG_ENABLE_FKEY && now->foreign_keys != nullptr && now->foreign_keys(db, on, result);
-    if (!adopted) code = config(db, option, on, result);
+    if (now->configure == nullptr || !now->configure(db, option, on, result)) code = config(db, option, on, result);
   }
   va_end(arguments);
   return code;

@@ -37,7 +37,7 @@ constexpr Group as_they_are[] = {
      "column_value db_handle expired next_stmt normalized_sql reset stmt_busy stmt_scanstatus "
      "stmt_scanstatus_reset stmt_status transfer_bindings"},
     {"of values and contexts, wherever a function runs",
-     "aggregate_context aggregate_count context_db_handle get_auxdata result_blob result_blob64 result_double "
+     "aggregate_context aggregate_count get_auxdata result_blob result_blob64 result_double "
      "result_error result_error16 result_error_code result_error_nomem result_error_toobig result_int "
      "result_int64 result_null result_pointer result_subtype result_text result_text16 result_text16be "
      "result_text16le result_text64 result_value result_zeroblob result_zeroblob64 set_auxdata value_blob "
@@ -49,13 +49,12 @@ constexpr Group as_they_are[] = {
      "vtab_on_conflict vtab_rhs_value"},
     {"of SQLite's own connection: its errors, mutex and settings are the program's",
      "backup_pagecount backup_remaining backup_step close close_v2 db_cacheflush db_mutex db_name "
-     "db_release_memory db_status enable_load_extension errcode errmsg errmsg16 exec extended_errcode "
+     "db_release_memory db_status enable_load_extension errcode errmsg errmsg16 extended_errcode "
      "extended_result_codes file_control get_table system_errno unlock_notify"},
     {"of a file's log and pages, which an adopted database has not: they succeed, and nothing is to be done",
      "autovacuum_pages snapshot_cmp snapshot_free snapshot_get snapshot_open snapshot_recover "
      "wal_autocheckpoint wal_checkpoint wal_checkpoint_v2 wal_hook"},
-    {"never called, as the manual page says",
-     "preupdate_blobwrite preupdate_count preupdate_depth preupdate_hook preupdate_new preupdate_old"},
+    {"a write to a blob is reported as the UPDATE that it is here", "preupdate_blobwrite"},
 };
 
 std::set<std::string> replaced() {

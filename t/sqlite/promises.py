@@ -1,0 +1,320 @@
+"""What SQLite promises to a program. Run on a file and on an adopted file, it must pass both times: promises.py FILE [TEST ...]"""
+import os
+import sqlite3
+import sys
+import tempfile
+import threading
+import time
+import unittest
+
+import capi
+
+PATH = sys.argv.pop(1)
+
+
+def connect(timeout=60, **options):
+    return sqlite3.connect(PATH, timeout=timeout, isolation_level=None, **options)
+
+
+def in_threads(count, work):
+    errors = []
+
+    def run():
+        try:
+            work(connect())
+        except Exception as error:
+            errors.append(error)
+
+    threads = [threading.Thread(target=run) for _ in range(count)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    return errors
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.db = connect()
+        self.addCleanup(self.db.close)
+
+    def rows(self, sql, *values):
+        return self.db.execute(sql, values).fetchall()
+
+    def value(self, sql, *values):
+        return self.rows(sql, *values)[0][0]
+
+    def code_of(self, sql, db=None):
+        with self.assertRaises(sqlite3.Error) as caught:
+            (db or self.db).execute(sql).fetchall()
+        return caught.exception.sqlite_errorname
+
+    def c_database(self):
+        db = capi.Database(PATH)
+        self.addCleanup(lambda: db.call("close"))
+        return db
+
+    def scratch(self, name):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        return os.path.join(directory.name, name)
+
+
+class Transactions(Case):
+    def test_sixteen_immediate_transactions_take_turns_whatever_they_read(self):
+        self.db.execute("CREATE TABLE ticket (number INT)")
+
+        def draw(db):
+            for _ in range(5):
+                db.execute("BEGIN IMMEDIATE")
+                db.execute("INSERT INTO ticket VALUES (?)", db.execute("SELECT count(*) FROM ticket").fetchone())
+                db.execute("COMMIT")
+
+        self.assertEqual(in_threads(16, draw), [])
+        self.assertEqual(self.rows("SELECT count(DISTINCT number), max(number) FROM ticket"), [(80, 79)])
+
+    def test_begin_immediate_is_busy_after_the_timeout(self):
+        other = connect(timeout=0.1)
+        self.db.execute("BEGIN IMMEDIATE")
+        self.assertEqual(self.code_of("BEGIN IMMEDIATE", other), "SQLITE_BUSY")
+        self.assertFalse(other.in_transaction)
+        self.db.execute("ROLLBACK")
+        other.executescript("PRAGMA busy_timeout = 60000; BEGIN IMMEDIATE; COMMIT")
+
+    def test_a_writer_waits_as_long_as_its_timeout_or_handler_says(self):
+        self.db.executescript("CREATE TABLE held (id INTEGER PRIMARY KEY, n); INSERT INTO held VALUES (1, 0)")
+        self.db.executescript("BEGIN; UPDATE held SET n = 1 WHERE id = 1")
+        began = time.monotonic()
+        self.assertEqual(self.code_of("UPDATE held SET n = n + 10 WHERE id = 1", connect(timeout=0.3)), "SQLITE_BUSY")
+        self.assertGreaterEqual(time.monotonic() - began, 0.25)
+        other, calls = self.c_database(), []
+
+        def handler(_, times):
+            calls.append(times)
+            if times == 2:
+                self.db.execute("COMMIT")
+            return 1
+
+        other.call("busy_handler", capi.BUSY_HANDLER(handler), None)
+        self.assertEqual(other.execute("UPDATE held SET n = n + 10 WHERE id = 1")[0], 0)
+        self.assertEqual((calls[:3], self.value("SELECT n FROM held")), ([0, 1, 2], 11))
+
+    def test_a_write_after_a_stale_read_is_refused(self):
+        self.db.executescript("CREATE TABLE stale (id INTEGER PRIMARY KEY, n); INSERT INTO stale VALUES (1, 0)")
+        self.db.executescript("BEGIN; SELECT n FROM stale")
+        connect().execute("UPDATE stale SET n = 5")
+        self.assertEqual(self.code_of("UPDATE stale SET n = 1"), "SQLITE_BUSY_SNAPSHOT")
+        self.assertTrue(self.db.in_transaction)
+        self.db.execute("ROLLBACK")
+        self.assertEqual(self.value("SELECT n FROM stale"), 5)
+
+    def test_rowids_stay_when_others_disturb_a_transaction(self):
+        self.db.executescript("CREATE TABLE post (id INTEGER PRIMARY KEY, mark); CREATE TABLE tally (n); INSERT INTO tally VALUES (0)")
+
+        def post(db):
+            for _ in range(5):
+                db.execute("BEGIN")
+                rowid = db.execute("INSERT INTO post (mark) VALUES (0)").lastrowid
+                db.execute("UPDATE post SET mark = ? WHERE id = ?", (rowid, rowid))
+                db.execute("UPDATE tally SET n = (SELECT count(*) FROM post)")
+                db.execute("COMMIT")
+
+        self.assertEqual(in_threads(4, post), [])
+        self.assertEqual(self.rows("SELECT count(*), sum(id = mark), (SELECT n FROM tally) FROM post"), [(20, 20, 20)])
+
+    def test_user_version_belongs_to_the_transaction(self):
+        self.db.executescript("PRAGMA user_version = 1; BEGIN; PRAGMA user_version = 2")
+        self.assertEqual(self.value("PRAGMA user_version"), 2)
+        self.db.execute("ROLLBACK")
+        self.assertEqual(self.value("PRAGMA user_version"), 1)
+        self.db.executescript("BEGIN; PRAGMA user_version = 3; SAVEPOINT s; PRAGMA user_version = 4; ROLLBACK TO s; COMMIT")
+        self.assertEqual(connect().execute("PRAGMA user_version").fetchone(), (3,))
+
+    def test_the_state_of_a_transaction(self):
+        db, states = self.c_database(), []
+        for sql in "CREATE TABLE state (a)", "BEGIN", "SELECT * FROM state", "INSERT INTO state VALUES (1)", "COMMIT":
+            db.execute(sql)
+            states.append(db.call("txn_state", None))
+        self.assertEqual(states, [0, 0, 1, 2, 0])
+
+
+class Statements(Case):
+    def test_a_query_goes_on_while_others_write(self):
+        self.db.executescript("CREATE TABLE side (id INTEGER PRIMARY KEY, n); INSERT INTO side VALUES (1, 0), (2, 0), (3, 0)")
+        for (rowid,) in self.db.execute("SELECT id FROM side"):
+            self.db.execute("UPDATE side SET n = ? WHERE id = ?", (self.value("SELECT sum(n) + 1 FROM side"), rowid))
+        self.assertEqual(self.rows("SELECT n FROM side"), [(1,), (2,), (4,)])
+
+    def test_a_cached_statement_follows_changes(self):
+        self.db.execute("CREATE TABLE cached (a)")
+        version = self.value("PRAGMA data_version")
+        self.assertEqual(self.db.execute("SELECT * FROM cached").description[0][0], "a")
+        connect().execute("ALTER TABLE cached RENAME a TO b")
+        self.assertEqual(self.db.execute("SELECT * FROM cached").description[0][0], "b")
+        self.assertNotEqual(self.value("PRAGMA data_version"), version)
+        for ms in 5, 6:
+            self.db.execute(f"PRAGMA busy_timeout = {ms}")
+            self.assertEqual(self.value("PRAGMA busy_timeout"), ms)
+
+    def test_scripts_leave_no_statement_behind(self):
+        db, plain = self.c_database(), sqlite3.connect(":memory:", cached_statements=0)
+        for _ in range(50):
+            self.assertEqual(db.execute("SELECT 1, NULL; SELECT 'a';"), (0, [[b"1", None], [b"a"]]))
+            db.call("db_release_memory")
+        db.call("close")
+        db.handle = None
+        for _ in range(50):  # some of these get the address of an earlier statement
+            self.assertEqual(plain.execute("SELECT 1, 2, 3").fetchall(), [(1, 2, 3)])
+
+    def test_a_script_stops_at_an_error(self):
+        db = self.c_database()
+        self.assertEqual(db.execute("SELECT 1; SELECT * FROM nothing_here; SELECT 2"), (sqlite3.SQLITE_ERROR, [[b"1"]]))
+        self.assertEqual(db.call("exec", b"SELECT 1", capi.ROW_CALLBACK(lambda *_: 1), None, None), sqlite3.SQLITE_ABORT)
+
+    def test_many_columns(self):
+        self.assertEqual(self.rows("SELECT " + ",".join("?" * 1998), *range(1998)), [tuple(range(1998))])
+
+    def test_a_sequence_is_set_back(self):
+        self.db.executescript("CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO counted VALUES (9); DELETE FROM counted")
+        self.db.execute("UPDATE sqlite_sequence SET seq = :seq WHERE name = :name", {"seq": 4, "name": "counted"})
+        self.assertEqual(self.db.execute("INSERT INTO counted DEFAULT VALUES").lastrowid, 5)
+
+    def test_options_of_the_connection(self):
+        db, triggers, double_quotes = self.c_database(), 1003, 1013
+        db.execute("CREATE TABLE quiet (a); CREATE TRIGGER loud BEFORE INSERT ON quiet BEGIN SELECT RAISE(ABORT, 'no'); END")
+        for option in triggers, double_quotes:
+            db.call("db_config", option, 0, None)
+        self.assertEqual(db.execute("INSERT INTO quiet VALUES (1)")[0], 0)
+        self.assertEqual(db.execute('SELECT "text"')[0], sqlite3.SQLITE_ERROR)
+
+    def test_extended_codes(self):
+        self.db.executescript("""CREATE TABLE coded (id INTEGER PRIMARY KEY, u UNIQUE); INSERT INTO coded VALUES (1, 1);
+            CREATE TRIGGER keep BEFORE DELETE ON coded BEGIN SELECT RAISE(ABORT, 'no'); END""")
+        self.assertEqual(self.code_of("INSERT INTO coded VALUES (1, 2)"), "SQLITE_CONSTRAINT_PRIMARYKEY")
+        self.assertEqual(self.code_of("INSERT INTO coded VALUES (2, 1)"), "SQLITE_CONSTRAINT_UNIQUE")
+        self.assertEqual(self.code_of("DELETE FROM coded"), "SQLITE_CONSTRAINT_TRIGGER")
+
+    def test_a_syntax_error_comes_at_prepare(self):
+        for sql in b"SELEC 1", b"CREATE TABLE (":
+            self.assertEqual(self.c_database().call("prepare_v2", sql, -1, capi.c.byref(capi.P()), None), 1)
+
+    def test_a_function_queries_its_own_connection(self):
+        self.db.executescript("CREATE TABLE tree (id INTEGER PRIMARY KEY, up); BEGIN; INSERT INTO tree VALUES (1, NULL), (2, 1), (3, 2)")
+        self.db.create_function("depth", 1, lambda id: 0 if id is None else self.value("SELECT depth(up) + 1 FROM tree WHERE id = ?", id))
+        self.assertEqual(self.rows("SELECT depth(id) FROM tree"), [(1,), (2,), (3,)])
+        self.db.execute("COMMIT")
+        self.assertEqual(self.value("SELECT count(*) FROM tree WHERE up = depth(2)"), 1)
+        self.db.execute("INSERT INTO tree VALUES (4, depth(3))")
+        self.assertEqual(self.value("SELECT up FROM tree WHERE id = 4"), 3)
+
+    def test_a_function_is_given_its_own_connection(self):
+        db, handles = self.c_database(), []
+        function = capi.FUNCTION(lambda context, *_: handles.append(capi.lib.sqlite3_context_db_handle(capi.P(context))))
+        db.call("create_function", b"whose", 0, 1, None, function, None, None)
+        db.execute("SELECT whose()")
+        self.assertEqual(handles, [db.handle.value])
+
+    def test_copies(self):
+        self.db.executescript("CREATE TABLE copied (b); INSERT INTO copied VALUES (zeroblob(3))")
+        with self.db.blobopen("copied", "b", 1) as blob:
+            blob.write(b"abc")
+        vacuumed, backup, bytes_ = self.scratch("copy.db"), sqlite3.connect(":memory:"), sqlite3.connect(":memory:")
+        self.db.execute("VACUUM INTO ?", (vacuumed,))
+        self.db.backup(backup)
+        bytes_.deserialize(sqlite3.connect(vacuumed).serialize())
+        for copy in backup, bytes_:
+            self.assertEqual(copy.execute("SELECT b FROM copied").fetchall(), [(b"abc",)])
+
+
+class Hooks(Case):
+    def test_update_and_preupdate_hooks(self):
+        db, updates, preupdates = self.c_database(), [], []
+        db.execute("""CREATE TABLE hooked (id INTEGER PRIMARY KEY, u UNIQUE); CREATE TABLE gone (u); CREATE TEMP TABLE own (a);
+            CREATE TRIGGER note AFTER DELETE ON hooked BEGIN INSERT INTO gone (rowid, u) VALUES (1, OLD.u); END""")
+
+        def preupdate(_, handle, operation, schema, table, old, new):
+            preupdates.append((operation, table, db.preupdate_values("old"), db.preupdate_values("new"), db.call("preupdate_depth")))
+
+        db.call("update_hook", capi.UPDATE_HOOK(lambda _, *change: updates.append(change)), None)
+        db.call("preupdate_hook", capi.PREUPDATE_HOOK(preupdate), None)
+        db.execute("""INSERT INTO hooked VALUES (7, 'a'); UPDATE hooked SET u = 'b'; REPLACE INTO hooked VALUES (8, 'b');
+            DELETE FROM hooked WHERE id = 8; INSERT INTO own VALUES (5)""")
+        insert, update, delete = sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE, sqlite3.SQLITE_DELETE
+        self.assertEqual(updates, [(insert, b"main", b"hooked", 7), (update, b"main", b"hooked", 7), (insert, b"main", b"hooked", 8),
+                                   (delete, b"main", b"hooked", 8), (insert, b"main", b"gone", 1), (insert, b"temp", b"own", 1)])
+        self.assertEqual(preupdates, [(insert, b"hooked", [], [b"7", b"a"], 0), (update, b"hooked", [b"7", b"a"], [b"7", b"b"], 0),
+                                      (delete, b"hooked", [b"7", b"b"], [], 0), (insert, b"hooked", [], [b"8", b"b"], 0),
+                                      (delete, b"hooked", [b"8", b"b"], [], 0), (insert, b"gone", [], [b"b"], 1),
+                                      (insert, b"own", [], [b"5"], 0)])
+
+    def test_commit_and_rollback_hooks(self):
+        db, events, answers = self.c_database(), [], [1, 0]
+        db.execute("CREATE TABLE asked (a)")
+        db.call("commit_hook", capi.COMMIT_HOOK(lambda _: events.append("commit") or answers.pop(0)), None)
+        db.call("rollback_hook", capi.ROLLBACK_HOOK(lambda _: events.append("rollback")), None)
+        codes = [db.execute(sql)[0] for sql in ("INSERT INTO asked VALUES (1)", "BEGIN; SELECT * FROM asked; COMMIT",
+                                                "BEGIN; INSERT INTO asked VALUES (2); COMMIT")]
+        self.assertEqual((codes, events), ([sqlite3.SQLITE_CONSTRAINT, 0, 0], ["commit", "rollback", "commit"]))
+        self.assertEqual(self.rows("SELECT a FROM asked"), [(2,)])
+
+    def test_an_authorizer_hears_of_every_statement(self):
+        self.db.executescript("CREATE TABLE guarded (secret); INSERT INTO guarded VALUES (1); CREATE TEMP TABLE beside (a)")
+        self.db.execute("ATTACH ':memory:' AS aux")
+        self.db.execute("CREATE TABLE aux.far (a)")
+        self.rows("SELECT secret FROM guarded")
+        answers = {sqlite3.SQLITE_READ: sqlite3.SQLITE_DENY, sqlite3.SQLITE_INSERT: sqlite3.SQLITE_IGNORE}
+        self.db.set_authorizer(lambda action, *_: answers.get(action, sqlite3.SQLITE_OK))
+        for sql in "SELECT secret FROM guarded", "SELECT secret FROM beside, guarded", "SELECT secret FROM aux.far, guarded":
+            self.assertEqual(self.code_of(sql), "SQLITE_AUTH")
+        self.db.execute("INSERT INTO guarded VALUES (2)")
+        self.db.set_authorizer(None)
+        self.assertEqual(self.rows("SELECT secret FROM guarded"), [(1,)])
+
+
+class Attached(Case):
+    def setUp(self):
+        super().setUp()
+        self.file = self.scratch("aux.db")
+        self.db.execute("ATTACH ? AS aux", (self.file,))
+        self.db.executescript("CREATE TABLE aux.far (id INTEGER PRIMARY KEY, a TEXT); INSERT INTO aux.far VALUES (5, 'x'), (6, 'y')")
+
+    def test_copies_arrive_in_the_main_database(self):
+        self.db.executescript("CREATE TABLE near AS SELECT * FROM aux.far; INSERT INTO near SELECT id + 2, a FROM far")
+        self.db.execute("CREATE TABLE IF NOT EXISTS near AS SELECT * FROM aux.far")
+        self.assertEqual(connect().execute("SELECT id, a FROM near").fetchall(), [(5, "x"), (6, "y"), (7, "x"), (8, "y")])
+        self.assertEqual(self.value("SELECT count(*) FROM near JOIN far USING (id)"), 2)
+
+    def test_a_query_sees_all_schemas(self):
+        self.db.executescript("CREATE TABLE listed (a); CREATE TEMP TABLE passing AS SELECT id FROM far")
+        self.assertEqual(self.rows("""SELECT name FROM sqlite_master WHERE name = 'listed' UNION ALL SELECT name FROM sqlite_temp_master
+            UNION ALL SELECT name FROM aux.sqlite_master"""), [("listed",), ("passing",), ("far",)])
+        self.assertEqual(self.value("SELECT count(*) FROM passing JOIN aux.far USING (id)"), 2)
+        self.assertEqual([row[1] for row in self.rows("PRAGMA database_list")], ["main", "temp", "aux"])
+
+    def test_a_full_text_table_in_a_file(self):
+        self.db.executescript("CREATE VIRTUAL TABLE aux.words USING fts5(body); INSERT INTO words VALUES ('red lamp'), ('blue desk')")
+        self.assertEqual(self.rows("SELECT body FROM words WHERE words MATCH 'lamp'"), [("red lamp",)])
+
+    def test_a_temporary_virtual_table(self):
+        db = connect()
+        db.executescript("""CREATE TABLE note (body); INSERT INTO note VALUES ('red lamp'), ('blue desk');
+            CREATE VIRTUAL TABLE temp.found USING fts5(body); INSERT INTO found SELECT body FROM note""")
+        self.assertEqual(db.execute("SELECT body FROM found JOIN note USING (body) WHERE found MATCH 'desk'").fetchall(), [("blue desk",)])
+        db.execute("DROP TABLE found")
+        self.assertEqual(self.code_of("SELECT * FROM found", db), "SQLITE_ERROR")
+
+    def test_changes_are_counted(self):
+        inserted = self.db.execute("INSERT INTO far (a) VALUES ('z')")
+        self.assertEqual((inserted.lastrowid, inserted.rowcount, self.db.total_changes), (7, 1, 3))
+        self.assertEqual(self.db.execute("UPDATE aux.far SET a = 1 WHERE id > 7").rowcount, 0)
+
+    def test_they_share_the_transaction(self):
+        self.db.executescript("""CREATE TABLE once (a UNIQUE ON CONFLICT ROLLBACK); INSERT INTO once VALUES (1);
+            SAVEPOINT outer; DELETE FROM far WHERE id = 5; SAVEPOINT s; DELETE FROM far; ROLLBACK TO s; RELEASE outer;
+            BEGIN; DELETE FROM far""")
+        self.assertEqual(self.code_of("INSERT INTO once VALUES (1)"), "SQLITE_CONSTRAINT_UNIQUE")
+        self.db.execute("INSERT INTO far VALUES (9, 'kept')")
+        self.assertEqual(sqlite3.connect(self.file).execute("SELECT id FROM far").fetchall(), [(6,), (9,)])
+
+
+unittest.main()
