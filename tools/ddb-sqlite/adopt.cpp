@@ -221,8 +221,10 @@ Result<void> adopt(cli::Context& context, const AdoptArguments& arguments) {
   const auto locked = LockedFile::open(file);
   if (!locked) return std::unexpected(locked.error());
   Adoption adoption{context, arguments, file, *stub};
-  if (auto done = at_cluster(context, *stub, [&](gateway::Gateway& gateway) { return adoption.run(gateway); }); !done)
+  if (auto done = at_cluster(context, *stub, [&](gateway::Gateway& gateway) { return adoption.run(gateway); }); !done) {
+    (*locked)->give_up();
     return done;
+  }
   if (auto done = adoption.hand_over(); !done) return done;
   adoption.tell();
   return {};

@@ -31,8 +31,8 @@ Result<void> mark(const std::string& path, const std::array<char, 2>& versions) 
   return done ? Result<void>{} : fail(Code::io, "cannot write " + path + ": " + std::strerror(why));
 }
 
-int text_is_delete(void* is, int, char** values, char**) {
-  *static_cast<bool*>(is) = values[0] != nullptr && std::strcmp(values[0], "delete") == 0;
+int take_text(void* text, int, char** values, char**) {
+  *static_cast<std::string*>(text) = values[0] != nullptr ? values[0] : "";
   return 0;
 }
 
@@ -47,9 +47,11 @@ Result<std::unique_ptr<LockedFile>> LockedFile::open(const std::string& path) {
   sqlite3* db = nullptr;
   int code = sqlite3_open_v2(path.c_str(), &db, SQLITE_OPEN_READWRITE, nullptr);
   std::unique_ptr<LockedFile> file{new LockedFile{db}};
-  bool alone = false;
-  if (code == SQLITE_OK) code = sqlite3_exec(db, "PRAGMA journal_mode = DELETE", text_is_delete, &alone, nullptr);
-  if (code == SQLITE_OK) code = alone ? sqlite3_exec(db, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) : SQLITE_BUSY;
+  std::string before, now;
+  if (code == SQLITE_OK) code = sqlite3_exec(db, "PRAGMA journal_mode", take_text, &before, nullptr);
+  if (code == SQLITE_OK) code = sqlite3_exec(db, "PRAGMA journal_mode = DELETE", take_text, &now, nullptr);
+  file->had_wal_ = before == "wal" && now == "delete";
+  if (code == SQLITE_OK) code = now == "delete" ? sqlite3_exec(db, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) : SQLITE_BUSY;
   if (code == SQLITE_OK) return file;
   if (code == SQLITE_BUSY || code == SQLITE_LOCKED)
     return fail(Code::try_again, path + " is in use by another program",
@@ -58,6 +60,10 @@ Result<std::unique_ptr<LockedFile>> LockedFile::open(const std::string& path) {
 }
 
 LockedFile::~LockedFile() { sqlite3_close(db_); }
+
+void LockedFile::give_up() {
+  if (had_wal_) sqlite3_exec(db_, "ROLLBACK; PRAGMA journal_mode = WAL", nullptr, nullptr, nullptr);
+}
 
 bool LockedFile::is_empty() const {
   int objects = 0;

@@ -20,6 +20,8 @@ class LockedFile {
 
   /// Nothing is in it.
   bool is_empty() const;
+  /// The file remains the database: it is unlocked, and gets its journal mode back.
+  void give_up();
 
   /// From now on SQLite calls the file "not a database", also in programs that have it open. Undone by reopen_to_all().
   /// `path`: where it is by now. Errors: io.
@@ -30,6 +32,7 @@ class LockedFile {
  private:
   explicit LockedFile(sqlite3* db) : db_{db} {}
   sqlite3* db_;
+  bool had_wal_ = false;
 };
 
 }  // namespace ddb::sqlite

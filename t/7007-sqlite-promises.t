@@ -1,0 +1,134 @@
+#!/bin/sh
+# ddb-sqlite: an adopted file keeps SQLite's promises, the manual's examples work, and bad input does no harm.
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+python="/usr/bin/python3 -B"
+library=$test_build/lib/ddb-sqlite.so
+
+ask() { ddb-sqlite run -- sqlite3 "$@"; }
+# The line of the manual's examples that has this text, for this build and directory.
+example() { sed -n "/^.Sh EXAMPLES/,\$s/^.Dl //p" "$top/man/ddb-sqlite.1" | grep -F "$1" | sed "s|/usr/lib/ddb/ddb-sqlite.so|$library|; s|/srv/app|$trash|g"; }
+# The indented block of the manual's examples that begins with this text.
+listing() { sed -n "/^$1/,/^.Ed/p" "$top/man/ddb-sqlite.1" | sed "\$d; s|/srv/app|$trash|g"; }
+
+test_expect_success 'a file keeps the promises' '
+	sqlite3 file.db "PRAGMA journal_mode = WAL" && $python "$top/t/sqlite/promises.py" file.db
+'
+
+test_expect_success 'and so does an adopted file' '
+	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 &&
+	sqlite3 promised.db "PRAGMA journal_mode = WAL" && ddb-sqlite adopt promised.db &&
+	ddb-sqlite run -- $python "$top/t/sqlite/promises.py" promised.db
+'
+
+test_expect_success 'the example in Python' '
+	sqlite3 app.db "CREATE TABLE visit (at TEXT DEFAULT CURRENT_TIMESTAMP)" && eval "$(example "ddb-sqlite adopt" | sed "s/10.0.0.1:7101/$DDB_ORACLE/")" &&
+	listing "import sqlite3" >visit.py && test "$(PATH=$PATH:/usr/bin && eval "$(example "python3 " | sed "s|python3|$python|")")" = 1
+'
+
+test_expect_success 'the line for a systemd unit, and that for cron' '
+	test "$(env -i "$(example Environment= | sed s/^Environment=//)" $python visit.py)" = 2 &&
+	printf "#!/bin/sh\nexec $python $trash/visit.py\n" >nightly && chmod +x nightly &&
+	test "$(env -i PATH="$PATH" /bin/sh -c "$(example nightly | cut -d " " -f 6-)")" = 3
+'
+
+if php -r 'exit(extension_loaded("pdo_sqlite") ? 0 : 1);' 2>/dev/null; then
+	test_expect_success 'the example in PHP' '
+		listing "<?php" >index.php && address=127.0.0.1:$((cluster_base + 59)) &&
+		test_start php sh -c "exec $(example "php -S" | sed "s/localhost:8080/$address/")" && test_within 20 grep -q started php.err &&
+		test "$(php -r "readfile(\"http://$address/\");")" = 4 && { test_stop php || :; }
+	'
+else
+	test_skip 'the example in PHP' 'no php with pdo_sqlite'
+fi
+
+test_expect_success 'a program that is killed in a transaction leaves no row and no lock' '
+	ask app.db "CREATE TABLE account (id INTEGER PRIMARY KEY, n); INSERT INTO account VALUES (1, 0)" &&
+	test_expect_code 137 ddb-sqlite run -- $python -c "
+import os, sqlite3
+db = sqlite3.connect(\"app.db\")
+db.executescript(\"BEGIN IMMEDIATE; UPDATE account SET n = 7; INSERT INTO account VALUES (2, 7)\")
+os.kill(os.getpid(), 9)" &&
+	test "$(ask -cmd ".timeout 60000" app.db "BEGIN IMMEDIATE; UPDATE account SET n = n + 1; COMMIT; SELECT * FROM account")" = "1|1"
+'
+
+test_expect_success 'an extension is loaded, and its function sees the rows' '
+	cat >extension.c <<-\END &&
+	#include <sqlite3ext.h>
+	SQLITE_EXTENSION_INIT1
+	static void twice(sqlite3_context* context, int count, sqlite3_value** values) {
+		sqlite3_result_int(context, 2 * sqlite3_value_int(values[0]));
+	}
+	int sqlite3_extension_init(sqlite3* db, char** error, const sqlite3_api_routines* api) {
+		SQLITE_EXTENSION_INIT2(api);
+		return sqlite3_create_function(db, "twice", 1, SQLITE_UTF8, 0, twice, 0, 0);
+	}
+	END
+	gcc -shared -fPIC -o extension.so extension.c &&
+	test "$(ask -cmd ".load ./extension" app.db "SELECT twice(n) FROM account")" = 2 &&
+	! ask app.db ".load ./missing" 2>err && grep "missing.so: cannot open" err &&
+	! ask -cmd ".load ./extension" app.db "CREATE INDEX doubled ON account (twice(n))" 2>err && grep "no such function: twice" err
+'
+
+test_expect_success 'a program that opens no adopted file loads nothing more, and finds its own libraries' '
+	mkdir private && cp extension.so private/libprivate.so && cat >loads.c <<-\END &&
+	#include <dlfcn.h>
+	int main(void) { return dlopen("libprivate.so", RTLD_LAZY) == 0; }
+	END
+	gcc -o loads loads.c -Wl,--enable-new-dtags,-rpath,"$trash/private" && ddb-sqlite run -- ./loads &&
+	ask file.db "SELECT 1 FROM ticket LIMIT 0" ".shell cat /proc/\$PPID/maps" >maps && grep ddb-sqlite.so maps && ! grep ddb-sqlite-engine maps
+'
+
+test_expect_success 'a program with its own SQLite is told that the stub is no database' '
+	cat >own.c <<-\END &&
+	#include <sqlite3.h>
+	#include <stdio.h>
+	int main(void) {
+		sqlite3* db;
+		sqlite3_open("app.db", &db);
+		sqlite3_exec(db, "CREATE TABLE astray (a)", 0, 0, 0);
+		puts(sqlite3_errmsg(db));
+	}
+	END
+	gcc -o own own.c -l:libsqlite3.a -lm && cp app.db stub && test "$(ddb-sqlite run -- ./own)" = "file is not a database" && test_cmp stub app.db
+'
+
+test_expect_success 'what cannot be done is refused, and nothing is written elsewhere' '
+	! ask app.db "CREATE VIRTUAL TABLE places USING rtree(id, a, b)" 2>err && grep "not supported: places USING rtree" err &&
+	for sql in "CREATE VIEW v AS SELECT * FROM aux.t" "UPDATE account SET n = (SELECT a FROM aux.t)"; do
+		! ask app.db "ATTACH '\'':memory:'\'' AS aux; CREATE TABLE aux.t (a); $sql" 2>err && grep -E "attached|database aux" err || return
+	done &&
+	! ask -readonly app.db "DELETE FROM account" 2>err && grep "attempt to write a readonly database" err
+'
+
+test_expect_success 'a file is not adopted while a program writes to it, or has it open in WAL mode' '
+	for mode in DELETE WAL; do
+		sqlite3 $mode.db "PRAGMA journal_mode = $mode; CREATE TABLE t (a)" &&
+		[ $mode = WAL ] && sql="SELECT * FROM t" || sql="BEGIN; INSERT INTO t VALUES (1)"
+		sqlite3 $mode.db "$sql" ".shell ddb-sqlite adopt $mode.db 2>err; echo \$? >status" &&
+		test "$(cat status)" = 75 && grep "in use by another program" err || return
+	done
+'
+
+test_expect_success 'a program that had the file open, and idle, cannot write to the old one' '
+	! sqlite3 DELETE.db "SELECT * FROM t" ".shell ddb-sqlite adopt --database idle DELETE.db" "INSERT INTO t VALUES (2)" 2>err &&
+	grep "not a database" err
+'
+
+test_expect_success 'a file that cannot be adopted keeps its journal mode' '
+	sqlite3 tree.db "PRAGMA journal_mode = WAL; CREATE VIRTUAL TABLE places USING rtree(id, a, b)" &&
+	test_expect_code 77 ddb-sqlite adopt tree.db && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
+'
+
+# The node stands still, so the first one cannot finish.
+test_expect_success 'while one adopts, neither a second one nor a writer gets the file' '
+	sqlite3 twice.db "CREATE TABLE t (a); INSERT INTO t SELECT value FROM generate_series(1, 1000)" &&
+	kill -STOP "$(cluster_pid node-1)" && test_start first ddb-sqlite adopt twice.db && test_within 20 test -e twice.db-adopting &&
+	test_expect_code 75 ddb-sqlite adopt twice.db && ! sqlite3 twice.db "INSERT INTO t VALUES (0)"
+	refused=$?
+	kill -CONT "$(cluster_pid node-1)" && wait "$(cat first.pid)" && rm first.pid && test $refused = 0 &&
+	test "$(ask twice.db "SELECT count(*) FROM t")" = 1000
+'
+
+test_done
