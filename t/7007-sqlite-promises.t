@@ -22,6 +22,10 @@ test_expect_success 'and so does an adopted file' '
 	ddb-sqlite run -- $python "$top/t/sqlite/promises.py" promised.db
 '
 
+test_expect_success 'writers that overlap lose nothing' '
+	ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" promised.db
+'
+
 test_expect_success 'the example in Python' '
 	sqlite3 app.db "CREATE TABLE visit (at TEXT DEFAULT CURRENT_TIMESTAMP)" && eval "$(example "ddb-sqlite adopt" | sed "s/10.0.0.1:7101/$DDB_ORACLE/")" &&
 	listing "import sqlite3" >visit.py && test "$(PATH=$PATH:/usr/bin && eval "$(example "python3 " | sed "s|python3|$python|")")" = 1
@@ -51,6 +55,15 @@ db = sqlite3.connect(\"app.db\")
 db.executescript(\"BEGIN IMMEDIATE; UPDATE account SET n = 7; INSERT INTO account VALUES (2, 7)\")
 os.kill(os.getpid(), 9)" &&
 	test "$(ask -cmd ".timeout 60000" app.db "BEGIN IMMEDIATE; UPDATE account SET n = n + 1; COMMIT; SELECT * FROM account")" = "1|1"
+'
+
+test_expect_success 'commands of the sqlite3 shell: parameters, and sessions' '
+	test "$(ask app.db ".parameter set @id 1" "SELECT n FROM account WHERE id = @id")" = 1 &&
+	sqlite3 same.db "CREATE TABLE account (id INTEGER PRIMARY KEY, n); INSERT INTO account VALUES (1, 1)" &&
+	for file in app same; do
+		ask $file.db ".session open main s" ".session s attach account" "INSERT INTO account VALUES (5, 5)" ".session s changeset $file.changes" \
+			"DELETE FROM account WHERE id = 5" || return
+	done && test -s app.changes && cmp app.changes same.changes
 '
 
 test_expect_success 'an extension is loaded, and its function sees the rows' '

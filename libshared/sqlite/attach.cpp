@@ -29,7 +29,8 @@ bool configure(sqlite3* db, int option, int on, int* now) {
   if (option == SQLITE_DBCONFIG_ENABLE_TRIGGER) {
     const bool keys = has_foreign_keys(*connection);
     (void)connection->with_session([&](sql::Session& session) { return session.mind(keys, on != 0); });
-  } else if (option == SQLITE_DBCONFIG_DQS_DML || option == SQLITE_DBCONFIG_ENABLE_VIEW) {
+  } else if (option == SQLITE_DBCONFIG_DQS_DML || option == SQLITE_DBCONFIG_ENABLE_VIEW ||
+             option == SQLITE_DBCONFIG_WRITABLE_SCHEMA) {
     (void)connection->with_inner([&](sqlite3* inner) { ::sqlite3_db_config(inner, option, on, nullptr); });
   }
   return false;

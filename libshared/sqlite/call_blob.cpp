@@ -144,10 +144,14 @@ int sqlite3_blob_write(sqlite3_blob* handle, const void* from, int bytes, int of
   sql::Value value = with_bytes(blob->value, std::move(changed));
   const KeepsCounts counts{blob->connection};
   Answer answer;
-  const sql::Parameter parameters[] = {{"", value}, {"", blob->row}};
-  const auto done =
-      blob->connection.run("UPDATE " + blob->table + " SET " + blob->column + " = ? WHERE rowid = ?", parameters, answer);
+  // The whole value is written, so it must still be the one that was read: another connection may have changed it.
+  const sql::Parameter parameters[] = {{"", value}, {"", blob->row}, {"", blob->value}};
+  const auto done = blob->connection.run(
+      "UPDATE " + blob->table + " SET " + blob->column + " = ? WHERE rowid = ? AND " + blob->column + " = ? COLLATE BINARY",
+      parameters, answer);
   if (!done) return tell(*blob, trouble_of(done.error()));
+  blob->expired = done->changes == 0;
+  if (blob->expired) return tell(*blob, {SQLITE_ABORT, "query aborted"});
   blob->value = std::move(value);
   return SQLITE_OK;
 }

@@ -3,6 +3,7 @@
 #include <bit>
 #include <utility>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sqlite/errors.hpp"
 
@@ -22,6 +23,11 @@ size_t size_of(const sql::Value& value) {
   if (const auto* text = std::get_if<std::string>(&value)) return sizeof value + text->size();
   if (const auto* blob = std::get_if<codec::Blob>(&value)) return sizeof value + blob->bytes.size();
   return sizeof value;
+}
+
+bool may_commit(std::string_view sql) {
+  const sql::StatementKind kind = sql::parse_statement(sql).head.kind;
+  return kind == sql::StatementKind::commit || kind == sql::StatementKind::release;
 }
 
 bool begins_with_lock(std::string_view sql) {
@@ -47,6 +53,8 @@ sql::SqlResult<sql::StatementResult> History::run(sql::Session& session, std::st
   auto result = execute(session, immediate_, sql, parameters, answer);
   has_last_ = false;
   if (!session.in_transaction() || (!result && is_passing(result.error()))) return result;
+  // A commit that a deferred constraint has refused might succeed when it is repeated, unknown to the program.
+  if (!result && may_commit(sql)) return result;
   if (!open) immediate_ = begins_with_lock(sql);
   if (bytes_ > bytes_max) return result;
   bytes_ += sql.size() + sizeof(Step);

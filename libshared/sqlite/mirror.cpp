@@ -77,9 +77,11 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
     for (const sql::Index& index : table.indexes) run(index.sql);
   for (const auto& [id, view] : schema->views) run(view.sql);
   for (const auto& [id, trigger] : schema->triggers) run(trigger.sql);
+  run("PRAGMA writable_schema = ON");  // the sqlite3 shell has a table sqlite_parameters
   // SQLite keeps these without the word TEMP, which an index does not take.
   each_row(inner, "SELECT iif(type = 'index', sql, 'CREATE TEMP' || substr(sql, 7)) FROM sqlite_temp_schema WHERE sql NOT NULL",
            [&](const sql::Query& object) { run(object.text(0)); });
+  run("PRAGMA writable_schema = OFF");
   run("COMMIT");
 }
 

@@ -449,7 +449,8 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
   const auto drawn = earlier ? Result<int64_t>{*earlier} : row_ids_.next(stage.table->id, stage.table->autoincrement);
   if (!drawn) return drawn;
   if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
-  stage.drawn = stage.sole = *drawn;
+  stage.sole = *drawn;
+  stage.drawn = earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
   numbers_.note(stage.table->id, *drawn);
   return drawn;
 }
