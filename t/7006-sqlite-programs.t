@@ -152,7 +152,10 @@ test_expect_success 'killed at any moment, both ways are simply repeated' '
 test_expect_success 'bad input has one clear line' '
 	test_expect_code 1 ddb-sqlite adopt nope.db 2>err && grep "cannot open nope.db" err &&
 	echo text >text && test_expect_code 65 ddb-sqlite adopt text 2>err && grep "no SQLite database" err &&
-	printf "ddb-sqlite 1\noracle 127.0.0.1:1\ndatabase x\n" >lost.db && ! ddb-sqlite run -- sqlite3 lost.db "SELECT 1" 2>err && grep "127.0.0.1:1" err
+	printf "ddb-sqlite 1\noracle 127.0.0.1:1\ndatabase x\n" >lost.db && ! ddb-sqlite run -- /usr/bin/python3 -c "
+import sqlite3, sys
+try: sqlite3.connect(\"lost.db\")
+except sqlite3.Error as error: sys.exit(f\"{error.sqlite_errorname} {error}\")" 2>err && grep "^SQLITE_CANTOPEN .*127.0.0.1:1" err
 '
 
 test_done

@@ -1,5 +1,6 @@
 """What SQLite promises to a program. Run on a file and on an adopted file, it must pass both times: promises.py FILE [TEST ...]"""
 import os
+import resource
 import sqlite3
 import sys
 import tempfile
@@ -157,14 +158,18 @@ class Statements(Case):
             self.assertEqual(self.value("PRAGMA busy_timeout"), ms)
 
     def test_scripts_leave_no_statement_behind(self):
-        db, plain = self.c_database(), sqlite3.connect(":memory:", cached_statements=0)
-        for _ in range(50):
-            self.assertEqual(db.execute("SELECT 1, NULL; SELECT 'a';"), (0, [[b"1", None], [b"a"]]))
-            db.call("db_release_memory")
-        db.call("close")
-        db.handle = None
-        for _ in range(50):  # some of these get the address of an earlier statement
-            self.assertEqual(plain.execute("SELECT 1, 2, 3").fetchall(), [(1, 2, 3)])
+        db, script = self.c_database(), "SELECT 1, NULL; SELECT 'a' /*" + " " * 100_000 + "*/"
+        before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+        for _ in range(200):
+            self.assertEqual(db.execute(script), (0, [[b"1", None], [b"a"]]))
+            db.callbacks.clear()
+        self.assertLess(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before, 20_000)  # kilobytes
+
+    def test_sixteen_threads_share_a_connection(self):
+        shared = connect(check_same_thread=False, cached_statements=0)
+        shared.execute("CREATE TABLE shared (n)")
+        self.assertEqual(in_threads(16, lambda _: [shared.execute("INSERT INTO shared VALUES (?)", (n,)) for n in range(5)]), [])
+        self.assertEqual(self.rows("SELECT count(*), sum(n) FROM shared"), [(80, 160)])
 
     def test_a_script_stops_at_an_error(self):
         db = self.c_database()
