@@ -1,5 +1,7 @@
 #include "sqlite/beside.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 
@@ -103,7 +105,7 @@ Result<void> show_tables(Connection& connection, const sql::Schema& schema, cons
       const auto select = connection.reader_of("SELECT * FROM " + source);
       if (!select) return std::unexpected(select.error());
       const std::string view = database + "." + sql::quote_name(name);
-      return run_outer(connection.outer(), "DROP VIEW IF EXISTS " + view + "; CREATE VIEW " + view + " AS " + *select);
+      return run_outer(connection.outer(), fmt::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view, *select));
     };
     Result<void> shown;
     if (name.starts_with(std::string{own_table_mark} + "sqlite_"))
@@ -162,7 +164,7 @@ std::optional<Trouble> check(Connection& connection, std::string_view text, bool
   own.sqlite3_set_authorizer(outer, Warden::ask, &warden);
   const bool prepared = sql::Query::prepare(outer, text).has_value();
   const Trouble trouble{sqlite3_extended_errcode(outer), sqlite3_errmsg(outer)};
-  own.sqlite3_set_authorizer(outer, nullptr, nullptr);
+  forbid_tables(outer);
   if (warden.strays)
     return Trouble{SQLITE_ERROR,
                    "a statement about an attached database cannot change the schema of the adopted one: use two statements"};
@@ -197,6 +199,13 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
 }
 
 }  // namespace
+
+void forbid_tables(sqlite3* outer) {
+  const auto ask = [](void*, int action, const char*, const char*, const char* database, const char*) {
+    return (action == SQLITE_CREATE_TABLE || action == SQLITE_CREATE_VTABLE) && is_main(database) ? SQLITE_DENY : SQLITE_OK;
+  };
+  own.sqlite3_set_authorizer(outer, ask, nullptr);
+}
 
 std::string with_schema_views(const sql::ParsedStatement& statement) {
   sql::Edits edits{statement.text};

@@ -36,6 +36,9 @@ class Beside {
   bool has_virtual_ = false;  // or has had
 };
 
+/// SQLite's own main database is to get no table, whose rows would be lost. A callback that SQLite calls by itself could create one.
+void forbid_tables(sqlite3* outer);
+
 /// The statement for SQLite's own connection, where sqlite_schema and the like would be about the wrong database.
 std::string with_schema_views(const sql::ParsedStatement& statement);
 

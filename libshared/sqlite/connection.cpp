@@ -142,6 +142,7 @@ int Connection::hand_over(std::unique_ptr<Connection> made, const Trouble& troub
   sqlite3* const outer = made->outer_;
   made->unopened_ = trouble.message;
   add_raise(outer);
+  forbid_tables(outer);
   connections().add(outer, made.get());
   const int added = add_answer_table(outer, std::move(made));
   return trouble.code != SQLITE_OK ? set_error(outer, trouble) : added;

@@ -8,7 +8,7 @@ namespace ddb::sqlite {
 
 sql::SqlResult<sql::StatementResult> Numbers::run(Connection& connection, const sql::ParsedStatement& pragma, Answer& answer) {
   const sql::PragmaHead& head = pragma.head.pragma;
-  const sql::StatementResult done{.kind = sql::StatementKind::pragma, .tag = pragma.head.tag};
+  sql::StatementResult done{.kind = sql::StatementKind::pragma, .tag = pragma.head.tag};
   if (head.assigns && connection.read_only)
     return std::unexpected(sql::SqlError{{Code::refused, "the database is open for reading", {}, {}}, "25006", std::nullopt});
   if (head.assigns && connection.in_transaction()) {

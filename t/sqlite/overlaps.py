@@ -1,4 +1,4 @@
-"""Writers that overlap, as they cannot in a file: overlaps.py ADOPTED-FILE"""
+"""Writers that overlap, and other cases that a file does not have: overlaps.py ADOPTED-FILE"""
 import sqlite3
 import subprocess
 import sys
@@ -53,6 +53,11 @@ class Overlaps(unittest.TestCase):
             self.other.execute("UPDATE bytes SET b = x'0102'")
             self.assertRaises(sqlite3.OperationalError, blob.write, b"a")
         self.assertEqual(self.one.execute("SELECT b FROM bytes").fetchall(), [(b"\1\2",)])
+
+    def test_a_callback_of_an_attached_database_cannot_write_astray(self):
+        self.one.executescript("ATTACH ':memory:' AS aux; CREATE TABLE aux.far AS SELECT 1")
+        self.one.create_function("create_table", 0, lambda: self.one.execute("CREATE TABLE astray (a)").rowcount)
+        self.assertRaises(sqlite3.OperationalError, self.one.execute, "SELECT create_table() FROM aux.far")
 
 
 unittest.main()
