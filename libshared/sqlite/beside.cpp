@@ -1,7 +1,5 @@
 #include "sqlite/beside.hpp"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <set>
 
@@ -72,7 +70,8 @@ bool creates_temporary_virtual(const sql::ParsedStatement& s) {
 std::set<std::string> virtual_tables(sqlite3* outer) {
   const Inside inside;
   std::set<std::string> names;
-  const auto tables = sql::Query::prepare(outer, "SELECT lower(name) FROM sqlite_temp_schema WHERE type = 'table'");
+  const auto tables =
+      sql::Query::prepare(outer, "SELECT lower(name) FROM sqlite_temp_schema WHERE sql NOT LIKE '%USING ddb!_shown' ESCAPE '!'");
   while (tables && tables->step() == SQLITE_ROW) names.insert(tables->text(0));
   return names;
 }
@@ -86,26 +85,18 @@ bool aims_at_virtual(sqlite3* outer, const sql::ParsedStatement& s) {
          (may_be && virtual_tables(outer).contains(sql::to_lower(drops ? s.head.object.back() : s.head.dml.table)));
 }
 
-Result<void> run_outer(sqlite3* outer, const std::string& sql) {
-  const Inside inside;
-  if (sqlite3_exec(outer, sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return {};
-  return std::unexpected(sql::sqlite_error(outer));
-}
-
-/// The views that stand for SQLite's own tables have this before their names, because SQLite reserves those.
+/// The shown tables that stand for SQLite's own tables have this before their names, because SQLite reserves those.
 constexpr std::string_view own_table_mark = "$";
 
-/// Makes a view in SQLite's own database for each table or view of the session that the statement may mean.
-Result<void> show_tables(Connection& connection, const sql::Schema& schema, const sql::ParsedStatement& statement) {
+/// Shows each table or view of the session that the statement may mean.
+Result<void> show_tables(Connection& connection, ShownTables& tables, const sql::Schema& schema,
+                         const sql::ParsedStatement& statement) {
   std::set<std::string> seen;
   for (size_t i = 0; i < statement.tokens.size(); ++i) {
     if (!statement.is_name(i) || !seen.insert(sql::to_lower(statement.name(i))).second) continue;
     const std::string name = statement.name(i);
-    const auto show = [&](const std::string& database, const std::string& source) -> Result<void> {
-      const auto select = connection.reader_of("SELECT * FROM " + source);
-      if (!select) return std::unexpected(select.error());
-      const std::string view = database + "." + sql::quote_name(name);
-      return run_outer(connection.outer(), fmt::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view, *select));
+    const auto show = [&](const std::string& database, const std::string& source) {
+      return tables.show(connection, database, name, source);
     };
     Result<void> shown;
     if (name.starts_with(std::string{own_table_mark} + "sqlite_"))
@@ -116,22 +107,6 @@ Result<void> show_tables(Connection& connection, const sql::Schema& schema, cons
     if (!shown) return shown;
   }
   return {};
-}
-
-/// Views of tables that the session no longer has would hide those of attached databases.
-void hide_dropped(Connection& connection, const sql::Schema& schema) {
-  const Inside inside;
-  std::string drops;
-  const auto views = sql::Query::prepare(
-      connection.outer(),
-      "SELECT name, 0 FROM sqlite_schema UNION ALL SELECT name, 1 FROM sqlite_temp_schema WHERE type = 'view'");
-  while (views && views->step() == SQLITE_ROW) {
-    const std::string name = views->text(0);
-    const bool temporary = views->integer(1) != 0;
-    if (temporary ? connection.is_temporary(name) : is_in(schema, name) || name.starts_with(own_table_mark)) continue;
-    drops += (temporary ? "DROP VIEW temp." : "DROP VIEW main.") + sql::quote_name(name) + ";";
-  }
-  (void)run_outer(connection.outer(), drops);
 }
 
 /// Hears what SQLite would do to run a statement. Its own main and temp databases are not the program's, so it must not change them, nor
@@ -149,8 +124,7 @@ struct Warden {
     // ALTER TABLE looks for temporary triggers and views to rewrite.
     const bool looks = self.defines && ours && ::sqlite3_stricmp(database, "temp") == 0 && action != SQLITE_INSERT;
     self.strays = self.strays || (ours && (writes || of_schema) && !looks && !self.is_virtual);
-    const bool of_library = view != nullptr && (ours || action == SQLITE_FUNCTION);
-    if (self.authorizer.authorize == nullptr || of_library) return SQLITE_OK;
+    if (self.authorizer.authorize == nullptr) return SQLITE_OK;
     const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, database, view);
     return said == SQLITE_IGNORE ? SQLITE_DENY : said;
   }
@@ -200,14 +174,7 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
 
 }  // namespace
 
-void forbid_tables(sqlite3* outer) {
-  const auto ask = [](void*, int action, const char*, const char*, const char* database, const char*) {
-    return (action == SQLITE_CREATE_TABLE || action == SQLITE_CREATE_VTABLE) && is_main(database) ? SQLITE_DENY : SQLITE_OK;
-  };
-  own.sqlite3_set_authorizer(outer, ask, nullptr);
-}
-
-std::string with_schema_views(const sql::ParsedStatement& statement) {
+std::string with_shown_schema(const sql::ParsedStatement& statement) {
   sql::Edits edits{statement.text};
   for (const sql::SourceName& source : sql::sources_of(statement)) {
     std::string name = sql::to_lower(statement.name(source.name));
@@ -219,6 +186,12 @@ std::string with_schema_views(const sql::ParsedStatement& statement) {
                   sql::quote_name(std::string{own_table_mark} + name));
   }
   return edits.apply();
+}
+
+/// Another connection may have changed the schema.
+void Beside::keep_up(Connection& connection) {
+  const auto schema = connection.schema();
+  if (schema && std::exchange(schema_, *schema) != *schema) shown_.refresh(connection);
 }
 
 bool Beside::takes(const sql::ParsedStatement& statement) {
@@ -251,15 +224,15 @@ bool Beside::is_named(Connection& connection, const sql::ParsedStatement& statem
          });
 }
 
-std::expected<std::optional<Transfer>, Trouble> Beside::plan(Connection& connection,
-                                                             const sql::ParsedStatement& statement) const {
+std::expected<std::optional<Transfer>, Trouble> Beside::plan(Connection& connection, const sql::ParsedStatement& statement) {
   const auto schema = connection.schema();
   if (!schema) return std::unexpected(trouble_of(schema.error()));
-  hide_dropped(connection, **schema);
+  keep_up(connection);
   const bool defines = may_write(statement.head.kind) && !changes_rows(statement.head.kind);
   // Definitions in a file can only be about its own tables.
   if (!defines || !statement.head.create_as.select.empty()) {
-    if (auto shown = show_tables(connection, **schema, statement); !shown) return std::unexpected(trouble_of(shown.error()));
+    if (auto shown = show_tables(connection, shown_, **schema, statement); !shown)
+      return std::unexpected(trouble_of(shown.error()));
   }
   std::optional<Transfer> transfer;
   const bool is_virtual = aims_at_virtual(connection.outer(), statement);
@@ -278,6 +251,15 @@ std::expected<std::optional<Transfer>, Trouble> Beside::plan(Connection& connect
 sql::SqlResult<void> Beside::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) {
   using enum sql::StatementKind;
   if (!used_) return {};
+  auto followed = follow_transaction(connection, sql, kind);
+  const bool failed_to_end = kind == empty && !connection.in_transaction();
+  if (failed_to_end || kind == rollback || kind == rollback_to || (may_write(kind) && !changes_rows(kind)))
+    shown_.refresh(connection);
+  return followed;
+}
+
+sql::SqlResult<void> Beside::follow_transaction(Connection& connection, std::string_view sql, sql::StatementKind kind) {
+  using enum sql::StatementKind;
   sqlite3* const outer = connection.outer();
   const bool open = own.sqlite3_get_autocommit(outer) == 0;
   if (connection.in_transaction()) {
@@ -300,6 +282,7 @@ int Beside::step(Connection& connection, sqlite3_stmt* stmt) {
   sqlite3* const outer = connection.outer();
   const Guard guard{outer};
   if (connection.in_transaction() && own.sqlite3_get_autocommit(outer) != 0) (void)run_outer(outer, "BEGIN");
+  if (!shown_.empty() && ::sqlite3_stmt_busy(stmt) == 0) keep_up(connection);
   const int64_t before = own.sqlite3_total_changes64(outer);
   own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());
   const int code = own.sqlite3_step(stmt);

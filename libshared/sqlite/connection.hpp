@@ -157,8 +157,6 @@ class Connection {
   void add(sqlite3_stmt* stmt, std::unique_ptr<Statement> statement);
   /// The caller lets it go, once SQLite knows nothing of the statement any more.
   std::unique_ptr<Statement> remove(sqlite3_stmt* stmt);
-  /// A SELECT, for SQLite's own connection, of what a query of the session returns. It is valid as long as the connection.
-  Result<std::string> reader_of(const std::string& query);
   int64_t next_number() { return ++last_number_; }
 
   int64_t changes() const { return changes_; }
@@ -241,8 +239,6 @@ class Connection {
   std::atomic<int> state_ = SQLITE_TXN_NONE;
 
   Mirror mirror_;
-
-  std::map<std::string, int64_t> readers_;  // statements of reader_of(), by query
 
   mutable std::mutex mutex_;  // of what follows
   int64_t last_number_ = 0;

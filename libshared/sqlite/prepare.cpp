@@ -139,7 +139,7 @@ void describe(Statement& statement, const sql::ParsedStatement& parsed, Transfer
 /// The statement is about an attached database. Returns as prepare_for().
 std::optional<int> prepare_beside(Statement& statement, const sql::ParsedStatement& parsed, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
-  const std::string text = with_schema_views(parsed);
+  const std::string text = with_shown_schema(parsed);
   const auto fitted = sql::parse_statement(text);
   auto transfer = connection.beside.plan(connection, fitted);
   if (!transfer) return set_error(connection.outer(), transfer.error());
@@ -169,22 +169,6 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
 }
 
 }  // namespace
-
-Result<std::string> Connection::reader_of(const std::string& query) {
-  auto about = describe(query);
-  if (!about) return std::unexpected(about.error().error);
-  const auto [known, is_new] = readers_.try_emplace(query, 0);
-  if (is_new) known->second = next_number();
-  const std::lock_guard lock{mutex_};
-  auto& statement = statements_[known->second];
-  if (is_new)
-    statement = std::make_unique<Statement>(
-        Statement{.connection = *this, .number = known->second, .sql = query, .shown = query, .about = {}});
-  statement->about = *std::move(about);
-  statement->width = statement->about.columns.size();
-  statement->authorizer = hooks.authorizers;
-  return select_for(*statement);
-}
 
 std::optional<Trouble> judge_again(Statement& statement) {
   const unsigned present = statement.connection.hooks.authorizers;

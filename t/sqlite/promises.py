@@ -308,6 +308,17 @@ class Attached(Case):
         db.execute("DROP TABLE found")
         self.assertEqual(self.code_of("SELECT * FROM found", db), "SQLITE_ERROR")
 
+    def test_a_join_knows_affinities_collations_and_rowids(self):
+        self.db.executescript("CREATE TABLE typed (n INT, a TEXT COLLATE NOCASE); INSERT INTO typed (rowid, n, a) VALUES (30, 5, 'X')")
+        self.assertEqual(self.rows("SELECT typed.rowid, id FROM typed JOIN aux.far ON typed.a = far.a WHERE n = ?", "5"), [(30, 5)])
+
+    def test_a_cached_join_outlives_a_rollback_and_sees_no_wrong_column(self):
+        self.db.executescript("CREATE TABLE moved (gone, kept); INSERT INTO moved VALUES (1, 2); BEGIN")
+        query = "SELECT DISTINCT kept FROM moved, aux.far"
+        for then in "ROLLBACK", "ALTER TABLE moved DROP gone", "":
+            self.assertEqual(self.rows(query), [(2,)])
+            self.db.execute(then)
+
     def test_changes_are_counted(self):
         inserted = self.db.execute("INSERT INTO far (a) VALUES ('z')")
         self.assertEqual((inserted.lastrowid, inserted.rowcount, self.db.total_changes), (7, 1, 3))
