@@ -79,6 +79,10 @@ int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const 
                       sqlite3_blob** blob) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
+  if (is_attached(schema)) {
+    const Inside inside;
+    return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
+  }
   *blob = nullptr;
   const std::string place = sql::quote_name(schema == nullptr ? "main" : schema);
   auto made =
@@ -140,10 +144,14 @@ int sqlite3_blob_write(sqlite3_blob* handle, const void* from, int bytes, int of
   sql::Value value = with_bytes(blob->value, std::move(changed));
   const KeepsCounts counts{blob->connection};
   Answer answer;
-  const sql::Parameter parameters[] = {{"", value}, {"", blob->row}};
-  const auto done =
-      blob->connection.run("UPDATE " + blob->table + " SET " + blob->column + " = ? WHERE rowid = ?", parameters, answer);
+  // The whole value is written, so it must still be the one that was read: another connection may have changed it.
+  const sql::Parameter parameters[] = {{"", value}, {"", blob->row}, {"", blob->value}};
+  const auto done = blob->connection.run(
+      "UPDATE " + blob->table + " SET " + blob->column + " = ? WHERE rowid = ? AND " + blob->column + " = ? COLLATE BINARY",
+      parameters, answer);
   if (!done) return tell(*blob, trouble_of(done.error()));
+  blob->expired = done->changes == 0;
+  if (blob->expired) return tell(*blob, {SQLITE_ABORT, "query aborted"});
   blob->value = std::move(value);
   return SQLITE_OK;
 }
