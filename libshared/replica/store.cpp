@@ -434,6 +434,11 @@ std::optional<proto::ReplicaStatus> Store::status_of(RangeId range) const {
   return here != nullptr && here->initialised() ? std::optional{here->status()} : std::nullopt;
 }
 
+/// C2: a store that learns late of the first range may have a range that was split off it by then. It gets a snapshot instead.
+void Store::create(const proto::RangeDescriptor& descriptor) {
+  if (!merges_.overlaps(descriptor)) lifecycle_.create(descriptor);
+}
+
 void Store::give_up(const Replica& replica, const proto::RangeDescriptor& next) {
   merges_.destroy_merged(next);
   lifecycle_.clear_beyond(replica, next);

@@ -80,9 +80,9 @@ class Store final : private ReplicaContext, private SnapshotHost {
   ~Store() override;
 
   /// Creates a replica with a descriptor that all its first replicas share: C5, and an oracle's own group.
-  /// Does nothing when there is a trace of the range here. The replica lives from the next flush on: until its
+  /// Does nothing when there is a trace of the range here, or of its keys. The replica lives from the next flush on: until its
   /// record is durable it takes part in nothing, so a crash leaves either no trace or a whole replica.
-  void create(const proto::RangeDescriptor& descriptor) { lifecycle_.create(descriptor); }
+  void create(const proto::RangeDescriptor& descriptor);
 
   // Inputs. `now` never goes back; wall clock in Unix milliseconds.
   void tick(Instant now, uint64_t wall_millis);  // at next_tick(), or earlier

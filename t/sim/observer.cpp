@@ -5,6 +5,20 @@
 
 namespace sim {
 
+namespace {
+
+std::string in_words(const std::vector<ddb::proto::ReplicaStatus>& replicas) {
+  std::string out;
+  for (const auto& one : replicas) {
+    const auto& range = one.descriptor;
+    out += " range " + std::to_string(range.id.value) + " [" + range.span.start + ".." + range.span.end + ") of split " +
+           std::to_string(range.epoch.split) + (one.installing ? ", installing;" : ";");
+  }
+  return out;
+}
+
+}  // namespace
+
 void Observer::look(ddb::StoreId store, const ddb::replica::Store& core) {
   const auto status = core.status();
   for (const auto& replica : status.replicas) {
@@ -39,7 +53,7 @@ void Observer::check_spans(const std::vector<ddb::proto::ReplicaStatus>& replica
   }
   for (auto it = ends.begin(); it != ends.end(); ++it) {
     const bool ends_before_next = std::next(it) == ends.end() || (!it->second.empty() && it->second <= std::next(it)->first);
-    require(ends_before_next, name_ + ": replicas of a store overlap (C2)");
+    if (!ends_before_next) require(false, name_ + ": replicas of a store overlap (C2):" + in_words(replicas));
   }
 }
 

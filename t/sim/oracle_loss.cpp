@@ -51,8 +51,10 @@ void OracleLoss::lose_others() {
   }
   ++count_;
   tell(survivor_->name() + " is the last member of the oracle, and goes on alone");
-  for (const auto& other : processes_)
-    if (other->is_oracle() && other.get() != survivor_) renew(*other);
+  for (const auto& other : processes_) {
+    if (!other->is_oracle()) other->forget_old_copy();
+    else if (other.get() != survivor_) renew(*other);
+  }
   observer_.forget();
   survivor_->stand_alone(true);
   next_ = {world_.random().next() | 1, survivor_->wall_millis() + clocks_off_ms};

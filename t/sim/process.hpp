@@ -57,6 +57,12 @@ class Process final : private ddb::env::SnapshotFiles {
   bool has_old_copy() const { return old_copy_ && old_copy_->incarnation < registered_; }
   bool is_swapped() const { return swapped_; }  // the old copy is in use
   void swap_in_old_copy();
+  /// The oracle may have lost its last start, and could not tell an older copy then (N5). The right directory is in use afterwards.
+  void forget_old_copy() {
+    if (swapped_) swap_in_old_copy();
+    old_copy_.reset();
+    registered_ = {};
+  }
   void stall_disk(Duration length) { disk_.stalled = world_.now() + length; }
   void fill_disk(bool full) { disk_.full = full; }
   /// A7: how much room the disk has.

@@ -264,6 +264,7 @@ class SplitGroup {
   std::deque<Node> nodes;
   Instant now{std::chrono::hours{1}};
   Filter filter;  // false: lost
+  bool hides_first_range = false;  // the oracle does not answer the question for it
   bool heartbeats = false;  // of stores that have nothing else to say
   uint64_t timestamp = 1000;
   uint64_t last_request = 0;
@@ -327,6 +328,7 @@ class SplitGroup {
   }
   proto::OracleReply read_meta(const proto::MetaRangeRequest& read) {
     env::MetaRange range{Revision{revision}, {}};
+    if (read.key == proto::first_range_key && hides_first_range) return Error{Code::unavailable, "no answer", {}, {}};
     if (read.key == proto::first_range_key) range.entries.push_back({read.key, codec::encode(range_of(1)), {}, {}, 1, {}});
     const auto& entries = frozen_ ? *frozen_ : meta;
     for (auto at = entries.lower_bound(read.key); at != entries.end(); ++at) {

@@ -269,6 +269,29 @@ TEST_CASE("C2, C5: a first range that is still being born holds its span against
   CHECK(group[late].rows_in({}) == group[lead].rows_in({}));
 }
 
+TEST_CASE("C2, C5: a store that has what the first range has split off does not create the first range as it was") {
+  SplitGroup group;
+  const size_t lead = group.index_of(group.leader_of(left));
+  const size_t late = others(lead)[1];
+  group.crash(late);
+  group[late].wipe();
+  fill(group);
+  group.split(left, "k", right);
+  group.hides_first_range = true;
+  group.filter = [late](size_t, size_t to, const proto::PeerMessage& message) { return to != late || message.range != left; };
+  group.restart(late);
+  group.run_until([&] { return born(group[late]) && !group[late].replica(right)->installing(); });
+  group.hides_first_range = false;
+  group.run(std::chrono::seconds{10});
+  REQUIRE(group[late].replica(left) == nullptr);
+
+  group.heal();
+  for (size_t i = 0; i < 3; ++i) group.flush(i);
+  group.put(left, "a", "new");
+  group.run_until([&] { return group[late].rows_in({}) == group[lead].rows_in({}); });
+  CHECK(group[late].replica(left)->descriptor() == group[lead].replica(left)->descriptor());
+}
+
 TEST_CASE("C2: a snapshot about to be switched to holds its span against that of a half of it") {
   SplitGroup group;
   fill(group);
