@@ -56,15 +56,15 @@ session() {
 
 test_expect_success 'two transactions, two rows, opposite orders: one commits, the other hears why not' '
 	session one && session two && exec 3>one.in && exec 4>two.in &&
-	echo "BEGIN; SELECT '\''one'\'' || n FROM t WHERE id = 7; UPDATE t SET n = n + 1 WHERE id = 2; SELECT '\''ready'\'';" >&3 &&
-	echo "BEGIN; SELECT '\''two'\'' || n FROM t WHERE id = 7; UPDATE t SET n = n + 1 WHERE id = 3; SELECT '\''ready'\'';" >&4 &&
+	echo "BEGIN; SELECT '\''one'\'' || n FROM t WHERE id = 3; UPDATE t SET n = n + 1 WHERE id = 2; SELECT '\''ready'\'';" >&3 &&
+	echo "BEGIN; SELECT '\''two'\'' || n FROM t WHERE id = 2; UPDATE t SET n = n + 1 WHERE id = 3; SELECT '\''ready'\'';" >&4 &&
 	test_within 20 grep -x ready one.out && test_within 20 grep -x ready two.out &&
 	echo "UPDATE t SET n = n + 1 WHERE id = 3; COMMIT; SELECT '\''done'\'';" >&3 &&
 	echo "UPDATE t SET n = n + 1 WHERE id = 2; COMMIT; SELECT '\''done'\'';" >&4 &&
 	exec 3>&- && exec 4>&- &&
 	{ wait "$(cat one.pid)"; one=$?; wait "$(cat two.pid)"; two=$?; rm one.pid two.pid; cat one.err two.err; } &&
 	{ test "$one $two" = "0 75" || test "$one $two" = "75 0"; } &&
-	grep -hE "deadlock detected: table t, key [23], is locked by transactions that wait for this one" one.err two.err >said &&
+	grep -hE "deadlock detected: table t, key [23], is locked by a transaction that waits for table t, key [23], which this one has locked" one.err two.err >said &&
 	test "$(wc -l <said)" = 1 &&
 	test "$(answer "SELECT n FROM t WHERE id IN (2, 3)")" = "$(printf "%s\n" 1 -199)"
 '

@@ -323,7 +323,7 @@ void Session::unlock_since_savepoint() {
   impl_->replayable = false;
   impl_->executor.transaction().unlock_since_savepoint();
 }
-bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().has_locks(); }
+bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().locked_keys() > 0; }
 bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
 void Session::note_effect() { impl_->has_effect = true; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }

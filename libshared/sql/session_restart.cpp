@@ -6,15 +6,17 @@ namespace ddb::sql {
 SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delivery& delivery) {
   const bool commits_reads = executor.isolation == env::Isolation::read_committed;
   const env::LockMode locks = executor.next_locks();
-  for (int tries = 1;; ++tries) {
+  for (int tries = 1;;) {
     if (auto begun = executor.begin(as_of); !begun) return std::unexpected(to_sql_error(begun.error()));
-    if (tries > 1 && locks != env::LockMode::none) executor.lock_reads(locks);
+    if (executor.next_locks() != locks) executor.lock_reads(locks);
+    const size_t locked = executor.transaction().locked_keys();
     auto result = run_remembered(request, delivery, locks);
     if (result) return result;
     const Error& why = result.error().error;
     const bool again = worth_restarting(why) && !as_of && (why.code != Code::deadlock || !options.tells_deadlocks);
     const bool alone = again && commits_reads && why.code != Code::deadlock && tries < options.attempts_max;
-    if (alone && !executor.transaction_lost() && !delivery.started()) {
+    if (alone && executor.in_transaction() && !executor.transaction_lost() && !delivery.started()) {
+      if (executor.transaction().locked_keys() == locked) ++tries;  // rows that it has locked cannot change under the next try
       executor.repeat_statement();
       continue;
     }

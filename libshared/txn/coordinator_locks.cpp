@@ -141,7 +141,7 @@ env::HeldLocks Coordinator::pass_locks() {
 
 void Coordinator::take_locks(const env::HeldLocks& locks) {
   DDB_ASSERT(!has_read_);
-  id_.id = locks.id;
+  id_.id = latest_read_ = locks.id;  // P2
   lock_requests_ = locks.requests;
   circle_ = Circle{locks.requests};
   note_locked(locks.keys);

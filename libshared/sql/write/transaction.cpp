@@ -152,6 +152,7 @@ void Transaction::unlock_since_savepoint() {
 /// Not through reads_: it has not touched the table by this, so the table may be another after the wait.
 Result<void> Transaction::lock_definition(uint64_t object) {
   const bool has_read = txn_.begun();
+  txn_.next_statement(false);  // or a wait would have the last one's reads validated
   const Bytes key = definition_key(object);
   if (auto locked = txn_.lock({&key, 1}, definition_lock(env::LockMode::update)); !locked) return std::unexpected(locked.error());
   if (!has_read) read_anew();

@@ -157,7 +157,7 @@ class Transaction {
   /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.
   env::HeldLocks pass_locks() { return txn_.pass_locks(); }
   Result<void> take_locks(env::HeldLocks locks) { return txn_.begin(std::move(locks)); }
-  bool has_locks() const { return txn_.lock_mark().locked > 0; }
+  size_t locked_keys() const { return txn_.lock_mark().locked; }
   /// K7: unlocks what it has locked since the newest savepoint, or all.
   void unlock_since_savepoint();
   /// SC13: waits until no other transaction changes the definition of this table or view, and keeps others from it.
