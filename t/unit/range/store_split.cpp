@@ -277,18 +277,22 @@ TEST_CASE("C2, C5: a store that has what the first range has split off does not 
   group[late].wipe();
   fill(group);
   group.split(left, "k", right);
+  const auto flush_all = [&] {
+    for (size_t i = 0; i < 3; ++i)
+      if (group[i].core) group.flush(i);
+  };
+  flush_all();
   group.hides_first_range = true;
   group.filter = [late](size_t, size_t to, const proto::PeerMessage& message) { return to != late || message.range != left; };
   group.restart(late);
-  group.run_until([&] { return born(group[late]) && !group[late].replica(right)->installing(); });
+  group.run_until([&] { return flush_all(), born(group[late]) && !group[late].replica(right)->installing(); });
   group.hides_first_range = false;
   group.run(std::chrono::seconds{10});
   REQUIRE(group[late].replica(left) == nullptr);
 
   group.heal();
-  for (size_t i = 0; i < 3; ++i) group.flush(i);
   group.put(left, "a", "new");
-  group.run_until([&] { return group[late].rows_in({}) == group[lead].rows_in({}); });
+  group.run_until([&] { return flush_all(), group[late].rows_in({}) == group[lead].rows_in({}); });
   CHECK(group[late].replica(left)->descriptor() == group[lead].replica(left)->descriptor());
 }
 
