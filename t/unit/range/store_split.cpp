@@ -282,6 +282,13 @@ TEST_CASE("C2, C5: a store that has what the first range has split off does not 
       if (group[i].core) group.flush(i);
   };
   flush_all();
+  // The right half's replica is in the log, while the first range's birth is in no flush.
+  group[late].flush_held = true;
+  group.restart(late);
+  group.run(std::chrono::seconds{5});
+  REQUIRE(group[late].replica(right) != nullptr);
+  group.crash(late);
+  group[late].flush_held = false;
   group.hides_first_range = true;
   group.filter = [late](size_t, size_t to, const proto::PeerMessage& message) { return to != late || message.range != left; };
   group.restart(late);
@@ -291,7 +298,8 @@ TEST_CASE("C2, C5: a store that has what the first range has split off does not 
   REQUIRE(group[late].replica(left) == nullptr);
 
   group.heal();
-  group.put(left, "a", "new");
+  group.crash(lead);  // it remembers what the store had before it was wiped
+  group.restart(lead);
   group.run_until([&] { return flush_all(), group[late].rows_in({}) == group[lead].rows_in({}); });
   CHECK(group[late].replica(left)->descriptor() == group[lead].replica(left)->descriptor());
 }
