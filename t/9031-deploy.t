@@ -44,6 +44,7 @@ machine() {
 }
 cleanup() {
 	test_end_processes
+	for one in a b c d; do ip netns pids "$net-$one" | xargs --no-run-if-empty kill -KILL; done 2>/dev/null
 	for one in a b c d; do ip netns del "$net-$one" && ip link del "$net$one"; done 2>/dev/null
 	ip link del "$net" 2>/dev/null
 	cd "$top" || exit 1
