@@ -56,7 +56,7 @@ test_expect_success 'a row stays locked for longer than any timeout of the clust
 	finish idle "SELECT 1" && test_within 30 test -e idle.done
 '
 
-test_expect_success 'five transactions add a column each, while five others create tables and roll back' '
+test_expect_success 'SC13, SC14: five transactions add a column each, while five others create tables and roll back' '
 	storms= adds= && for i in 1 2 3 4 5; do
 		port=$((i % 2 == 0 ? one : two))
 		yes "BEGIN; CREATE TABLE storm$i (x int); ROLLBACK;" | psql -Xq --port="$port" >/dev/null 2>"storm-$i" & storms="$storms $!"

@@ -382,7 +382,7 @@ Backend::Tag Backend::run_changing(const ChangingWith& with, std::span<const sql
     reword(done.error(), late_);
     return done;
   };
-  // Its parts' rows have been read, so the session cannot begin again after a conflict.
+  // The session cannot repeat it with other rows, because the text of its last part depends on the rows of the others.
   constexpr int attempts_max = 10;
   for (int attempt = 1;; ++attempt) {
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
