@@ -10,6 +10,7 @@
 #include "sql/read/generate_series.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/text/totals.hpp"
 #include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
@@ -360,8 +361,9 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
   }
   const auto committed = txn_->commit();
   end(committed.has_value());
-  if (committed) return {};
-  return std::unexpected(in_words(committed.error()));
+  if (!committed) return std::unexpected(in_words(committed.error()));
+  for (const Bytes& index : stages_.take_folds()) (void)fold_totals(kv_, index);  // or a later session does it
+  return {};
 }
 
 void Executor::interrupt() {

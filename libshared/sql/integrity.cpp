@@ -6,6 +6,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/text/text_check.hpp"
 
 namespace ddb::sql {
 
@@ -27,15 +28,24 @@ class TableCheck {
         entries += page.size();
         return Result<void>{};
       };
-      if (auto done = walk(index_prefix(table_, index), count); !done) return std::unexpected(done.error());
+      const Bytes prefix = index_prefix(table_, index);
+      if (auto done = walk(table_.text ? tokens_beginning(prefix, "").start : prefix, count); !done) return std::unexpected(done.error());
       // Every row has its entry: more entries than those are nobody's.
       if (entries != wanted_[index.id]) find("wrong # of entries in index " + index.name);
+    }
+    if (table_.text) {
+      const auto text = check_text(reader_, table_);
+      if (!text) return std::unexpected(text.error());
+      if (!text->totals_fit) find("wrong totals in full-text table " + table_.name);
     }
     return std::move(findings_);
   }
 
  private:
-  static bool checked(const Index& index) { return index.has_entries() && index.state == IndexState::public_; }
+  /// Entries whose documents are elsewhere are not made of the table's rows.
+  bool checked(const Index& index) const {
+    return index.has_entries() && index.state == IndexState::public_ && (!table_.text || table_.text->content == Content::own);
+  }
 
   void find(std::string finding) {
     if (findings_.size() < findings_max_) findings_.push_back(std::move(finding));

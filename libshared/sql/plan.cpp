@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/catalog/index_expressions.hpp"
+#include "sql/catalog/token_conditions.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -204,8 +205,9 @@ void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t tar
 SqlResult<std::shared_ptr<Plan>> Planner::make_select(const ParsedStatement& s) {
   Edits edits{s.text};
   fit_read_tables(s, edits);
+  // Where a hidden column is out of reach, the expression was of another table.
+  if (Edits with_tokens = edits; name_token_conditions(s, *schema_, with_tokens) && Query::prepare(db_, with_tokens.apply())) edits = std::move(with_tokens);
   Edits with_expressions = edits;
-  // Where the hidden column is out of reach, the expression was of another table.
   if (name_index_expressions(s, *schema_, with_expressions) && Query::prepare(db_, with_expressions.apply())) return make_query(s, with_expressions);
   return make_query(s, edits);
 }
@@ -254,7 +256,12 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits, head.dml.indexed_clause.first);
+  Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
   RewrittenDml rewritten = rewrite_dml(s, head, table, std::move(edits), Place::top);
+  if (head.kind != StatementKind::insert && name_token_conditions(s, *schema_, with_tokens)) {  // only the load reads an index
+    std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top).load;
+    if (Query::prepare(db_, load)) rewritten.load = std::move(load);
+  }
   auto main = prepare(s, rewritten.edits);
   if (!main) return std::unexpected(refused(head.dml, s, table, main.error()));
   plan.main = *std::move(main);

@@ -18,6 +18,12 @@ const Table* dropped_table(const ParsedStatement& s, const Schema& schema) {
   return schema.find_table(s.head.object.back());
 }
 
+/// A full-text table can only be renamed.
+bool alters_text(const ParsedStatement& s, const Schema& schema) {
+  const Table* const table = s.head.tag == "ALTER TABLE" && !s.head.object.empty() ? schema.find_table(s.head.object.back()) : nullptr;
+  return table != nullptr && table->text && !(s.is(s.tokens.size() - 3, "RENAME") && s.is(s.tokens.size() - 2, "TO"));
+}
+
 SqlError unfit(const AlterTable& added) {
   const bool null = added.change == AlterTable::Change::set_not_null;
   const bool check = added.change == AlterTable::Change::add_check;
@@ -119,6 +125,7 @@ SqlResult<StatementResult> Session::Impl::define(const ParsedStatement& s) {
   if (const auto name = internal_name(s, *executor.present_schema())) {
     return refuse("the name " + std::string{s.text.substr(name->offset, name->size)} + " is reserved", Code::refused);
   }
+  if (alters_text(s, *executor.present_schema())) return refuse("virtual tables may not be altered", Code::failed);
   if (auto kept = keep_drawn(s); !kept) return std::unexpected(kept.error());
   if (open && s.head.kind != StatementKind::alter) {  // which takes more than SQLite's
     if (auto wrong = parse_error(executor.connection(), s.text)) return std::unexpected(*std::move(wrong));

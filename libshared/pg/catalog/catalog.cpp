@@ -190,6 +190,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
     take_words(table.sql);
   }
   for (const sql::Index& index : table.indexes) {
+    if (index.origin == sql::IndexOrigin::text) continue;
     if (index.state != sql::IndexState::public_ || index.origin == sql::IndexOrigin::primary_key) continue;
     std::string name = index.origin == sql::IndexOrigin::create ? index.name : constraint_name(table, index);
     const bool deferrable = sql::is_deferred_unique(index);

@@ -12,6 +12,7 @@
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -35,6 +36,16 @@ std::string query_of(const View& view) {
   const ParsedStatement s = parse_statement(view.sql);
   const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
   return as + 1 < s.tokens.size() ? std::string{s.cut({as + 1, s.tokens.size()})} : std::string{};
+}
+
+/// What a full-text table reads of the table or view that has its content; empty: it is no such table.
+std::string content_query_of(const Table* table, const Schema& schema) {
+  if (table == nullptr || !table->text || table->text->content != Content::external) return {};
+  const std::string& from = table->text->content_table;
+  if (schema.find_table(from) == nullptr && schema.find_view(from) == nullptr) return {};
+  std::string query = "SELECT content." + quote_name(table->text->content_rowid);
+  for (const Column& column : table->columns) query += ", content." + quote_name(column.name);
+  return query + " FROM main." + quote_name(from) + " AS content";
 }
 
 /// What makes the trigger fire, and touches nothing but its table.
@@ -229,10 +240,12 @@ struct Judge::Impl {
   SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
     const bool new_one = self->has_made(id);  // nobody else knows of it yet
     const uint64_t owner = new_one ? self->role() : grants->owner_of(id);
-    if (owner == everybody || (right == Right::select && view == nullptr)) return {};
+    const std::string query =
+        view != nullptr ? (right == Right::select ? query_of(*view) : "") : content_query_of(schema->find_table(name), *schema);
+    if (owner == everybody || (right == Right::select && query.empty())) return {};
     const auto rights = new_one ? std::optional{*self} : Rights::of(roles, grants, owner);
     if (rights && rights->everything()) return {};
-    if (!rights && view == nullptr && schema->triggers_of(name).empty()) return {};
+    if (!rights && view == nullptr && query.empty() && schema->triggers_of(name).empty()) return {};
     if (!rights)
       return std::unexpected(SqlError{{Code::refused,
                                        "permission denied for " + name + ": the role that owned it does not exist any more",
@@ -240,8 +253,8 @@ struct Judge::Impl {
                                        {}},
                                       "42501",
                                       std::nullopt});
-    if (right == Right::select) {
-      const auto inside = touched_by(query_of(*view));
+    if (!query.empty()) {
+      const auto inside = touched_by(query);
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
     }
     for (const Trigger* trigger : schema->triggers_of(name)) {
@@ -278,7 +291,7 @@ struct Judge::Impl {
     if (s.head.kind != StatementKind::insert) return;
     const Table* const table = schema.find_table(head.table);
     if (table == nullptr) return;
-    if (head.on_conflict == OnConflict::replace) all.insert({Right::erase, table->name, {}});
+    if (head.on_conflict == OnConflict::replace || is_text_command(head, *table)) all.insert({Right::erase, table->name, {}});
     if (!head.has_columns) return;
     all.erase({Right::insert, table->name, {}});
     for (const std::string& column : head.column_names) all.insert({Right::insert, table->name, column});

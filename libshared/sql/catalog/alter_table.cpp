@@ -325,6 +325,7 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
 Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   const Table* table = schema.find_table(wanted.table);
   if (table == nullptr) return fail(Code::failed, "no such table: " + wanted.table);
+  if (table->text) return fail(Code::failed, "virtual tables may not be altered");
   const bool of_column = wanted.change < Change::add_check || (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
   if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);

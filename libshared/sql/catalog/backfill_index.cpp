@@ -18,7 +18,7 @@ namespace ddb::sql {
 
 namespace {
 
-/// What the rows that these entries lead to have in the index by now; nullopt: nothing, or there is no such row.
+/// What the rows that these entries lead to have under these keys by now; nullopt: nothing, or there is no such row.
 Result<std::vector<std::optional<IndexEntry>>> entries_by_now(env::KvTxn& txn, const Table& table, const Index& index,
                                                               EntryMaker& maker, std::span<const env::KeyValue> entries) {
   std::vector<Bytes> keys;
@@ -31,9 +31,10 @@ Result<std::vector<std::optional<IndexEntry>>> entries_by_now(env::KvTxn& txn, c
   std::vector<std::optional<IndexEntry>> now(entries.size());
   for (size_t i = 0; i < entries.size(); ++i) {
     if (!(*rows)[i]) continue;
-    auto entry = maker.entry({std::move(keys[i]), *std::move((*rows)[i])});
-    if (!entry) return std::unexpected(entry.error());
-    now[i] = *std::move(entry);
+    auto all = maker.entries({std::move(keys[i]), *std::move((*rows)[i])});
+    if (!all) return std::unexpected(all.error());
+    const auto same = std::ranges::find(*all, entries[i].key, &IndexEntry::key);
+    if (same != all->end()) now[i] = std::move(*same);
   }
   return now;
 }
@@ -169,7 +170,7 @@ class IndexFiller {
     std::vector<IndexEntry> kept;
     for (size_t i = 0; i < some.size(); ++i) {
       auto& entry = (*now)[i];
-      if (entry && entry->key == some[i].key) kept.push_back(*std::move(entry));
+      if (entry) kept.push_back(*std::move(entry));
     }
     auto missing = missing_writes(schema_, table_, table_, **txn, std::move(kept));
     if (!missing) return std::unexpected(missing.error());
@@ -207,7 +208,7 @@ Result<std::vector<env::Write>> strays(env::KvTxn& txn, const Table& table, cons
   std::vector<env::Write> writes;
   for (size_t i = 0; i < page.size(); ++i) {
     auto& wanted = (*now)[i];
-    if (!wanted || wanted->key != page[i].key) {
+    if (!wanted) {
       writes.push_back({env::WriteKind::erase, page[i].key, {}});
     } else if (wanted->value != page[i].value) {
       writes.push_back({env::WriteKind::put, page[i].key, std::move(wanted->value)});

@@ -74,7 +74,7 @@ Result<void> fill_indexes(env::Kv& kv, const Schema& schema, const Table& table,
     if (index.state != IndexState::public_ || !index.has_entries()) continue;
     const auto entries = count_keys(**snapshot, index_span(table, index));
     if (!entries) return std::unexpected(entries.error());
-    if (*entries == *rows) continue;  // each of them has its row
+    if (*entries == *rows && index.tokens == Tokens::none) continue;  // each of them has its row
     if (auto done = backfill_index(kv, schema, table, index, rows_per_txn, watch); !done) return done;
   }
   return {};

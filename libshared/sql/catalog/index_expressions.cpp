@@ -8,16 +8,8 @@
 
 namespace ddb::sql {
 
-namespace {
-
-struct Match {
-  size_t end = 0;         // behind the expression's last token; 0: it is another one
-  std::string qualifier;  // of its columns: t. or nothing
-};
-
-/// Whether the expression stands at token `at`, word by word, but for the table's name before its columns.
-Match match(const ParsedStatement& s, size_t at, const ParsedStatement& expression, const Table& table) {
-  Match found;
+ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const ParsedStatement& expression, const Table& table) {
+  ExpressionMatch found;
   bool any = false;
   for (size_t i = 0; i < expression.tokens.size(); ++i, ++at) {
     const bool column = expression.is_identifier(i) && !expression.symbol(i + 1, "(") && table.find_column(expression.name(i)) != nullptr;
@@ -35,6 +27,8 @@ Match match(const ParsedStatement& s, size_t at, const ParsedStatement& expressi
   found.end = any ? at : 0;
   return found;
 }
+
+namespace {
 
 bool is_any(const ParsedStatement& s, size_t token, std::initializer_list<std::string_view> words) {
   return std::ranges::any_of(words, [&](std::string_view word) { return s.is(token, word) || s.symbol(token, word); });
@@ -76,12 +70,14 @@ std::vector<TokenSpan> optional_sources(const ParsedStatement& s) {
   return spans;
 }
 
-/// Tables with such indexes that the query names, and that always give a row.
-std::vector<const Table*> tables_of(const ParsedStatement& s, const Schema& schema) {
+}  // namespace
+
+std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, const Schema& schema) {
   std::vector<const Table*> tables;
   const auto optional = optional_sources(s);
   for (const auto& [id, table] : schema.tables) {
-    if (std::ranges::none_of(table.indexes, &Index::has_expressions)) continue;
+    const auto has_column = [](const Index& index) { return index.has_expressions() || index.tokens != Tokens::none; };
+    if (std::ranges::none_of(table.indexes, has_column)) continue;
     const auto is_named = [&, name = std::string_view{table.name}](TokenSpan span) {
       for (size_t i = span.first; i < std::min(span.last, s.tokens.size()); ++i)
         if (s.is_name(i) && same_name(s.name(i), name)) return true;
@@ -92,11 +88,11 @@ std::vector<const Table*> tables_of(const ParsedStatement& s, const Schema& sche
   return tables;
 }
 
-}  // namespace
-
 std::vector<IndexExpression> index_expressions(const Table& table) {
   std::vector<IndexExpression> found;
   for (const Index& index : table.indexes) {
+    const bool narrows = index.tokens != Tokens::none && !table.text && index.state == IndexState::public_;
+    if (narrows && table.columns.size() + 2 + found.size() < columns_max) found.push_back({index.id, 0, "$x" + std::to_string(index.id), "NULL"});
     if (index.state != IndexState::public_ || !index.has_expressions() || !index.has_entries() || !readable_where(table, index)) continue;
     for (size_t part = 0; part < index.columns.size(); ++part) {
       const KeyColumn& column = index.columns[part];
@@ -109,7 +105,7 @@ std::vector<IndexExpression> index_expressions(const Table& table) {
 }
 
 bool name_index_expressions(const ParsedStatement& s, const Schema& schema, Edits& edits) {
-  const auto tables = tables_of(s, schema);
+  const auto tables = tables_with_expressions(s, schema);
   size_t selects = 0;  // a column of an inner one may have the name of one outside
   for (size_t i = 0; i < s.tokens.size(); ++i) selects += s.is(i, "SELECT") ? 1 : 0;
   if (tables.empty() || selects != 1) return false;
@@ -121,7 +117,7 @@ bool name_index_expressions(const ParsedStatement& s, const Schema& schema, Edit
       const ParsedStatement expression = parse_statement(one.text);
       for (size_t i = 1; i < s.tokens.size(); ++i) {
         if (!is_any(s, i - 1, {"WHERE", "AND", "OR", "ON", "NOT", "("})) continue;
-        const Match found = match(s, i, expression, *table);
+        const ExpressionMatch found = match_expression(s, i, expression, *table);
         const size_t end = found.end > 0 ? behind_comparison(s, found.end) : 0;
         if (end == 0) continue;
         if (!std::exchange(any, true)) number_parameters(s, edits);

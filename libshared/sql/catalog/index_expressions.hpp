@@ -22,12 +22,21 @@ struct IndexExpression {
   std::string text;    // SQL
 };
 
-/// Of all indexes that queries may read, in the order of the hidden columns.
+/// Of all indexes that queries may read, in the order of the hidden columns. That of a token index is always NULL.
 std::vector<IndexExpression> index_expressions(const Table& table);
 /// What stands for the column of the n-th among ids of columns.
 constexpr uint32_t expression_id(size_t n) { return UINT32_MAX - 2 - static_cast<uint32_t>(n); }
 /// Above all ids that columns have.
 constexpr bool is_expression_id(uint32_t id) { return id > UINT32_MAX / 2 && id <= expression_id(0); }
+
+struct ExpressionMatch {
+  size_t end = 0;         // behind the expression's last token; 0: it is another one
+  std::string qualifier;  // of its columns: t. or nothing
+};
+/// Whether the expression stands at token `at`, word by word, but for the table's name before its columns.
+ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const ParsedStatement& expression, const Table& table);
+/// Tables with such hidden columns that the query names, and that always give a row.
+std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, const Schema& schema);
 
 /// Adds the conditions to a query with one SELECT. Its parameters are numbered then. False: there is nothing to add.
 bool name_index_expressions(const ParsedStatement& s, const Schema& schema, Edits& edits);

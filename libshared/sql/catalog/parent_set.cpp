@@ -131,8 +131,9 @@ bool ParentSet::suits(const ForeignKey& key) {
 }
 
 bool ParentSet::has_index(const ForeignKey& key) {
-  return begins_with_one(key.child->key_columns(), key) ||
-         std::ranges::any_of(key.child->indexes, [&](const Index& index) { return begins_with_one(index.columns, key); });
+  return begins_with_one(key.child->key_columns(), key) || std::ranges::any_of(key.child->indexes, [&](const Index& index) {
+           return index.tokens == Tokens::none && begins_with_one(index.columns, key);
+         });
 }
 
 void ParentSet::begin(const ForeignKey& key) {

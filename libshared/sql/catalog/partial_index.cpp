@@ -94,6 +94,7 @@ bool hangs_on_generated(const Table& table, const Index& index) {
 }  // namespace
 
 std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const Index& index) {
+  if (index.tokens != Tokens::none) return std::nullopt;  // its keys are not the values
   if (!index.knows_generated && hangs_on_generated(table, index)) return std::nullopt;
   const ParsedStatement s = parse_statement(index.where);
   std::vector<PartialTerm> terms;

@@ -504,7 +504,7 @@ Result<void> SchemaChanger::reindex(std::string_view name) {
     for (const Index& index : table.indexes) {
       const auto sorts_by = [&](const KeyColumn& column) { return same_name(name, collation_name(column.collation)); };
       const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) || std::ranges::any_of(index.columns, sorts_by);
-      if (!meant || !index.has_entries() || index.state != IndexState::public_) continue;
+      if (!meant || table.text || !index.has_entries() || index.state != IndexState::public_) continue;
       if (auto done = mend({id, index.id}); !done) return done;
     }
   }

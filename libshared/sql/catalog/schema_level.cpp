@@ -14,12 +14,19 @@ bool sorts_decimals(const Table& table) {
          std::ranges::any_of(table.indexes, [&](const Index& index) { return std::ranges::any_of(index.columns, decimal); });
 }
 
+bool has_tokens(const Table& table) {
+  return std::ranges::any_of(table.indexes, [](const Index& index) { return index.tokens != Tokens::none; });
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  const bool opens_tokens = std::ranges::any_of(
+      schema.open, [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, has_tokens); });
+  if (opens_tokens || any(has_tokens)) return {6, "0.2.0"};
   if (any(sorts_decimals)) return {4, "0.2.0"};
   if (any([](const Table& table) { return std::ranges::any_of(table.indexes, is_deferred_unique); })) return {3, "0.2.0"};
   if (schema.access) return {2, "0.2.0"};

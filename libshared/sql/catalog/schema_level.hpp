@@ -17,7 +17,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 5;
+constexpr uint32_t known_level = 6;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -26,6 +26,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///   2  there are roles: whoever does not know them would let everybody do everything
 ///   3  a UNIQUE waits for the commit: whoever does not know it would keep two rows of one key
 ///   4  a column or a key sorts by COLLATE decimal: whoever does not know it would look in the wrong places
+///   6  there is a token index: whoever does not know it would write one entry for a row, and none for its tokens
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -8,6 +8,7 @@
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -45,6 +46,14 @@ std::string table_made(std::string_view ddl) {
   return s.is_name(on + 1) ? s.name(on + 1) : "";
 }
 
+/// The table that a statement makes, changes or drops, or that its index or trigger is on.
+std::string table_defined(const ParsedStatement& s) {
+  if (s.head.tag.ends_with(" TABLE")) return s.head.object.empty() ? "" : s.head.object.back();
+  const size_t on = s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
+  const size_t name = s.symbol(on + 2, ".") ? on + 3 : on + 1;
+  return s.is_name(name) ? s.name(name) : "";
+}
+
 }  // namespace
 
 Affinity affinity_of_type(std::string_view type) {
@@ -75,13 +84,18 @@ struct ShadowCatalog::Impl {
     auto statement = Query::prepare(db.get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
+    const ParsedStatement s = parse_statement(ddl);
+    if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
+      if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
+      return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);
+    }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
     if (auto done = rename_included_columns(db.get(), ddl); !done) return std::unexpected(done.error());
     auto after = read_schema(db.get(), schema, table_made(ddl));
     if (!after) return after;
     // CREATE TABLE AS and the rows of above: the shadow stays empty.
     for (const auto& [id, table] : after->tables) {
-      if (schema.tables.contains(id) && samples.empty()) continue;
+      if (table.text || (schema.tables.contains(id) && samples.empty())) continue;
       if (auto done = db.run("DELETE FROM main." + quote_name(table.name)); !done) return std::unexpected(done.error());
     }
     return after;

@@ -9,8 +9,11 @@
 #include <set>
 #include <utility>
 
+#include "sql/catalog/index_words.hpp"
 #include "sql/catalog/partial_index.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/query.hpp"
@@ -48,6 +51,30 @@ Result<std::vector<NamedSql>> objects(sqlite3* db, std::string_view type) {
   });
   if (!done) return std::unexpected(done.error());
   return found;
+}
+
+/// Without those in which SQLite keeps full-text tables. Not by pragma_table_list: it takes t_content for one, whatever t keeps there.
+Result<std::vector<NamedSql>> tables_of_users(sqlite3* db) {
+  auto found = objects(db, "table");
+  if (!found) return found;
+  std::set<std::string> parts;
+  for (const NamedSql& table : *found) {
+    const auto text = table.sql.starts_with("CREATE VIRTUAL") ? parse_text_definition(table.sql) : std::nullopt;
+    if (!text) continue;
+    for (const std::string& part : parts_of_text(table.name, text->options)) parts.insert(to_lower(part));
+  }
+  std::erase_if(*found, [&](const NamedSql& table) { return parts.contains(to_lower(table.name)); });
+  return found;
+}
+
+/// By the operator class that PostgreSQL's clients have declared.
+Tokens tokens_of(const Index& index) {
+  const IndexWords words = index_words(index.sql);
+  const bool plain = index.columns.size() == 1 && index.columns.front().order() == codec::KeyOrder{} && !index.unique && index.where.empty();
+  if (!plain || words.columns.empty()) return Tokens::none;
+  const std::string& kind = words.columns.front().operator_class;
+  if (kind == "tsvector_ops") return Tokens::lexemes;
+  return kind == "gin_trgm_ops" || kind == "gist_trgm_ops" ? Tokens::trigrams : Tokens::none;
 }
 
 Result<Collation> known_collation(std::string_view name) {
@@ -89,6 +116,7 @@ class TableReader {
   Result<void> read() {
     if (before_ == nullptr) table_.id = next_id_++;
     if (before_ != nullptr) table_.rows = before_->rows;
+    if (const auto text = parse_text_definition(table_.sql)) return read_text(*text);
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
       if (auto done = (this->*step)(); !done) return done;
@@ -96,10 +124,23 @@ class TableReader {
   }
 
  private:
+  Result<void> read_text(const TextDefinition& text) {
+    table_.text = text.options;
+    for (const std::string& name : text.columns)
+      table_.columns.push_back({.id = table_.next_column_id++, .name = name, .type = {}, .default_sql = {}, .missing = {}});
+    // Its entries begin with a text, like those of an index on one column.
+    Index index{.name = table_.name + "_idx", .sql = {}, .origin = IndexOrigin::text,
+                .columns = {{.column = 1, .expression = {}}}, .where = {}, .knows_generated = true, .tokens = Tokens::fts5};
+    index.id = before_ != nullptr ? before_->indexes.front().id : next_id_++;
+    table_.indexes = {std::move(index)};
+    table_.stage_sql = {"CREATE TABLE " + quote_name(stage_name(table_.name)) + "(" + declared_columns(table_) + ")"};
+    return {};
+  }
+
   Result<void> read_kind() {
     return query(db_, "SELECT type, wr, strict FROM pragma_table_list(?1) WHERE schema = 'main'", table_.name,
                  [&](const Query& row) -> Result<void> {
-                   if (row.text(0) != "table") return fail(Code::failed, "virtual tables are not supported: " + table_.name);
+                   if (row.text(0) == "virtual") return fail(Code::failed, "virtual tables are not supported: " + table_.name);
                    table_.clustering = row.integer(1) != 0 ? Clustering::without_rowid : Clustering::rowid;
                    table_.strict = row.integer(2) != 0;
                    return {};
@@ -226,9 +267,11 @@ class TableReader {
       index.moved = old->moved;
       index.readable = old->readable;
       index.knows_generated = old->knows_generated;
+      index.tokens = old->tokens;
     } else {
       index.id = next_id_++;
       index.knows_generated = true;
+      index.tokens = tokens_of(index);
       index.readable = index.has_expressions() && readable_where(table_, index).has_value();
     }
     table_.indexes.push_back(std::move(index));
@@ -314,7 +357,7 @@ Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, co
 }
 
 Result<void> read_tables(sqlite3* db, const Schema& before, Schema& after) {
-  const auto found = objects(db, "table");
+  const auto found = tables_of_users(db);
   if (!found) return std::unexpected(found.error());
   auto indexes = index_texts(db);
   if (!indexes) return std::unexpected(indexes.error());

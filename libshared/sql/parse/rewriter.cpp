@@ -7,6 +7,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/text_definition.hpp"
 
 namespace ddb::sql {
 
@@ -53,6 +54,7 @@ size_t Edits::original_offset(size_t offset) const {
 }
 
 std::string stage_name(std::string_view table) { return std::string{table}.append(internal::stage_suffix); }
+std::string command_stage_name(std::string_view table) { return stage_name(stage_name(table)); }
 
 std::string strip_stage_names(std::string_view message) {
   std::string out;
@@ -270,7 +272,7 @@ std::string load_text(const ParsedStatement& s, const DmlHead& head, const Table
     return span.empty() ? std::string{} : edits.apply(begin_of(s, span), end_of(s, span));
   };
   const std::string alias = quote_name(head.alias.empty() ? table.name : head.alias);
-  const bool unindexed = !head.indexed_clause.empty() && s.is(head.indexed_clause.first, "NOT") && !table.indexes.empty();
+  const bool unindexed = !head.indexed_clause.empty() && s.is(head.indexed_clause.first, "NOT") && !table.indexes.empty() && !table.text;
   const std::string read = table.name + std::string{unindexed ? internal::unindexed_suffix : ""};
   std::string rows = " FROM main." + quote_name(read) + " AS " + alias;
   if (!head.from.empty()) rows += ", " + cut(head.from);
@@ -294,15 +296,22 @@ bool is_random(const ParsedStatement& s, TokenSpan span) {
 }
 
 /// What is in the stage has been chosen: a second LIMIT, or another throw of the dice, would choose among that once more.
-void take_all_loaded(const ParsedStatement& s, const DmlHead& head, Edits& edits) {
+void take_all_loaded(const ParsedStatement& s, const DmlHead& head, bool searches, Edits& edits) {
   if (!head.order_limit.empty()) edits.replace(begin_of(s, head.order_limit), end_of(s, head.order_limit), "");
-  if (head.where.empty() || !head.from.empty() || !is_random(s, head.where)) return;
+  if (head.where.empty() || !head.from.empty() || !is_random(s, head.where) || searches) return;
   edits.insert(begin_of(s, head.where), "true OR (");
   edits.insert(end_of(s, head.where), ")");
 }
 
+/// FT8: the stage cannot search. At the top it has just the rows that were found; in a trigger it may have others, too.
+void take_found(const ParsedStatement& s, const DmlHead& head, const Table& table, Place place, Edits& edits) {
+  if (place == Place::top) return edits.replace(s.tokens[head.where.first - 1].offset, end_of(s, head.where), "");
+  edits.insert(s.tokens[head.where.first - 1].end(), " rowid IN (SELECT rowid FROM main." + quote_name(table.name) + " WHERE");
+  edits.insert(end_of(s, head.where), ")");
+}
+
 void rename(const ParsedStatement& s, const DmlHead& head, const Table& table, Place place, Edits& edits) {
-  std::string name = quote_name(stage_name(table.name));
+  std::string name = quote_name(is_text_command(head, table) ? command_stage_name(table.name) : stage_name(table.name));
   if (place == Place::top && head.alias.empty()) name += " AS " + quote_name(table.name);
   edits.replace(begin_of(s, head.target), end_of(s, head.target), name);
 }
@@ -382,7 +391,7 @@ void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Edits& 
       name = i - 2;
     }
     const Table* table = s.is_name(name) ? schema.find_table(s.name(name)) : nullptr;
-    if (table == nullptr || table->indexes.empty()) continue;
+    if (table == nullptr || table->indexes.empty() || table->text) continue;
     edits.replace(s.tokens[name].offset, s.tokens[name].end(), quote_name(table->name + std::string{internal::unindexed_suffix}));
     edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), name == i - 1 ? "AS " + quote_name(s.name(name)) : "");
   }
@@ -394,7 +403,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     if (!s.is_name(i) || !s.at(i).contains('$') || !may_name_object(s, i)) continue;
     const std::string name = to_lower(s.name(i));
     for (const auto taken : {internal::rowid_function, internal::load_function, internal::find_function, internal::claim_function,
-                             internal::live_function, internal::count_function, internal::act_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
+                             internal::live_function, internal::count_function, internal::act_function, internal::text_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
       if (quote_name(name) == taken) return token;
     }
     for (const auto begin : {internal::totals_table, internal::beyond_table, internal::parents_prefix})
@@ -403,6 +412,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     static_assert(internal::unindexed_suffix.size() == internal::stage_suffix.size());
     const bool suffix = name.ends_with(internal::stage_suffix) || name.ends_with(internal::unindexed_suffix);
     if (suffix && schema.find_table(stem) != nullptr) return token;
+    if (name.ends_with(command_stage_name(""))) return token;
   }
   return std::nullopt;
 }
@@ -421,16 +431,18 @@ bool needs_claims(const DmlHead& head, const Table& table) {
 RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place) {
   const DmlHead& d = head.dml;
   RewrittenDml out{std::move(edits), {}};
-  if (head.kind == StatementKind::insert) {
-    rewrite_insert(s, d, table, out.edits);
-  } else {
+  const bool searches = d.from.empty() && searches_text(s, d.where, table);
+  if (head.kind != StatementKind::insert) {
     out.load = load_text(s, d, table, out.edits);
-    if (place == Place::top) take_all_loaded(s, d, out.edits);
+    if (place == Place::top) take_all_loaded(s, d, searches, out.edits);
+    if (searches) take_found(s, d, table, place, out.edits);
+  } else if (!is_text_command(d, table)) {
+    rewrite_insert(s, d, table, out.edits);
   }
   rename(s, d, table, place, out.edits);
   qualify_by_stage(s, d.returning, table, out.edits);
   if (place == Place::trigger) {
-    for (const TokenSpan span : {d.upsert, d.set, d.from, d.where}) qualify_by_stage(s, span, table, out.edits);
+    for (const TokenSpan span : {d.upsert, d.set, d.from, searches ? TokenSpan{} : d.where}) qualify_by_stage(s, span, table, out.edits);
   }
   return out;
 }

@@ -55,6 +55,8 @@ constexpr std::string_view claim_function = "\"$claim\"";  // (table id, rowid, 
 constexpr std::string_view live_function = "\"$live\"";    // () -> 1 in the real pass, 2 in the dry pass, 0 while paging in
 constexpr std::string_view count_function = "\"$count\"";  // (1): a trigger's statement is over, and changes() is about it; (0): the trigger begins
 constexpr std::string_view act_function = "\"$act\"";      // (): foreign keys act on what has changed so far
+constexpr std::string_view text_function = "\"$text\"";    // (table id, is a command, rowid): see write/text_writer.hpp
+constexpr std::string_view narrow_function = "$narrow";    // (hidden column, condition): see catalog/token_conditions.hpp
 constexpr std::string_view key_column = "$key";            // of a read table, as hidden_name() has it
 constexpr std::string_view row_column = "$row";
 constexpr std::string_view source_table = "\"$src\"";
@@ -68,6 +70,8 @@ constexpr std::string_view new_values_function = "set_new";  // users may: see w
 
 /// t$w, where rows of `table` are changed.
 std::string stage_name(std::string_view table);
+/// t$w$w, where commands for the full-text table go.
+std::string command_stage_name(std::string_view table);
 /// A table with as many columns as SQLite takes leaves no room for others beside them.
 constexpr size_t columns_max = 2000;
 /// Its read table has key_column and row_column.

@@ -143,9 +143,10 @@ std::vector<const Trigger*> Schema::triggers_of(std::string_view table) const {
 std::vector<SchemaRow> schema_rows(const Schema& schema) {
   std::map<uint64_t, SchemaRow> rows;
   for (const auto& [id, table] : schema.tables) {
-    rows[id] = {"table", table.name, table.name, id, table.sql};
+    rows[id] = {"table", table.name, table.name, table.text ? 0 : id, table.sql};
     if (table.primary_key_index != 0)
       rows[table.primary_key_index] = {"index", table.primary_key_index_name, table.name, table.primary_key_index, {}};
+    if (table.text) continue;
     for (const auto& index : table.indexes)
       rows[index.id] = {"index", index.name, table.name, index.id,
                         index.sql.empty() ? std::nullopt : std::optional{index.sql}};

@@ -80,7 +80,16 @@ enum class IndexState : uint8_t {
   public_ = 3,
 };
 
-enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3 };
+/// text: the index that a full-text table has by itself. No statement can name it.
+enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3, text = 4 };
+
+/// What a token index cuts its values into (row/token_entries.hpp). Numbers are stored: never reuse.
+enum class Tokens : uint8_t {
+  none = 0,      // an ordinary index
+  fts5 = 1,      // words of all columns of a full-text table, by its tokenizer
+  lexemes = 2,   // of PostgreSQL's tsvector
+  trigrams = 3,  // for LIKE
+};
 
 /// A secondary index. Where no query could read it, for xBestIndex shows too little to prove that its WHERE applies, it holds
 /// entries only if it is unique.
@@ -97,14 +106,15 @@ struct Index {
   uint64_t moved = 0;             // schema version that gave it its state
   /// Rows older than a generated column have their entries by what it comes to. What earlier versions built does not, and says NULL.
   bool knows_generated = false;
+  Tokens tokens = Tokens::none;   // other than none: a row has an entry for each of its tokens
 
   bool has_expressions() const;   // in its columns or in WHERE
   /// Keeps entries at all (see above).
-  bool has_entries() const { return unique || readable || !has_expressions(); }
+  bool has_entries() const { return unique || readable || tokens != Tokens::none || !has_expressions(); }
   bool operator==(const Index&) const = default;
   static constexpr auto fields() {
     return FieldList<&Index::id, &Index::name, &Index::sql, &Index::unique, &Index::origin, &Index::state, &Index::columns,
-                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated>{};
+                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens>{};
   }
 };
 
@@ -153,6 +163,29 @@ struct ReadableSince {
   static constexpr auto fields() { return FieldList<&ReadableSince::rows_or_index, &ReadableSince::since>{}; }
 };
 
+/// Where the documents of a full-text table are. Numbers are stored: never reuse.
+enum class Content : uint8_t {
+  own = 1,
+  external = 2,  // in another table or a view; its own rows have only rowids
+  none = 3,      // nowhere; the same
+};
+
+/// What CREATE VIRTUAL TABLE ... USING fts5 has said, besides the names of columns.
+struct TextOptions {
+  std::vector<std::string> tokenizer{"unicode61"};  // its name, then its arguments
+  std::vector<uint32_t> unindexed{};                // positions of columns
+  Content content = Content::own;
+  std::string content_table{};
+  std::string content_rowid = "rowid";
+  bool column_sizes = true;  // only for the files of SQLite
+
+  bool operator==(const TextOptions&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&TextOptions::tokenizer, &TextOptions::unindexed, &TextOptions::content, &TextOptions::content_table,
+                     &TextOptions::content_rowid, &TextOptions::column_sizes>{};
+  }
+};
+
 struct Table {
   uint64_t id = 0;
   uint64_t version = 0;           // schema version that last changed it
@@ -185,6 +218,7 @@ struct Table {
   /// do for it: with the indexes that this one lacks, or, if it has rows of its own (SC9), with all. At most one.
   std::vector<Table> other{};
   Upkeep upkeep{};  // the same, of the table in `other` alone
+  std::optional<TextOptions> text{};  // of a full-text table, whose only index is its token index
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
   const Column* column(uint32_t column_id) const;               // nullptr: no such column
@@ -205,7 +239,7 @@ struct Table {
                      &Table::clustering, &Table::primary_key, &Table::rowid_alias, &Table::primary_key_index,
                      &Table::primary_key_index_name, &Table::autoincrement, &Table::strict, &Table::indexes, &Table::stage_sql,
                      &Table::since, &Table::rows, &Table::second, &Table::second_state, &Table::hidden, &Table::unwritten,
-                     &Table::readable>{};
+                     &Table::readable, &Table::text>{};
   }
 };
 
@@ -355,7 +389,7 @@ struct SchemaRow {
   std::string type;
   std::string name;
   std::string tbl_name;
-  uint64_t id = 0;                 // shown as rootpage; zero for views and triggers
+  uint64_t id = 0;                 // shown as rootpage; zero for views, triggers and full-text tables
   std::optional<std::string> sql;  // nullopt: an automatic index
 };
 

@@ -234,7 +234,7 @@ class Taker {
     const size_t from = find_word(s_, {1, last}, "FROM");
     if (from + 1 >= last || !s_.is_name(from + 1)) return false;
     totals_.table = schema_.find_table(s_.name(from + 1));
-    if (totals_.table == nullptr) return false;
+    if (totals_.table == nullptr || totals_.table->text) return false;
     clauses_.list = {1, from};
     size_t at = from + 2;
     clauses_.alias = s_.name(from + 1);

@@ -21,6 +21,7 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/tokenizer.hpp"
 
 struct sqlite3;
 
@@ -38,6 +39,7 @@ struct ReadTable {
   std::unique_ptr<RowExpressions> expressions;  // of indexes, once one had to be computed
   RowDecoder decoder;
   StoredColumns stored;
+  std::unique_ptr<Tokenizer> trigrams;  // once a pattern had to be cut
 
   ReadTable(const Table& read, bool with_indexes);
   ReadTable(const ReadTable&) = delete;
@@ -82,6 +84,8 @@ struct ReadContext {
   bool older_nodes = false;          // some take no selection of columns for keys
   uint64_t next_cursor = 1;
 
+  /// There is a transaction, and the table was as it is at the time that it reads.
+  Result<void> check_readable(const Table& table) const;
   /// A statement with one cursor that is asked once learns nothing.
   bool learns(bool again) const { return again || reopens || cursors.size() > 1; }
   /// nullptr: it learns nothing.

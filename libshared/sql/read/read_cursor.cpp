@@ -122,12 +122,15 @@ ReadPage& ReadCursor::new_page() {
   return *page_;
 }
 
+Result<void> ReadContext::check_readable(const Table& table) const {
+  if (reader == nullptr) return fail(Code::internal, "no transaction to read table " + table.name + " in");
+  const Timestamp since = table.readable_since(table.rows);
+  if (!as_of || as_of >= since) return {};
+  return fail(Code::refused, "table " + table.name + " was made or changed at " + utc(since) + ", after the time asked for", "ask for a later time");
+}
+
 Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> arguments) {
-  if (context_.reader == nullptr) return fail(Code::internal, "no transaction to read table " + table().name + " in");
-  if (const Timestamp since = table().readable_since(table().rows); context_.as_of && context_.as_of < since) {
-    return fail(Code::refused, "table " + table().name + " was made or changed at " + utc(since) + ", after the time asked for",
-                "ask for a later time");
-  }
+  if (auto readable = context_.check_readable(table()); !readable) return readable;
   remember();
   plan_ = &plan;
   ++filters_;
@@ -161,6 +164,9 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
   pieces_ = std::move(pieces);
   if (context_.totals != nullptr && context_.totals->table->id == table().id) return filter_totals();
   if (!tell(false) || pieces_.empty()) return {};
+  if (plan.narrowing) {
+    if (auto narrowed = narrow(arguments[plan.narrowing->argument]); !narrowed || pieces_.empty()) return narrowed;
+  }
   sorts_ = (ambiguous || lacks_entries_) && !plan.order.empty();
   if (!sorts_ && !(locks_page())) {
     const auto served = filter_at_hand();
@@ -193,7 +199,7 @@ Result<bool> ReadCursor::filter_at_hand() {
   cache->want(*plan_);
   const bool one_point = !lacks_entries_ && pieces_.size() == 1 && pieces_.front().point();
   if (one_point && reader().knows(pieces_.front().start)) return false;
-  if (plan_->whole() || goes_through_all()) cache->scanned();
+  if ((plan_->whole() && !plan_->narrowing) || goes_through_all()) cache->scanned();
   if (one_point && !cache->loaded(reader())) {
     if (auto done = prefetch_join(pieces_.front().start); !done) return std::unexpected(done.error());
     if (reader().knows(pieces_.front().start)) return false;

@@ -55,6 +55,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
 
   // Reading.
   Result<void> find(const ReadPlan& plan, sqlite3_value** arguments);
+  Result<void> narrow(sqlite3_value* condition);
   bool remembers(std::span<sqlite3_value*> arguments);
   void remember();
   ReadPage& new_page();

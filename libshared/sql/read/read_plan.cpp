@@ -21,6 +21,7 @@ using Op = KeyTerm::Op;
 constexpr double rows_of_table = 1'000'000;
 constexpr double rows_of_equal = 10;
 constexpr double rows_of_in = 10;
+constexpr double rows_of_tokens = 100;
 constexpr double one_bound = 0.25;
 constexpr double two_bounds = 1.0 / 64;
 constexpr double share_of_partial = 1.0 / 16;  // of the rows in an index WHERE c = 5
@@ -52,12 +53,13 @@ class PathPlanner {
     while (plan_.equal.size() < parts().size() && take_equal(parts()[plan_.equal.size()])) {}
     plan_.point = plan_.path.unique && plan_.equal.size() == parts().size();
     if (plan_.equal.size() < parts().size() && plan_.path.kind != KeyPath::Kind::column) take_range(parts()[plan_.equal.size()]);
+    if (plan_.path.kind == KeyPath::Kind::rows && !plan_.point) take_narrowing();
     take_order();
     take_limit();
     estimate();
   }
 
-  bool seeks() const { return !plan_.whole(); }
+  bool seeks() const { return !plan_.whole() || plan_.narrowing; }
   double total_cost() const {
     if (ordered_ || info_->nOrderBy == 0) return cost_;
     return cost_ + rows_ * (plan_.limit >= 0 ? cost_of_sort_limited : cost_of_sort);
@@ -188,6 +190,17 @@ class PathPlanner {
     });
   }
 
+  bool narrows(int i) const {
+    return info_->aConstraint[i].usable != 0 && info_->aConstraint[i].op == SQLITE_INDEX_CONSTRAINT_FUNCTION && is_expression(i);
+  }
+  void take_narrowing() {
+    for (int i = 0; i < info_->nConstraint && !plan_.narrowing; ++i) {
+      if (!narrows(i)) continue;
+      const size_t number = expression_id(0) - column_id(table_, info_->aConstraint[i].iColumn);
+      plan_.narrowing = {index_expressions(table_)[number].index, use(i)};
+    }
+  }
+
   void take_limit() {
     for (int i = 0; i < info_->nConstraint; ++i) {
       if (info_->aConstraint[i].usable == 0) continue;
@@ -230,7 +243,7 @@ class PathPlanner {
   /// What is taken need not be computed, whatever the path is.
   void take_expressions() {
     for (int i = 0; i < info_->nConstraint; ++i)
-      if (is_expression(i) && usable(i, column_id(table_, info_->aConstraint[i].iColumn))) (void)use(i);
+      if (narrows(i) || (is_expression(i) && usable(i, column_id(table_, info_->aConstraint[i].iColumn)))) (void)use(i);
   }
 
   /// "$key" is no column; "$row" is all of them.
@@ -264,7 +277,8 @@ class PathPlanner {
     }
     const bool has_few = std::ranges::find(plan_.path.where, ConstraintOp::eq, &PartialTerm::op) != plan_.path.where.end();
     if (has_few) rows_ = std::max(rows_ * share_of_partial, 1.0);
-    double per_row = 1;
+    if (plan_.narrowing) rows_ = std::min(rows_, rows_of_tokens);
+    double per_row = plan_.narrowing ? 1 + cost_of_lookup : 1;
     if (plan_.path.kind == KeyPath::Kind::index) per_row = covers() ? cost_of_entry : 1 + cost_of_lookup;
     cost_ = cost_of_request + rows_ * per_row;
   }
@@ -314,6 +328,7 @@ class PathPlanner {
     if (plan_.lower) add(plan_.equal.size(), ">?");
     if (plan_.upper) add(plan_.equal.size(), "<?");
     text += plan_.reverse ? ") down" : ")";
+    if (plan_.narrowing) text += " among " + table_.index(plan_.narrowing->index)->name;
   }
 
   const Table& table_;

@@ -54,6 +54,13 @@ std::vector<KeyPath> key_paths(const Table& table);
 /// Path of one column without an index: scanned at first, sorted in memory when a statement comes back.
 KeyPath column_path(const Column& column);
 
+/// A token index that tells which of the path's rows may be wanted (catalog/token_conditions.hpp).
+struct Narrowing {
+  uint64_t index = 0;
+  int argument = -1;
+  bool operator==(const Narrowing&) const = default;
+};
+
 struct ReadPlan {
   KeyPath path;
   std::vector<KeyTerm> equal;        // on parts 0, 1, ...
@@ -66,6 +73,7 @@ struct ReadPlan {
   int offset = -1;
   std::vector<FilterTerm> filter;    // a row that fails any of these is not asked for; SQLite checks the others again
   std::optional<std::vector<uint32_t>> columns;  // ids of those that the statement uses, where that is not all
+  std::optional<Narrowing> narrowing;  // only on the path of rows
   std::string text;                  // for EXPLAIN QUERY PLAN
 
   /// The part has one value in all that is read, unless affinities spoil it.

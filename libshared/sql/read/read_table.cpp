@@ -14,6 +14,7 @@
 #include "sql/read/read_context.hpp"
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/schema_table.hpp"
+#include "sql/read/text_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql {
@@ -106,6 +107,14 @@ int read_rowid(sqlite3_vtab_cursor* cursor, sqlite3_int64* id) {
   return SQLITE_OK;
 }
 
+/// "$narrow" is always true: it is there to be seen by xBestIndex (catalog/token_conditions.hpp).
+void narrows_nothing(sqlite3_context* context, int, sqlite3_value**) { sqlite3_result_int(context, 1); }
+int read_find_function(sqlite3_vtab*, int, const char* name, void (**function)(sqlite3_context*, int, sqlite3_value**), void**) {
+  if (name != internal::narrow_function) return 0;
+  *function = narrows_nothing;
+  return SQLITE_INDEX_CONSTRAINT_FUNCTION;
+}
+
 /// No xCreate: eponymous only. No xUpdate: read-only, for what changes rows is the stage (write/stage.hpp).
 const sqlite3_module read_module = [] {
   sqlite3_module module{};
@@ -120,6 +129,7 @@ const sqlite3_module read_module = [] {
   module.xEof = read_eof;
   module.xColumn = read_column;
   module.xRowid = read_rowid;
+  module.xFindFunction = read_find_function;
   return module;
 }();
 
@@ -197,7 +207,7 @@ struct ReadTables::Impl {
       if (tables.contains(table.name)) continue;
       const auto read = std::make_shared<ReadTable>(table, true);
       tables[table.name] = read;
-      if (auto added = add(table.name, read); !added) return added;
+      if (auto added = table.text ? register_text_table(context, table) : add(table.name, read); !added) return added;
       if (table.indexes.empty()) continue;
       if (auto added = add(unindexed(table.name), std::make_shared<ReadTable>(table, false)); !added) return added;
     }
@@ -229,6 +239,7 @@ struct ReadTables::Impl {
 ReadTables::ReadTables(sqlite3* db, HiddenNames hidden) : impl_{std::make_unique<Impl>()} {
   impl_->context.db = db;
   impl_->context.hidden = std::move(hidden);
+  sqlite3_create_function_v2(db, std::string{internal::narrow_function}.c_str(), 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr, narrows_nothing, nullptr, nullptr, nullptr);
   DDB_ASSERT(register_schema_table(&impl_->context) == SQLITE_OK);
 }
 

@@ -1,4 +1,4 @@
-// What dumps of SQLite's databases hold and no gateway has: virtual tables, full-text ones mostly, and statistics.
+// What dumps of SQLite's databases hold and no gateway has: virtual tables other than FTS5's, and statistics.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@ namespace ddb::sql {
 /// sqlite_stat1 and its like, which ANALYZE fills.
 bool is_statistics_table(std::string_view name);
 
-/// Why CREATE VIRTUAL TABLE is refused; nullopt: it is another statement. Code::refused, detail = the table's name.
+/// Why CREATE VIRTUAL TABLE is refused; nullopt: it is of FTS5, or another statement. Code::refused, detail = the table's name.
 std::optional<Error> virtual_table(const ParsedStatement& create);
 /// The same for the INSERT INTO sqlite_schema that .dump writes in its place.
 std::optional<Error> written_virtual_table(const ParsedStatement& insert);

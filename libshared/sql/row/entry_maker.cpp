@@ -47,20 +47,20 @@ Result<std::unique_ptr<EntryMaker>> EntryMaker::open(const Table& table, const I
   return maker;
 }
 
-Result<std::optional<IndexEntry>> EntryMaker::entry(const env::KeyValue& stored) {
+Result<std::vector<IndexEntry>> EntryMaker::entries(const env::KeyValue& stored) {
   // A row without some of its columns looks older than those that are generated: nobody asks for them.
   const auto row = select_.empty() ? decoder_.decode(stored.key, stored.value) : decode_stored(table_, stored.key, stored.value);
   if (!row) return std::unexpected(row.error());
   const auto values = views(*row);
-  return writer_->entry({row->rowid, values}, table_.indexes.front());
+  return writer_->entries({row->rowid, values});
 }
 
 Result<void> EntryMaker::add(const std::vector<env::KeyValue>& rows, Sorter& to) {
   for (const env::KeyValue& stored : rows) {
-    const auto made = entry(stored);
+    const auto made = entries(stored);
     if (!made) return std::unexpected(made.error());
-    if (!*made) continue;
-    if (auto added = to.add((*made)->key, (*made)->value); !added) return added;
+    for (const IndexEntry& entry : *made)
+      if (auto added = to.add(entry.key, entry.value); !added) return added;
   }
   return {};
 }

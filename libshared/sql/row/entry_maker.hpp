@@ -19,8 +19,8 @@ class EntryMaker {
 
   /// What of the rows is wanted, for ScanRequest::select; empty: all.
   const Bytes& select() const { return select_; }
-  /// What a row, whole or as select() has it, has in the index; nullopt: nothing. Errors: as of RowDecoder and RowWriter.
-  Result<std::optional<IndexEntry>> entry(const env::KeyValue& stored);
+  /// What a row, whole or as select() has it, has in the index, by key. Errors: as of RowDecoder and RowWriter.
+  Result<std::vector<IndexEntry>> entries(const env::KeyValue& stored);
   /// The entries of a page of rows.
   Result<void> add(const std::vector<env::KeyValue>& rows, Sorter& to);
 

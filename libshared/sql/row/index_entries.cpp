@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "codec/row.hpp"
@@ -10,6 +11,7 @@
 #include "sql/row/other_side.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/token_entries.hpp"
 
 namespace ddb::sql {
 
@@ -96,6 +98,14 @@ struct RowWriter::Impl {
   std::unique_ptr<RowWriter> second;            // of Table::second; null: there is none
   std::unique_ptr<OtherSide> other;             // of Table::other; the same
   Bytes prefix = row_prefix(table);
+  std::map<uint64_t, std::unique_ptr<TokenMaker>> token_makers{};  // by index id
+
+  Result<void> add_tokens(const Index& index, std::span<const ValueView> values, BytesView row_parts, std::vector<IndexEntry>& to) {
+    auto tokens = token_makers.at(index.id)->entries(values, row_parts);
+    if (!tokens) return std::unexpected(tokens.error());
+    for (auto& [key, value] : tokens->entries) to.push_back({.index = &index, .key = std::move(key), .value = std::move(value)});
+    return {};
+  }
 
   bool has_counterparts() const { return other != nullptr && other->has_own_rows(); }
 
@@ -134,6 +144,11 @@ struct RowWriter::Impl {
         values.push_back(computes ? to_view(*expression++) : column_value(table, row, column.column));
       }
       if (!holds || !wanted(index)) continue;
+      if (index.tokens != Tokens::none) {
+        const auto added = add_tokens(index, table.text ? row.values : values, key.substr(prefix.size()), found);
+        if (!added) return std::unexpected(added.error());
+        continue;
+      }
       auto entry = make_entry(table, index, values, row, key.substr(prefix.size()));
       if (!entry) return std::unexpected(entry.error());
       found.push_back(std::move(*entry));
@@ -166,6 +181,12 @@ Result<RowWriter> RowWriter::open(const Table& table, const Numbering& number) {
     if (!opened) return std::unexpected(opened.error());
     impl->expressions = std::move(*opened);
   }
+  for (const auto& index : table.indexes) {
+    if (index.tokens == Tokens::none) continue;
+    auto maker = TokenMaker::open(table, index);
+    if (!maker) return std::unexpected(maker.error());
+    impl->token_makers[index.id] = *std::move(maker);
+  }
   for (const Table& other : table.second) {
     auto opened = open(other);
     if (!opened) return opened;
@@ -183,14 +204,6 @@ Result<std::vector<IndexEntry>> RowWriter::entries(const RowView& row) {
   const auto key = row_key(impl_->table, row);
   if (!key) return std::unexpected(key.error());
   return impl_->entries(row, *key, [](const Index&) { return true; });
-}
-
-Result<std::optional<IndexEntry>> RowWriter::entry(const RowView& row, const Index& index) {
-  const auto key = row_key(impl_->table, row);
-  if (!key) return std::unexpected(key.error());
-  auto entries = impl_->entries(row, *key, [&](const Index& one) { return one.id == index.id; });
-  if (!entries) return std::unexpected(entries.error());
-  return entries->empty() ? std::optional<IndexEntry>{} : std::optional{std::move(entries->front())};
 }
 
 Result<std::vector<IndexEntry>> RowWriter::claims(const RowView& row) {
@@ -214,9 +227,15 @@ void add(const IndexEntry& entry, WriteBuffer& buffer) {
   }
 }
 
-const IndexEntry* same_index(const std::vector<IndexEntry>& entries, const Index* index) {
-  const auto at = std::ranges::find(entries, index, &IndexEntry::index);
-  return at == entries.end() ? nullptr : &*at;
+/// They are in order already, but for those of a migration's other side.
+void sort_by_key(std::vector<IndexEntry>& entries) {
+  if (!std::ranges::is_sorted(entries, {}, &IndexEntry::key)) std::ranges::sort(entries, {}, &IndexEntry::key);
+}
+
+/// FT2: by key, because an index may have many entries of one row.
+const IndexEntry* same_key(const std::vector<IndexEntry>& sorted, const Bytes& key) {
+  const auto at = std::ranges::lower_bound(sorted, key, {}, &IndexEntry::key);
+  return at == sorted.end() || at->key != key ? nullptr : &*at;
 }
 
 }  // namespace
@@ -286,13 +305,13 @@ Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, c
   } else if (value != previous) {
     buffer.put(*new_key, std::move(value));
   }
-  for (const auto& entry : *old_entries) {
-    const auto* kept = same_index(*new_entries, entry.index);
-    if (kept == nullptr || kept->key != entry.key) buffer.erase(entry.key);
-  }
+  sort_by_key(*old_entries);
+  sort_by_key(*new_entries);
+  for (const auto& entry : *old_entries)
+    if (same_key(*new_entries, entry.key) == nullptr) buffer.erase(entry.key);
   for (const auto& entry : *new_entries) {
-    const auto* old = same_index(*old_entries, entry.index);
-    if (old == nullptr || old->key != entry.key) {
+    const auto* old = same_key(*old_entries, entry.key);
+    if (old == nullptr) {
       add(entry, buffer);
     } else if (old->value != entry.value && entry.index->state != IndexState::delete_only) {
       buffer.put(entry.key, entry.value);

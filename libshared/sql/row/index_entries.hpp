@@ -4,7 +4,7 @@
 //        no NULL is among its columns.
 // Value: codec/row, or empty; cell 0 is the row key's parts (BLOB) when they are not in the key, then what the parts do
 //        not yield exactly, index columns first, key columns after.
-// So every index column and every key column can be read from the entry alone.
+// So every index column and every key column can be read from the entry alone. Token indexes differ: see token_entries.hpp.
 #pragma once
 
 #include <memory>
@@ -59,10 +59,8 @@ class RowWriter {
   RowWriter& operator=(RowWriter&&) noexcept;
   ~RowWriter();
 
-  /// The entries of a row, by index id; none for an index whose WHERE it fails.
+  /// The entries of a row, by key; none for an index whose WHERE it fails, and any number for a token index.
   Result<std::vector<IndexEntry>> entries(const RowView& row);
-  /// Of one index alone.
-  Result<std::optional<IndexEntry>> entry(const RowView& row, const Index& index);
   /// The keys that the row claims and that other rows may hold: its own, then those of unique entries. For paging in
   /// conflicting rows: what is found under an entry's key leads on by row_key_of_entry.
   Result<std::vector<IndexEntry>> claims(const RowView& row);  // index == nullptr: the row itself

@@ -60,6 +60,8 @@ class Reader {
   bool knows(BytesView key) const { return own_.find(key) != nullptr || prefetched_.contains(key); }
   void drop_prefetched() { prefetched_.clear(); prefetched_bytes_ = 0; }
 
+  /// Zero before the first read.
+  Timestamp read_ts() const { return txn_.read_ts(); }
   const WriteBuffer& own() const { return own_; }
   /// Requests made to the snapshot so far.
   uint64_t requests() const { return requests_; }

@@ -58,9 +58,9 @@ Result<void> fill_own_index(env::Kv& kv, Transaction& txn, const Table& table, c
   if (txn.has_savepoints() || !txn.has_placed()) {
     const auto buffered = read_rows(txn, table, (*maker)->select(), [&](const std::vector<env::KeyValue>& rows) -> Result<void> {
       for (const env::KeyValue& stored : rows) {
-        auto entry = (*maker)->entry(stored);
-        if (!entry) return std::unexpected(entry.error());
-        if (*entry) txn.buffer().insert((*entry)->key, std::move((*entry)->value));
+        auto entries = (*maker)->entries(stored);
+        if (!entries) return std::unexpected(entries.error());
+        for (IndexEntry& entry : *entries) txn.buffer().insert(entry.key, std::move(entry.value));
       }
       return {};
     });

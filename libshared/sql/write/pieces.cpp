@@ -52,6 +52,8 @@ bool sets_key(const ParsedStatement& s, TokenSpan set, const Table& table) {
 
 bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
   const DmlHead& d = head.dml;
+  if (table.text && table.text->content != Content::own)
+    return false;  // later pieces are read by their keys, and have no documents
   const bool alone = schema.triggers_of(table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
   if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, d, table, schema)) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));

@@ -3,11 +3,13 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 
 #include "base/assert.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/write/text_writer.hpp"
 
 namespace ddb::sql {
 
@@ -27,6 +29,8 @@ struct Stages::Stage {
   std::set<int64_t> paged = {};  // of the rows that were there before
   const Table* beyond = nullptr;           // SC10: the table as the other side has it, if foreign keys there want to hear of changes
   std::optional<RowDecoder> decoder = {};  // of that
+  std::unique_ptr<TextWriter> text = {};   // of a full-text table, in place of `writer`
+  Query remove = {};                       // of that: takes a row off the stage
 };
 
 namespace {
@@ -114,6 +118,15 @@ struct Stages::Hooks {
 
   static void act(sqlite3_context* context, int, sqlite3_value**) { failed(context, self(context).act_()); }
 
+  /// Where a statement of the command has failed, the read tables know better why: that is not noted here.
+  static void text(sqlite3_context* context, int, sqlite3_value** arguments) {
+    Stage* at = stage(context, arguments);
+    if (at == nullptr || at->text == nullptr) return;
+    const auto done = self(context).call_text(*at, sqlite3_value_int(arguments[1]) != 0, sqlite3_value_int64(arguments[2]));
+    if (!done && done.error().code == Code::failed) sqlite3_result_error(context, done.error().message.c_str(), -1);
+    else failed(context, done);
+  }
+
   static void rowid(sqlite3_context* context, int, sqlite3_value** arguments) {
     Stage* at = stage(context, arguments);
     if (at == nullptr || self(context).pass_ != Pass::real) return;  // NULL
@@ -190,6 +203,7 @@ Stages::Stages(sqlite3* db, RowIds& row_ids, DrawnNumbers& numbers, ForeignKeyCh
   add(internal::live_function, 0, Hooks::live);
   add(internal::count_function, 1, Hooks::count);
   add(internal::act_function, 0, Hooks::act);
+  add(internal::text_function, 3, Hooks::text);
   add(internal::rowid_function, 1, Hooks::rowid);
   add(internal::load_function, 3, Hooks::load);
   add(internal::find_function, -1, Hooks::find);
@@ -206,6 +220,8 @@ Result<void> Stages::use_schema(const Schema& schema) {
   for (auto& [id, stage] : stages_) {
     stage->insert = {};
     if (auto done = run_once("DROP TABLE " + quote_name(stage->name)); !done) return done;
+    if (std::exchange(stage->text, nullptr) == nullptr) continue;
+    if (auto done = run_once("DROP TABLE " + quote_name(stage_name(stage->name))); !done) return done;
   }
   forget();
   schema_ = &schema;
@@ -242,10 +258,50 @@ Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
     stage->beyond = &schema_->beyond->tables.at(table_id);
     stage->decoder.emplace(*stage->beyond);
   }
+  if (auto made = table.text ? create_text(*stage) : Result<void>{}; !made) return std::unexpected(made.error());
   auto insert = Query::prepare(db_, page_in_text(table), true);
   if (!insert) return std::unexpected(insert.error());
   stage->insert = *std::move(insert);
   return stages_.emplace(table_id, std::move(stage)).first->second.get();
+}
+
+Result<void> Stages::create_text(Stage& stage) {
+  for (const std::string& sql : text_stage_sql(*stage.table))
+    if (auto made = run_once(sql); !made) return made;
+  while (text_slot_ <= 0) sqlite3_randomness(sizeof text_slot_, &text_slot_);
+  auto writer = TextWriter::open(db_, *stage.table, text_slot_);
+  if (!writer) return std::unexpected(writer.error());
+  auto remove = Query::prepare(db_, "DELETE FROM " + quote_name(stage.name) + " WHERE rowid = ?", true);
+  if (!remove) return std::unexpected(remove.error());
+  stage.text = *std::move(writer);
+  stage.remove = *std::move(remove);
+  return {};
+}
+
+Result<void> Stages::call_text(Stage& stage, bool command, int64_t number) {
+  if (command) {
+    written_.insert(stage.table->id);
+    return stage.text->obey({*reader_, *buffer_, [this] { return check_size(); }}, number);
+  }
+  const Pass pass = std::exchange(pass_, Pass::paging);  // ST3
+  const auto removed = stage.remove.run(std::array{ValueView{number}});
+  paged_rows_ += sqlite3_changes64(db_);
+  pass_ = pass;
+  return removed;
+}
+
+/// One session in so many looks whether there is something to fold.
+std::vector<Bytes> Stages::take_folds() {
+  constexpr int64_t sessions = 32;
+  std::vector<Bytes> prefixes;
+  if (text_slot_ == 0 || text_slot_ % sessions != 0) return prefixes;
+  for (const auto& [id, stage] : stages_)
+    if (stage->text != nullptr && stage->text->take_new_slot()) prefixes.push_back(index_prefix(*stage->table, stage->table->indexes.front()));
+  return prefixes;
+}
+
+Result<void> Stages::check_size() const {
+  return buffer_->bytes() > bytes_max_ ? std::unexpected(too_large(buffer_->bytes(), bytes_max_)) : Result<void>{};
 }
 
 Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
@@ -633,6 +689,7 @@ Result<std::optional<Row>> Stages::row_beyond(Stage& stage, const RowView& row, 
 Result<void> Stages::write_change(Stage& stage, const RowView* before, const RowView* after) {
   const Table& table = *stage.table;
   written_.insert(table.id);
+  if (stage.text != nullptr) return stage.text->change({*reader_, *buffer_, [this] { return check_size(); }}, before, after);
   if (watcher_ != nullptr) watcher_->changes(table, before, after);
   if (foreign_keys_on_) foreign_keys_.on_change(table.id, before, after);
   deferred_unique_.on_change(table.id, before, after);
@@ -663,8 +720,7 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
     if (!is) return std::unexpected(is.error());
     tell_beyond(table.id, *was, *is);
   }
-  if (buffer_->bytes() > bytes_max_) return std::unexpected(too_large(buffer_->bytes(), bytes_max_));
-  return {};
+  return check_size();
 }
 
 void Stages::tell_beyond(uint64_t table, const std::optional<Row>& before, const std::optional<Row>& after) {

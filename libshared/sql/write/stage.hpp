@@ -104,6 +104,8 @@ class Stages {
   bool end_run();
   /// Ids of tables that rows of were changed since the last call.
   std::set<uint64_t> take_written() { return std::exchange(written_, {}); }
+  /// Prefixes of the token indexes whose totals this session is to fold after its commit (text/totals.hpp), since the last call.
+  std::vector<Bytes> take_folds();
   /// Remembers the rowids that rows brought.
   Result<void> end_statement();
 
@@ -125,6 +127,9 @@ class Stages {
   Result<void> run_once(const std::string& sql);
   Result<Stage*> stage_of(uint64_t table);
   Result<void> create_triggers(const std::string& table_or_view, std::vector<std::string>& writes);
+  Result<void> create_text(Stage& stage);
+  Result<void> call_text(Stage& stage, bool command, int64_t number);
+  Result<void> check_size() const;
   Result<void> create_claims(Stage& stage);
   Result<void> create_actions(const Table& table, std::vector<std::string>& writes);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
@@ -153,6 +158,7 @@ class Stages {
   Reader* reader_ = nullptr;
   WriteBuffer* buffer_ = nullptr;
   size_t bytes_max_ = 0;
+  int64_t text_slot_ = 0;  // in the totals of full-text tables; zero: none is drawn yet
 
   std::map<uint64_t, std::unique_ptr<Stage>> stages_;  // by table id
   std::map<std::string, std::vector<std::string>> triggers_ready_;  // by table or view, those that its triggers change; in lower case

@@ -539,3 +539,16 @@ TEST_CASE_FIXTURE(Town, "errors tell the values of a column to those alone who m
   }
   CHECK(whole(*bob, "UPDATE pay SET salary = 41007 WHERE id = 2").contains("a row with (41007) is already there"));
 }
+
+TEST_CASE_FIXTURE(Town, "SE9: a full-text table reads its content with its owner's rights") {
+  CHECK(test::script(*mayor,
+                     "CREATE VIRTUAL TABLE words USING fts5(what, content=secret); INSERT INTO words(words) VALUES('rebuild')")
+            .empty());
+  CHECK(run(*ada, "SELECT * FROM words('gold')") == "Error: permission denied for table words\n");
+  CHECK(run(*mayor, "GRANT SELECT, INSERT ON words TO ada").empty());
+  CHECK(run(*ada, "SELECT highlight(words, 0, '[', ']') FROM words('gold')") == "[gold]\n");
+  CHECK(run(*ada, "INSERT INTO words(words) VALUES('delete-all')") == "Error: permission denied for table words\n");
+  CHECK(run(*mayor, "ALTER TABLE words OWNER TO bob").empty());
+  CHECK(run(*bob, "SELECT * FROM words") == no_secret);
+  CHECK(run(*bob, "INSERT INTO words(words) VALUES('rebuild')") == no_secret);
+}

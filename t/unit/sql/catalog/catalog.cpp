@@ -142,7 +142,7 @@ TEST_CASE("errors are SQLite's, and leave nothing behind") {
   CHECK(refused(*one, "DROP TABLE nope").message == "no such table: nope");
   CHECK(refused(*one, "CREATE TABLE x(").message == "incomplete input");
   CHECK(refused(*one, "CREATE TABLE \"$txn\"(a)").message == "object name reserved for internal use: $txn");
-  CHECK(refused(*one, "CREATE VIRTUAL TABLE f USING fts5(a)").message == "virtual tables are not supported: f");
+  CHECK(refused(*one, "CREATE VIRTUAL TABLE f USING fts4(a)").message == "virtual tables are not supported: f");
   change(*one, "CREATE TABLE IF NOT EXISTS t(x)");
   CHECK(one->schema()->version == version);
 }

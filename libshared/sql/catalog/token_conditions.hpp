@@ -1,0 +1,22 @@
+// Token indexes on ordinary tables, for queries. A condition that one can help with gets another beside it:
+//
+//   WHERE name LIKE ?1      WHERE (name LIKE ?1 AND "$narrow"("$x7", 'L' || ?1))
+//
+// The new one is always true. It tells xBestIndex of the index, by its hidden column (index_expressions.hpp), and the cursor of the
+// pattern. The cursor then leaves out rows that lack the tokens, and the user's own condition decides about the others.
+#pragma once
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sql {
+
+/// The letter before the pattern.
+enum class TokenCondition : char { like = 'L', glob = 'G', tsquery = 'T' };
+
+/// Finds E LIKE Q, E GLOB Q, pg_like(E, Q), pg_ilike(E, Q) and pg_ts_match(E, Q), where E is what an index is on. The statement's
+/// parameters are numbered then. False: there is nothing to add.
+bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits);
+
+}  // namespace ddb::sql
