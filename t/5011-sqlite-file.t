@@ -80,16 +80,16 @@ test_expect_success 'SQL with a byte order mark, in UTF-16, joined from several 
 	printf -- "-- a comment\rCREATE TABLE never(a);\r" >mac.sql && test_expect_code 65 route mac.sql 2>err && grep "its lines end in CR alone" err
 '
 
-test_expect_success 'a dump with full-text tables: the others load, and these are named' '
+test_expect_success 'a dump with tables of fts4: the others load, and these are named' '
 	cat >fts.sql <<-\EOS &&
 	PRAGMA foreign_keys=OFF;
 	BEGIN TRANSACTION;
 	CREATE TABLE page(id INTEGER PRIMARY KEY, body TEXT);
 	INSERT INTO page VALUES(1,'\''hello world'\'');
 	PRAGMA writable_schema=ON;
-	INSERT INTO sqlite_schema(type,name,tbl_name,rootpage,sql)VALUES('\''table'\'','\''page_fts'\'','\''page_fts'\'',0,'\''CREATE VIRTUAL TABLE page_fts USING fts5(body)'\'');
-	CREATE TABLE IF NOT EXISTS '\''page_fts_config'\''(k PRIMARY KEY, v) WITHOUT ROWID;
-	INSERT INTO page_fts_config VALUES('\''version'\'',4);
+	INSERT INTO sqlite_schema(type,name,tbl_name,rootpage,sql)VALUES('\''table'\'','\''page_fts'\'','\''page_fts'\'',0,'\''CREATE VIRTUAL TABLE page_fts USING fts4(body)'\'');
+	CREATE TABLE IF NOT EXISTS '\''page_fts_stat'\''(id INTEGER PRIMARY KEY, value BLOB);
+	INSERT INTO page_fts_stat VALUES(0,4);
 	CREATE TRIGGER page_ai AFTER INSERT ON page BEGIN INSERT INTO page_fts(body) VALUES(new.body); END;
 	PRAGMA writable_schema=OFF;
 	COMMIT;
@@ -97,11 +97,11 @@ test_expect_success 'a dump with full-text tables: the others load, and these ar
 	SELECT count(*) FROM page;
 	EOS
 	route --list --no-header fts.sql >out 2>err && echo 2 >expected && test_cmp expected out &&
-	grep "fts.sql:6:1: page_fts is left out, with what only it holds: full-text tables are not supported" err && grep "trigger page_ai is left out: it uses page_fts" err && test "$(wc -l <err)" -eq 2
+	grep "fts.sql:6:1: page_fts is left out, with what only it holds: virtual tables, as of fts4, are not supported" err && grep "trigger page_ai is left out: it uses page_fts" err && test "$(wc -l <err)" -eq 2
 '
 
-test_expect_success 'CREATE VIRTUAL TABLE is an error, unless --skip-virtual leaves it out' '
-	printf "CREATE VIRTUAL TABLE docs USING fts5(a);\nCREATE TABLE '\''docs_data'\''(id INTEGER PRIMARY KEY, block BLOB);\nCREATE TABLE after(a);\n" >schema.sql &&
+test_expect_success 'CREATE VIRTUAL TABLE of another module is an error, unless --skip-virtual leaves it out' '
+	printf "CREATE VIRTUAL TABLE docs USING rtree(id, a, b);\nCREATE TABLE '\''docs_node'\''(id INTEGER PRIMARY KEY, block BLOB);\nCREATE TABLE after(a);\n" >schema.sql &&
 	test_expect_code 77 route schema.sql 2>err && grep "docs" err && route --skip-virtual schema.sql 2>err && grep "docs is left out" err && route -c .tables >out && grep after out && ! grep docs out
 '
 

@@ -131,7 +131,8 @@ class TableMatcher {
   }
 
   bool same_index(const Index& a, const Index& b) const {
-    return a.unique == b.unique && (a.origin == sql::IndexOrigin::create) == (b.origin == sql::IndexOrigin::create) &&
+    return a.unique == b.unique && a.tokens == b.tokens &&
+           (a.origin == sql::IndexOrigin::create) == (b.origin == sql::IndexOrigin::create) &&
            same_key(a.columns, before_, b.columns, table_) && by_ids(before_, a.where) == by_ids(table_, b.where);
   }
 

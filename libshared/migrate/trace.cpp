@@ -362,6 +362,16 @@ struct Trace::Impl {
     return columns;
   }
 
+  /// A full-text table has no rows that could be copied or seeded. Triggers do not run for the rows of an UPDATE, which are not here.
+  const Table* text_written_by(const Table& table, StatementKind kind) const {
+    if (table.text) return &table;
+    if (kind == StatementKind::update && rows.at(table.id).origin != 0) return nullptr;
+    for (const sql::Trigger* trigger : schema.triggers_of(table.name))
+      for (const uint64_t id : sql::rewrite_trigger(trigger->sql, schema).writes)
+        if (schema.tables.at(id).text) return &schema.tables.at(id);
+    return nullptr;
+  }
+
   Result<void> change(const ParsedStatement& s) {
     const sql::DmlHead& dml = s.head.dml;
     if (sql::same_name(dml.table, "sqlite_schema") || sql::same_name(dml.table, "sqlite_master"))
@@ -374,6 +384,8 @@ struct Trace::Impl {
     const Table* table = schema.find_table(dml.table);
     if (table == nullptr)
       return refuse("this changes rows of " + dml.table + ", which is no table of the application's", std::string{as_script});
+    if (const Table* text = text_written_by(*table, s.head.kind))
+      return refuse("this changes rows of the full-text table " + text->name, std::string{as_script});
     if (rows.at(table->id).origin != 0)
       return s.head.kind == StatementKind::update ? change_all(s, *table) : refuse_rows(table->name);
     const auto old = old_tables(readers.tables);
@@ -538,6 +550,7 @@ struct Trace::Impl {
   /// In the order of their rowids, some at a time.
   Result<std::vector<std::string>> inserts_of(const Table& table) {
     constexpr size_t rows_each = 100;
+    if (table.text) return {};
     std::string names, values;
     for (const uint32_t id : plain_columns(table)) {
       const std::string name = sql::quote_name(table.column(id)->name);

@@ -7,6 +7,7 @@
 
 #include "shell/many_rows.hpp"
 #include "shell/row_columns.hpp"
+#include "shell/text_import.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -23,7 +24,7 @@ Result<void> run(sql::Session& session, std::string_view sql) {
   return done ? Result<void>{} : std::unexpected(std::move(done.error().error));
 }
 
-Result<uint64_t> count_rows(sql::Session& session, const std::string& table) {
+Result<uint64_t> count_rows(sql::Session& session, const sql::Table& table) {
   class Count final : public sql::RowSink {
    public:
     Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
@@ -33,7 +34,7 @@ Result<uint64_t> count_rows(sql::Session& session, const std::string& table) {
     }
     uint64_t value = 0;
   } count;
-  const auto done = session.execute("SELECT count(*) FROM main." + sql::quote_name(table), {}, count);
+  const auto done = session.execute(count_query(table), {}, count);
   return done ? Result<uint64_t>{count.value} : std::unexpected(done.error().error);
 }
 
@@ -49,8 +50,17 @@ Result<void> DatabaseImport::plan(sql::Session& session) {
   if (!found) return std::unexpected(found.error());
   const auto virtuals = file_.virtual_tables();
   if (!virtuals) return std::unexpected(virtuals.error());
-  for (const SqliteObject& object : *virtuals)
-    if (const auto left = virtual_.add(object.sql); wanted(object.name)) options_.report(left.told);
+  for (const SqliteObject& object : *virtuals) {
+    if (const auto text = loadable_text(object.sql)) {
+      const auto rows = wanted(object.name) ? count_text_rows(file_.connection(), *text) : Result<uint64_t>{0};
+      if (!rows)
+        return fail(rows.error().code, fmt::format("table {}: {}", object.name, rows.error().message),
+                    "name the tables to import");
+      found->push_back({.name = object.name, .sql = object.sql, .rows = *rows, .indexes = {}});
+    } else if (const auto left = virtual_.add(object.sql); wanted(object.name)) {
+      options_.report(left.told);
+    }
+  }
   for (const auto& name : options_.tables) {
     const auto same = [&](const auto& object) { return sql::same_name(object.name, name); };
     if (std::ranges::none_of(*found, same) && std::ranges::none_of(*virtuals, same))
@@ -74,7 +84,7 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
   const std::string& name = table.from.name;
   const sql::Table* const there = (*schema)->find_table(name);
   if (there == nullptr && (*schema)->find_view(name) == nullptr) return {};
-  const auto rows = there != nullptr ? count_rows(session, name) : Result<uint64_t>{0};
+  const auto rows = there != nullptr ? count_rows(session, *there) : Result<uint64_t>{0};
   if (!rows) return std::unexpected(rows.error());
   const bool same = there != nullptr && there->sql == table.from.sql;
   if (same && *rows == table.from.rows) {
@@ -122,6 +132,14 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
   if (!schema) return std::unexpected(schema.error());
   const sql::Table* const made = (*schema)->find_table(table.from.name);
   if (made == nullptr) return fail(Code::internal, "it was made and is not there");
+  const auto went_in = [&](uint64_t rows, uint64_t bytes) -> Result<void> {
+    table.rows += rows;
+    done_.rows += rows;
+    done_.bytes += bytes;
+    if (options_.progress) options_.progress(done_, all_);
+    return stopped_ ? fail(Code::failed, "interrupted") : Result<void>{};
+  };
+  if (made->text) return import_text(file_.connection(), sql::text_definition_of(*made), session, went_in);
   const RowColumns columns = row_columns(*made);
   auto from = file_.query(columns.select);
   if (!from) return std::unexpected(from.error());
@@ -137,11 +155,10 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
       to.add(values);
     }
     if (more && !to.full() && to.bytes() < way_bytes_max) continue;
-    table.rows += to.rows();
-    done_.rows += to.rows();
-    done_.bytes += to.bytes();
-    if (auto in = plain(to.insert(session, to.rows())); !in) return in;
-    if (options_.progress) options_.progress(done_, all_);
+    const size_t rows = to.rows();
+    const size_t bytes = to.bytes();
+    if (auto in = plain(to.insert(session, rows)); !in) return in;
+    if (auto may = went_in(rows, bytes); !may) return may;
   }
   return {};
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "shell/row_columns.hpp"
+#include "shell/text_dump.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
@@ -24,8 +25,7 @@ class Dump {
     if (auto found = find_all(); !found) return found;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      if (auto told = sink_.statement(table.sql); !told) return told;
-      if (auto told = rows(table); !told) return told;
+      if (auto told = whole(table); !told) return told;
     }
     if (auto told = sequences(); !told) return told;
     for (const char* name : {"user_version", "application_id"})
@@ -76,6 +76,13 @@ class Dump {
    private:
     Dump& dump_;
   };
+
+  Result<void> whole(const sql::Table& table) {
+    if (table.text && table.text->content != sql::Content::own) return dump_token_index(session_, table, sink_);
+    auto told = sink_.statement(table.sql);
+    if (told) told = rows(table);
+    return told && table.text ? dump_rank(session_, table, sink_) : told;
+  }
 
   Result<void> rows(const sql::Table& table) {
     const RowColumns columns = row_columns(table);

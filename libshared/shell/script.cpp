@@ -142,6 +142,7 @@ Result<void> Script::run_command(std::string_view text) {
 }
 
 Result<void> Script::finish() {
+  if (auto loaded = load_text_before({}, text_.place); !loaded) return loaded;
   if (options_.batch > 0 && !std::exchange(begun_, false)) return execute_commit();
   if (options_.batch > 0) {
     session_.rollback();
@@ -180,9 +181,7 @@ Result<void> Script::run_statement(std::string_view text) {
   const Place place = ahead(text.substr(0, first_token(text)));
   if (options_.read_only && allows_writing(text))
     return complain(place, Error{Code::refused, "attempt to write a readonly database", "leave out -readonly", {}});
-  const auto left = text_.ending == Ending::may_be_cut || options_.skip_virtual ? virtual_.look_at(text) : std::nullopt;
-  if (left && !left->told.empty() && options_.note) options_.note(fmt::format("{}:{}:{}: {}", text_.name, place.line, place.column, left->told));
-  auto done = left ? Result<void>{} : options_.batch > 0 ? execute_in_batch(text, place) : execute(text, place);
+  auto done = run_own(text, place);
   if (text_.ending == Ending::may_be_cut) {
     if (done && is_rollback(text)) text_.rolled_back = place;
     only_begins_dump_ = ++statements_ == 1 && begins_dump(text.substr(first_token(text)));
@@ -190,6 +189,34 @@ Result<void> Script::run_statement(std::string_view text) {
   text_.place = ahead(text);
   if (options_.progress) options_.progress();
   return done;
+}
+
+/// Unless it belongs to a virtual table, which is gathered or left out.
+Result<void> Script::run_own(std::string_view text, Place place) {
+  const bool of_file = text_.ending == Ending::may_be_cut;
+  if (of_file && !options_.skip_virtual && !options_.read_only && !virtual_.keeps_in(text)) {
+    const auto taken = dumped_text_.take(text, session_);
+    if (!taken) return complain(place, taken.error());
+    if (*taken) return {};
+  }
+  if (auto loaded = load_text_before(text, place); !loaded) return loaded;
+  const auto left = of_file || options_.skip_virtual ? virtual_.look_at(text) : std::nullopt;
+  if (left && !left->told.empty() && options_.note) options_.note(fmt::format("{}:{}:{}: {}", text_.name, place.line, place.column, left->told));
+  return left ? Result<void>{} : options_.batch > 0 ? execute_in_batch(text, place) : execute(text, place);
+}
+
+Result<void> Script::load_text_before(std::string_view text, Place place) {
+  while (const auto table = dumped_text_.due_before(text)) {
+    for (const std::string& create : table->definitions())
+      if (auto made = options_.batch > 0 ? execute_in_batch(create, place) : execute(create, place); !made) return made;
+    if (const std::string part = table->lacks(); !part.empty()) {
+      if (options_.note) options_.note(fmt::format("{}: the dump lacks {}, so its full-text table stays empty", text_.name, part));
+    } else if (auto filled = table->fill(session_); !filled) {
+      if (filled.error().hint.empty()) filled.error().hint = "--skip-virtual leaves full-text tables out";
+      return complain(place, std::move(filled.error()));
+    }
+  }
+  return {};
 }
 
 Result<void> Script::run_rest(std::string_view text) {

@@ -13,6 +13,7 @@
 #include "shell/complaint.hpp"
 #include "shell/row_group.hpp"
 #include "shell/text_decoder.hpp"
+#include "shell/dumped_text.hpp"
 #include "shell/virtual_tables.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/session.hpp"
@@ -102,6 +103,8 @@ class Script {
   std::optional<Result<void>> run_next(bool ended);
   Result<void> run_command(std::string_view text);
   Result<void> run_statement(std::string_view text);
+  Result<void> run_own(std::string_view text, Place place);
+  Result<void> load_text_before(std::string_view text, Place place);
   bool groups_rows() const;
   bool take_row();
   Result<void> put_rows_in(bool all);
@@ -127,6 +130,7 @@ class Script {
   int running_ = 0;  // texts, one within the other
   bool stopping_ = false;
   VirtualTables virtual_{options_.skip_virtual};
+  DumpedText dumped_text_;
   RowGroup rows_;         // of the text in hand, in front of its next statement; its place is that of the first
   uint64_t batched_ = 0;  // statements of the open batch
   uint64_t batch_size_ = 0;  // that it has before its next commit

@@ -18,7 +18,7 @@ bool Script::take_row() {
   const bool first = rows_.empty();
   const size_t bytes = rows_.take(text);
   if (bytes == 0) return false;
-  if (first && virtual_.look_at(text.substr(0, bytes))) {
+  if (first && (dumped_text_.fills_part(text.substr(0, bytes)) || virtual_.look_at(text.substr(0, bytes)))) {
     (void)rows_.give_up();
     return false;
   }

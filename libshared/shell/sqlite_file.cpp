@@ -16,9 +16,13 @@ namespace {
 
 constexpr std::string_view beginning{"SQLite format 3\0", 16};
 
-/// Names of virtual tables and of what they keep their data in.
+/// Names of virtual tables and of what they keep their data in. SQLite goes by names: t_content may be the user's table, and the content of
+/// t.
 constexpr std::string_view not_plain =
-    "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('virtual', 'shadow')";
+    "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('virtual', 'shadow') EXCEPT SELECT name FROM "
+    "sqlite_schema "
+    "WHERE name GLOB '*_content' AND rootpage > 0 AND sql NOT GLOB '*(id INTEGER PRIMARY KEY, c0*' AND sql NOT GLOB '*(docid "
+    "INTEGER PRIMARY KEY, ?c0*'";
 
 }  // namespace
 

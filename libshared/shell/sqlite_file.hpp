@@ -48,6 +48,8 @@ class SqliteFile {
   Result<int64_t> setting(const std::string& pragma) const;
 
   Result<sql::Query> query(const std::string& sql) const;
+  /// Borrowed.
+  sqlite3* connection() const { return db_; }
   /// Why the last step of a query failed.
   Error trouble() const;
 

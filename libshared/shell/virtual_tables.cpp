@@ -48,9 +48,9 @@ class Words {
   Token token_{TokenKind::word, 0, 0};  // the last one
 };
 
-std::string kind_of(const std::string& module) {
-  if (sql::to_lower(module).starts_with("fts")) return "full-text tables are";
-  return fmt::format("virtual tables, as of {}, are", module);
+std::string why_left_out(const std::string& module) {
+  if (sql::same_name(module, "fts5")) return "its tokenizer or one of its options is not supported";
+  return fmt::format("virtual tables, as of {}, are not supported", module);
 }
 
 /// The suffixes of the tables in which modules keep their data (SQLite's own modules).
@@ -72,7 +72,8 @@ VirtualTables::LeftOut VirtualTables::add(std::string_view create) {
   words.next();  // USING
   const std::string module = words.next();
   for (const auto part : parts_of(module)) table.keeps.push_back(table.name + std::string{part});
-  LeftOut left{fmt::format("{} is left out, with what only it holds: {} not supported", table.name, kind_of(module))};
+  LeftOut left{fmt::format("{} is left out, with what only it holds: {}", table.name,
+                           everywhere_ ? "it is a virtual table" : why_left_out(module))};
   tables_.push_back(std::move(table));
   return left;
 }
@@ -83,6 +84,13 @@ const VirtualTables::Table* VirtualTables::owner(std::string_view table) const {
     if (same(one.name) || std::ranges::any_of(one.keeps, same)) return &one;
   }
   return nullptr;
+}
+
+bool VirtualTables::keeps_in(std::string_view statement) const {
+  Words words{statement};
+  if (tables_.empty() || !words.take({"CREATE"}) || !words.take({"TABLE"})) return false;
+  if (words.take({"IF"})) words.next(), words.next();
+  return owner(words.name()) != nullptr;
 }
 
 std::string VirtualTables::used_by(std::string_view sql) const {

@@ -1,4 +1,4 @@
-// Full-text tables and others that a module of SQLite's keeps: what of a dump is theirs, and has to be left out.
+// Virtual tables that are not loaded: what of a dump is theirs, and has to be left out.
 #pragma once
 
 #include <optional>
@@ -20,6 +20,8 @@ class VirtualTables {
   /// nullopt: the statement has nothing to do with them.
   std::optional<LeftOut> look_at(std::string_view statement);
 
+  /// The statement makes a table in which one that was left out keeps its data.
+  bool keeps_in(std::string_view statement) const;
   /// CREATE VIRTUAL TABLE makes one.
   LeftOut add(std::string_view create);
   /// The one that a trigger or view uses: nobody could write to its table, or read it. Empty: none.

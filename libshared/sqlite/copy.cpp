@@ -1,6 +1,7 @@
 #include "sqlite/copy.hpp"
 
 #include "shell/dump.hpp"
+#include "shell/text_import.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
@@ -75,7 +76,8 @@ class Import {
       if (auto gone = execute("DROP TABLE " + sql::quote_name(table.name)); !gone) return gone;
     const std::string objects =
         "SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite!_%' ESCAPE '!' AND type ";
-    auto done = each(objects + "= 'table'", [&](const sql::Query& table) { return copy_table(table.text(0), table.text(1)); });
+    auto done = each(objects + "= 'table' ORDER BY rootpage > 0, rowid",
+                     [&](const sql::Query& table) { return copy_table(table.text(0), table.text(1)); });
     if (done)
       done = each(objects + "<> 'table' ORDER BY type = 'trigger'",
                   [&](const sql::Query& object) { return execute(object.text(1)); });
@@ -83,7 +85,10 @@ class Import {
   }
 
   Result<void> copy_table(const std::string& name, const std::string& create) {
+    if (const auto there = session_.schema(); there && sql::owner_of_part(**there, name) != nullptr) return {};
     if (auto made = execute(create); !made) return made;
+    if (const auto text = sql::parse_text_definition(create))
+      return shell::import_text(from_, *text, session_, [](uint64_t, uint64_t) { return Result<void>{}; });
     std::string columns;
     bool has_rowid = true, named_rowid = false;
     const std::string text = sql::quote_text(name);

@@ -1,9 +1,12 @@
 // SQL gateways that lag, sleep and are killed, while tables change under them: the real catalog and its sessions.
+#include <sqlite3.h>
+
 #include <cstdio>
 #include <set>
 
 #include "sim-sql/fiber_kv.hpp"
 #include "sim-sql/numbers.hpp"
+#include "sim-sql/texts.hpp"
 #include "sim/guest.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/session.hpp"
@@ -110,7 +113,8 @@ class Gateway {
       if (fibers_->stopping()) return;
       torn_ = torn;
       if (ended_ && looked_at_the_end_ && torn_.empty()) return;
-      statement(**session);
+      if (!ended_ && world_.chance(0.2)) work_on_texts(world_, **session);
+      else statement(**session);
       pause(world_.between(1ms, 60ms));
     }
   }
@@ -238,6 +242,7 @@ class Gateway {
 class Gateways final : public Guest {
  public:
   explicit Gateways(const GuestOptions& options) : options_{options} {
+    sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, 1, nullptr);  // sessions draw their slots in totals from it
     for (size_t i = 1; i <= 3; ++i) gateways_.push_back(std::make_unique<Gateway>(options_, i, given_));
   }
   void begin() override {

@@ -20,6 +20,7 @@ struct CheckOptions {
   Duration timeout = std::chrono::seconds{10};  // of one statement
   std::string history;                 // empty: none
   uint64_t seed = 1;
+  bool search = false;                 // the workload set has a full-text table
 };
 
 Result<void> run_check(cli::Context& context, const CheckOptions& options);

@@ -66,6 +66,7 @@ int main(int argc, char** argv) {
       .option("--file", check.file, "check a recorded history instead; -: the standard input")
       .option("--isolation", check.isolation, "isolation level of transactions, at which their history is checked").one_of({"serializable", "snapshot", "read-committed"})
       .option("--via", check.via, "use gateways, or the nodes directly").one_of({"sql", "kv"})
+      .flag("--search", check.search, "keep the sets in a full-text table, and read them through its index")
       .with_oracle()
       .option("--rpc", check.gateways, "HOST:PORT[,HOST:PORT...] of gateways; default: $DDB_RPC")
       .option("-c,--clients", check.clients, "number of logical clients for each workload").between(1, 1'000)

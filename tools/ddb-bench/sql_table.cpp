@@ -12,12 +12,14 @@ std::optional<std::string> text(codec::Value& value) {
 
 class SqlTable final : public Table {
  public:
-  SqlTable(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation)
-      : scheduler_{scheduler}, session_{session}, name_{std::move(name)}, isolation_{isolation} {}
+  SqlTable(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation, bool full_text)
+      : scheduler_{scheduler}, session_{session}, name_{std::move(name)}, isolation_{isolation}, full_text_{full_text} {}
 
   Result<void> create() override {
     if (auto dropped = run("DROP TABLE IF EXISTS " + name_); !dropped) return std::unexpected(dropped.error());
-    if (auto created = run("CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, v TEXT)"); !created) return std::unexpected(created.error());
+    const std::string create =
+        full_text_ ? "CREATE VIRTUAL TABLE " + name_ + " USING fts5(k, v)" : "CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, v TEXT)";
+    if (auto created = run(create); !created) return std::unexpected(created.error());
     return {};
   }
 
@@ -55,6 +57,7 @@ class SqlTable final : public Table {
 
   Result<std::vector<RowPair>> scan(const std::string& prefix) override {
     auto rows = prefix.empty() ? run("SELECT k, v FROM " + name_)
+                : full_text_   ? run("SELECT k, v FROM " + name_ + " WHERE k MATCH :word", {{":word", "^\"" + prefix + "\""}})
                                : run("SELECT k, v FROM " + name_ + " WHERE k >= :from AND k < :to", {{":from", prefix}, {":to", prefix_end(prefix)}});
     if (!rows) return std::unexpected(without_effect(rows.error()));
     std::vector<RowPair> pairs;
@@ -107,14 +110,16 @@ class SqlTable final : public Table {
   RpcClient& session_;
   std::string name_;
   const env::Isolation isolation_;
+  const bool full_text_;
   bool alone_ = false;
   bool recent_ = false;  // the last look at the past was at what is near
 };
 
 }  // namespace
 
-std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation) {
-  return std::make_unique<SqlTable>(scheduler, session, std::move(name), isolation);
+std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation,
+                                      bool full_text) {
+  return std::make_unique<SqlTable>(scheduler, session, std::move(name), isolation, full_text);
 }
 
 }  // namespace ddb::bench

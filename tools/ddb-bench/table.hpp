@@ -48,8 +48,9 @@ class Table {
   virtual void abandon() = 0;
 };
 
-/// `name` is of letters and underscores. Everything must outlive the table.
-std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation);
+/// `name` is of letters and underscores. Everything must outlive the table. `full_text`: it can only insert, and scan for a key's first word.
+std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation,
+                                      bool full_text = false);
 
 /// Rows have keys that begin with `prefix`, which is not used for anything else.
 std::unique_ptr<Table> make_kv_table(client::Scheduler& scheduler, client::ClusterClient& cluster, std::string prefix, env::Isolation isolation);

@@ -12,6 +12,7 @@
 #include "shell/database_import.hpp"
 #include "shell/meter.hpp"
 #include "shell/sqlite_file.hpp"
+#include "shell/text_import.hpp"
 
 namespace ddb::sqlite {
 
@@ -159,9 +160,13 @@ class Adoption {
       }
       uint64_t rows = 0;
     };
+    const auto schema = session.schema();
+    if (!schema) return std::unexpected(schema.error());
     for (const auto& table : import.tables()) {
+      const sql::Table* const made = (*schema)->find_table(table.from.name);
+      if (made == nullptr) return fail(Code::internal, "table " + table.from.name + " has not arrived");
       Count count;
-      const auto counted = session.execute("SELECT count(*) FROM main." + sql::quote_name(table.from.name), {}, count);
+      const auto counted = session.execute(shell::count_query(*made), {}, count);
       if (!counted) return std::unexpected(counted.error().error);
       if (count.rows != table.from.rows)
         return fail(Code::internal, "of " + std::to_string(table.from.rows) + " rows of " + table.from.name + " " +

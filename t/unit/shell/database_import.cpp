@@ -126,15 +126,15 @@ TEST_CASE("a table that is another one stays as it is, and nothing else comes") 
   CHECK(dump.find("CREATE VIEW") == std::string::npos);
 }
 
-TEST_CASE("full-text tables are named and left out, with what uses them") {
+TEST_CASE("virtual tables of other modules are named and left out, with what uses them") {
   DatabaseImporter importer{
       "CREATE TABLE page(id INTEGER PRIMARY KEY, body TEXT); INSERT INTO page VALUES(1, 'hello');"
-      "CREATE VIRTUAL TABLE page_fts USING fts5(body, content=page, content_rowid=id);"
+      "CREATE VIRTUAL TABLE page_fts USING fts4(body, content=page);"
       "CREATE TRIGGER page_ai AFTER INSERT ON page BEGIN INSERT INTO page_fts(rowid, body) VALUES (new.id, new.body); END;"};
   CHECK(importer.run() == "");
   CHECK(importer.told ==
-        "page_fts is left out, with what only it holds: full-text tables are not supported\ntrigger page_ai is left out: it uses "
-        "page_fts\n");
+        "page_fts is left out, with what only it holds: virtual tables, as of fts4, are not supported\ntrigger page_ai is left "
+        "out: it uses page_fts\n");
   CHECK(importer.session->execute("INSERT INTO page VALUES(2, 'x')"));
 }
 
