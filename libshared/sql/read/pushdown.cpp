@@ -368,7 +368,9 @@ class Taker {
   void write(const std::vector<TokenSpan>& constants) {
     const std::string where = clauses_.where.empty() ? "" : " WHERE " + text_of(clauses_.where);
     const std::string alias = " AS " + quote_name(clauses_.alias);
-    totals_.probe = "SELECT 1 FROM " + quote_name(totals_.table->name) + alias + where;
+    // Without a condition SQLite would choose an index, as the shorter way through all rows. Ranges add up only the rows themselves.
+    const bool by_rows = where.empty() && !totals_.table->indexes.empty();
+    totals_.probe = "SELECT 1 FROM " + quote_name(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""}) + alias + where;
     for (const TokenSpan& constant : constants)
       totals_.constants += (totals_.constants.empty() ? "SELECT " : ", ") + text_of(constant);
     totals_.merge = "SELECT " + text_of(clauses_.list) + " FROM " + quote_name(totals_.name) + alias;

@@ -51,6 +51,7 @@ struct JoinGuess {
   struct Source {
     uint64_t cursor = 0;  // zero: the same value as before
     uint32_t column = 0;
+    int64_t offset = 0;   // added to the column's integer, as in a.id + 1
     bool operator==(const Source&) const = default;
   };
   std::vector<std::vector<Source>> parts;

@@ -1,5 +1,5 @@
 // The join remedy of read cursors: SQLite asks an inner table for one key per outer row. When each part of that key keeps
-// equalling a column of an open cursor (or keeps its value), the keys for the rest of that cursor's page go in one multi-get.
+// equalling a column of an open cursor, perhaps plus a constant (or keeps its value), the keys for the rest of that cursor's page go in one multi-get.
 #include <algorithm>
 #include <utility>
 
@@ -18,6 +18,23 @@ std::vector<Bytes> split(BytesView key, const std::vector<KeyColumn>& columns) {
   if (!codec::take_key_prefix(key, ids[0], ids[1])) return parts;
   for (const auto& column : columns) parts.emplace_back(codec::skip_key_part(key, column.descending));
   return parts;
+}
+
+/// What has to be added to the value to make this part; nullopt: they are not both integers, or too far apart.
+std::optional<int64_t> offset_to(BytesView part, const KeyColumn& column, const Value& value) {
+  const auto* const from = std::get_if<int64_t>(&value);
+  const auto asked = from != nullptr ? codec::take_key_part(part, column.order()) : Value{};
+  const auto* const to = asked ? std::get_if<int64_t>(&*asked) : nullptr;
+  int64_t offset = 0;
+  return to == nullptr || __builtin_sub_overflow(*to, *from, &offset) ? std::nullopt : std::optional{offset};
+}
+
+/// NULL where there is no such value.
+ValueView plus_offset(const std::optional<Value>& value, int64_t offset) {
+  if (!value || offset == 0) return value ? to_view(*value) : ValueView{};
+  const auto* const number = std::get_if<int64_t>(&*value);
+  int64_t sum = 0;
+  return number == nullptr || __builtin_add_overflow(*number, offset, &sum) ? ValueView{} : ValueView{sum};
 }
 
 }  // namespace
@@ -41,10 +58,12 @@ std::vector<std::vector<JoinGuess::Source>> ReadCursor::sources_of(const std::ve
       for (size_t part = 0; part < values.size(); ++part) {
         Bytes bytes;
         codec::append_key_part(bytes, to_view(*row[i]), plan_->path.parts[part].order());
-        if (bytes == values[part]) sources[part].push_back({other->id_, ids[i]});
+        const auto offset = bytes == values[part] ? 0 : offset_to(values[part], plan_->path.parts[part], *row[i]);
+        if (offset) sources[part].push_back({other->id_, ids[i], *offset});
       }
     }
   }
+  for (auto& part : sources) std::ranges::stable_partition(part, [](const JoinGuess::Source& source) { return source.offset == 0; });
   return sources;
 }
 
@@ -75,9 +94,9 @@ std::vector<Bytes> ReadCursor::join_keys(const JoinGuess& guess) const {
         key += guess.values[part];
         continue;
       }
-      whole = *value && !codec::is_null(**value);
-      if (whole) codec::append_key_part(key, to_view(**value), plan_->path.parts[part].order());
-      ++value;
+      const ValueView asked = plus_offset(*value++, chosen[part].offset);
+      whole = !codec::is_null(asked);
+      if (whole) codec::append_key_part(key, asked, plan_->path.parts[part].order());
     }
     if (whole && key.size() <= env::user_key_bytes_max) keys.push_back(std::move(key));
   }
@@ -93,8 +112,9 @@ Result<void> ReadCursor::prefetch_join(const Bytes& key) {
     if (first) continue;
     if (guess.values[part] == values[part]) sources[part].push_back({});
     const bool constant = guess.values[part] == values[part];
-    // What held before and holds now; a constant may turn into a column and back.
+    // What held before and holds now; a constant may turn into a column and back. Any integer has some offset to a constant.
     std::erase_if(sources[part], [&](const JoinGuess::Source& source) {
+      if (constant && source.offset != 0) return true;
       return source.cursor != 0 && !constant && std::ranges::find(guess.parts[part], source) == guess.parts[part].end();
     });
   }

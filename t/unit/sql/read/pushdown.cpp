@@ -373,3 +373,12 @@ TEST_CASE("EXPLAIN ROUTE ANALYZE runs it, and counts") {
   CHECK(run(*pair.session, "SELECT a FROM t WHERE id = 3") == "0\n");
   CHECK(run(*pair.session, "ROLLBACK").empty());
 }
+
+TEST_CASE("ranges add up a whole table that has an index, too") {
+  Pair pair;
+  pair.both("CREATE TABLE t(id INTEGER PRIMARY KEY, a INT, b INT)");
+  pair.both("CREATE INDEX by_a ON t(a)");
+  pair.both("INSERT INTO t WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) SELECT i, i % 5, i FROM n");
+  CHECK(pair.moved("SELECT count(*), sum(b) FROM t") == 1);
+  CHECK(pair.moved("SELECT a, count(*) FROM t GROUP BY a") == 5);
+}

@@ -116,7 +116,9 @@ TEST_CASE("a join costs requests by the page, not by the row") {
   const std::string unindexed = "SELECT count(*) FROM t CROSS JOIN u ON u.v = t.id";
   const std::string correlated = "SELECT sum((SELECT v FROM u WHERE u.id = t.id)) FROM t";
   const std::string recursive = "WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT u.id + 1 FROM r JOIN u ON u.id = r.i) SELECT count(*) FROM r";
-  for (const auto& text : {by_key, by_column, by_two, by_unique, unindexed, correlated, recursive}) {
+  const std::string by_offset = "SELECT sum(u.v) FROM t CROSS JOIN u ON u.id = t.id + 1 WHERE t.id < 200";
+  CHECK(twin.requests(by_offset) <= 3);
+  for (const auto& text : {by_key, by_column, by_offset, by_two, by_unique, unindexed, correlated, recursive}) {
     CHECK_MESSAGE(twin.requests(text) <= 24, text << ": " << twin.kv().counters().reads());
     twin.begin();
     twin.check_same(text);
