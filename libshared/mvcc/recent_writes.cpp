@@ -30,6 +30,21 @@ std::optional<Bytes> RecentWrites::newer_in(const env::KeySpan& span, Timestamp 
   return key == nullptr ? std::nullopt : std::optional{*key};
 }
 
+std::vector<Bytes> RecentWrites::all_newer_in(const env::KeySpan& span, Timestamp ts) {
+  DDB_ASSERT(knows_since(ts));
+  std::vector<Bytes> keys;
+  for (Generation* generation : {&before_, &now_}) {
+    if (generation->highest <= ts) continue;
+    sort(*generation);
+    for (auto at = generation->newest.lower_bound(span.start); at != generation->newest.end() && contains(span, at->first); ++at) {
+      if (at->second > ts) keys.push_back(at->first);
+    }
+  }
+  std::ranges::sort(keys);
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  return keys;
+}
+
 void RecentWrites::sort(Generation& generation) {
   for (auto& [key, ts] : std::exchange(generation.unsorted, {})) {
     Timestamp& newest = generation.newest[std::move(key)];

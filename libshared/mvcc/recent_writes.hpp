@@ -28,6 +28,8 @@ class RecentWrites {
 
   /// A key of the span with a version newer than `ts`; nullopt: there is none. Only where knows_since(ts).
   std::optional<Bytes> newer_in(const env::KeySpan& span, Timestamp ts);
+  /// All such keys, ascending (J4).
+  std::vector<Bytes> all_newer_in(const env::KeySpan& span, Timestamp ts);
 
  private:
   struct Generation {

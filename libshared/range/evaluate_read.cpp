@@ -7,6 +7,8 @@
 #include "base/rule.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
+#include "proto/changes.hpp"
+#include "range/changes.hpp"
 
 namespace ddb::range {
 
@@ -52,13 +54,13 @@ env::KeySpan covered(const env::KeySpan& span, bool reverse, const std::optional
   return reverse ? env::KeySpan{rest->end, span.end} : env::KeySpan{span.start, rest->start};
 }
 
-Result<void> read_page(mvcc::Reader& reader, const proto::ReadRequest& request, const ReadLimits& limits,
-                       codec::Selector* selector, mvcc::TimestampCache* floor, proto::ReadReply& reply) {
-  const bool selects = selector != nullptr;
-  const mvcc::ScanBounds bounds{.rows_max = std::min(request.rows_max, limits.rows_max),
-                                .bytes_max = std::min(request.bytes_max, limits.bytes_max),
-                                .versions_max = selects ? std::min(limits.versions_max, limits.selected_max) : limits.versions_max};
-  auto page = reader.scan(*request.scan, request.reverse, request.read_ts, bounds, selector);
+mvcc::ScanBounds bounds_of(const proto::ReadRequest& request, const ReadLimits& limits) {
+  return {.rows_max = std::min(request.rows_max, limits.rows_max),
+          .bytes_max = std::min(request.bytes_max, limits.bytes_max),
+          .versions_max = request.select.empty() ? limits.versions_max : std::min(limits.versions_max, limits.selected_max)};
+}
+
+Result<void> take_page(Result<mvcc::Page> page, const proto::ReadRequest& request, mvcc::TimestampCache* floor, proto::ReadReply& reply) {
   if (!page) return std::unexpected(page.error());
   // Gaps included.
   if (floor != nullptr && DDB_KEEPS("R3")) floor->raise(covered(*request.scan, request.reverse, page->rest), request.read_ts);
@@ -108,26 +110,42 @@ Result<bool> changed_since(mvcc::Reader& reader, const proto::ReadRequest& reque
 }
 
 std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record) {
-  if (request.read_ts >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
+  const auto changes = proto::changes_wanted(request.select);
+  const Timestamp oldest = changes ? std::min(changes->since, request.read_ts) : request.read_ts;  // J5
+  if (oldest >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
   return Error{Code::too_old, "the versions of that time are no longer kept",
                fmt::format("read at {} or later", record.threshold.value), {}};
 }
 
-/// `floor`: null where it is closed.
-proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                          mvcc::TimestampCache* floor, mvcc::Passed* passed) {
-  proto::ReadReply reply;
+Result<void> read_rows(env::State& state, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache* floor,
+                       mvcc::Passed* passed, proto::ReadReply& reply) {
   mvcc::Reader reader{state, request.select.empty() ? nullptr : passed};
   auto opened = selector_of(request);
-  if (!opened) return opened.error();
+  if (!opened) return std::unexpected(opened.error());
   codec::Selector* const selector = *opened ? &**opened : nullptr;
   if (floor != nullptr && DDB_KEEPS("R3")) {
     for (const Bytes& key : request.keys) floor->raise(key, request.read_ts);
   }
-  if (auto done = read_keys(reader, request, limits, selector, reply); !done) return done.error();
-  if (request.scan) {
-    if (auto done = read_page(reader, request, limits, selector, floor, reply); !done) return done.error();
-  }
+  if (auto done = read_keys(reader, request, limits, selector, reply); !done) return done;
+  if (!request.scan) return {};
+  return take_page(reader.scan(*request.scan, request.reverse, request.read_ts, bounds_of(request, limits), selector), request, floor, reply);
+}
+
+/// J1.
+Result<void> read_changes(env::State& state, const proto::ReadRequest& request, Timestamp since, const ReadLimits& limits,
+                          mvcc::TimestampCache* floor, mvcc::RecentWrites* recent, proto::ReadReply& reply) {
+  if (!request.scan || request.reverse || !request.keys.empty()) return fail(Code::usage, "changes are read by an ascending scan");
+  return take_page(scan_changes(state, recent, *request.scan, since, request.read_ts, bounds_of(request, limits)), request, floor, reply);
+}
+
+/// `floor`: null where it is closed.
+proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
+                          mvcc::TimestampCache* floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
+  proto::ReadReply reply;
+  const auto changes = proto::changes_wanted(request.select);
+  const auto done = changes ? read_changes(state, request, changes->since, limits, floor, recent, reply)
+                            : read_rows(state, request, limits, floor, passed, reply);
+  if (!done) return done.error();
   if (record.locks == 0 || !DDB_KEEPS("R2")) return reply;
   auto locked = locked_below(state, request, reply.rest);
   if (!locked) return locked.error();
@@ -163,10 +181,10 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 }  // namespace
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed) {
+                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
   if (auto error = too_old(request, record)) return *std::move(error);
-  proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed);
+  proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if (!reads_newest(request) || read == nullptr) return reply;
@@ -178,9 +196,9 @@ Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, cons
 }
 
 proto::RangeReply evaluate_closed_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record,
-                                       const ReadLimits& limits, mvcc::Passed* passed) {
+                                       const ReadLimits& limits, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
   if (auto error = too_old(request, record)) return *std::move(error);
-  return read_at(state, request, record, limits, nullptr, passed);
+  return read_at(state, request, record, limits, nullptr, passed, recent);
 }
 
 }  // namespace ddb::range

@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "base/rule.hpp"
 #include "env/span.hpp"
+#include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
@@ -175,6 +176,7 @@ void Coordinator::send_read(ReadId id) {
     read.request.session = options_.session;
   }
   read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key)) && !locks && read_ts_;  // it has passed, or E1
+  if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
   read.call = calls_.call(read.key, read.request, [this, id](Answer answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
