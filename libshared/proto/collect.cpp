@@ -15,6 +15,8 @@ namespace {
 constexpr const char* allowed_key = "collect/allowed";
 constexpr const char* guard_key = "collect/guard";
 constexpr BytesView reader_prefix = "collect/reader/";
+constexpr BytesView keep_prefix = "collect/keep/";
+constexpr uint64_t hold_idle_ms = 60'000;  // a process that runs renews its hold more often
 constexpr uint64_t age_seconds_max = 100 * 366 * 86'400ULL;
 
 std::optional<uint64_t> parse(BytesView text) {
@@ -48,6 +50,16 @@ void read_dropped(const env::MetaEntry& entry, CollectState& state) {
   if (auto what = codec::decode<env::Dropped>(entry.value)) state.dropped.push_back({entry.key, entry.mod_revision, std::move(*what)});
 }
 
+/// One that cannot be read has ended.
+Hold read_hold(const env::MetaEntry& entry) {
+  const BytesView text = entry.value;
+  const size_t space = std::min(text.find(' '), text.size());
+  return {.name = entry.key.substr(keep_prefix.size()),
+          .seen = entry.mod_revision,
+          .renewed = {parse(text.substr(0, space)).value_or(0)},
+          .until = {parse(text.substr(std::min(space + 1, text.size()))).value_or(0)}};
+}
+
 /// What `b` leaves of `spans`.
 std::vector<env::KeySpan> subtract(const std::vector<env::KeySpan>& spans, const env::KeySpan& b) {
   std::vector<env::KeySpan> left;
@@ -76,6 +88,7 @@ Result<CollectState> read_collect_state(const env::MetaRange& range) {
   for (const auto& entry : range.entries) {
     const bool known = entry.key == allowed_key || entry.key == guard_key || entry.key.starts_with(reader_prefix);
     if (entry.key.starts_with(env::dropped_prefix)) read_dropped(entry, state);
+    if (entry.key.starts_with(keep_prefix)) state.holds.push_back(read_hold(entry));
     if (!known) continue;  // or a newer program's
     if (auto read = read_timestamp(entry, state); !read) return std::unexpected(read.error());
   }
@@ -98,6 +111,37 @@ std::optional<MetaTxnRequest> protect_reader(const CollectState& state, Timestam
   if (DDB_KEEPS("H2.allowed")) request.compares = {{allowed_key, state.allowed_seen}};
   request.ops = {put(guard_key, ts), put(Bytes{reader_prefix} + meta_id(lease.value), ts, lease)};
   return request;
+}
+
+std::optional<MetaTxnRequest> place_hold(const CollectState& state, BytesView name, Timestamp ts, Timestamp now, Duration time) {
+  auto request = protect_reader(state, ts, {});
+  if (!request) return std::nullopt;
+  const Timestamp until = Timestamp::of(now.millis() + static_cast<uint64_t>(time / std::chrono::milliseconds{1}), 0);
+  request->ops.back().key = Bytes{reader_prefix}.append(name);
+  request->ops.push_back({.key = Bytes{keep_prefix}.append(name),
+                          .value = std::to_string(now.value) + " " + std::to_string(until.value),
+                          .end = {},
+                          .lease = {}});
+  return request;
+}
+
+MetaTxnRequest release_hold(BytesView name) {
+  MetaTxnRequest request;
+  for (const BytesView prefix : {reader_prefix, keep_prefix})
+    request.ops.push_back({.key = Bytes{prefix}.append(name), .value = std::nullopt, .end = {}, .lease = {}});
+  return request;
+}
+
+std::vector<MetaTxnRequest> end_holds(const CollectState& state, Timestamp now, bool short_of_room) {
+  const auto oldest = std::ranges::min_element(state.holds, {}, &Hold::renewed);
+  std::vector<MetaTxnRequest> requests;
+  for (const Hold& hold : state.holds) {
+    const bool yields = short_of_room && &hold == &*oldest && hold.renewed.millis() + hold_idle_ms < now.millis();
+    if (hold.until > now && !yields) continue;
+    requests.push_back(release_hold(hold.name));
+    requests.back().compares = {{Bytes{keep_prefix} + hold.name, hold.seen}};
+  }
+  return requests;
 }
 
 uint64_t lowest_gateway(const env::MetaRange& gateways, uint64_t otherwise) {

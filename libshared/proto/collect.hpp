@@ -5,6 +5,8 @@
 //   collect/allowed           the highest threshold that a range may have, as text: it only rises
 //   collect/guard             the last timestamp protected: it changes with every protection
 //   collect/reader/<lease>    the lowest timestamp that somebody reads at, as text; under his lease, and gone with it
+//   collect/reader/<name>     the same without a lease, of a backup or a feed that will go on from there: a hold (J5)
+//   collect/keep/<name>       when that hold was renewed, and when it ends: two timestamps, as text
 //   collect/dropped/<key>     env::Dropped: written by the schema change, cleared by the leaders of its ranges
 //
 // Who protects compares `allowed` and changes `guard`; who raises `allowed` compares `guard`. So of two at the same time
@@ -39,6 +41,13 @@ struct DroppedEntry {
   env::Dropped what;
 };
 
+struct Hold {
+  Bytes name;
+  Revision seen;
+  Timestamp renewed;
+  Timestamp until;
+};
+
 /// What stands under collect_prefix, at one revision.
 struct CollectState {
   Timestamp allowed;
@@ -46,6 +55,7 @@ struct CollectState {
   Revision allowed_seen;
   Revision guard_seen;
   std::vector<DroppedEntry> dropped;
+  std::vector<Hold> holds{};
 };
 
 /// bad_data: something there cannot be read; nothing may be collected then, nor protected.
@@ -61,6 +71,13 @@ std::optional<Raise> raise_allowed(const CollectState& state, Timestamp to);
 /// Protects what is read at `ts` and above, under `lease`, in place of what it protected; nullopt: refused, ranges may have
 /// collected above `ts`.
 std::optional<MetaTxnRequest> protect_reader(const CollectState& state, Timestamp ts, LeaseId lease);
+
+/// J5: the same under a name, which is no number, from `now` for so long, whatever becomes of the process.
+std::optional<MetaTxnRequest> place_hold(const CollectState& state, BytesView name, Timestamp ts, Timestamp now, Duration time);
+MetaTxnRequest release_hold(BytesView name);
+/// Releases those whose time is up, unless they are renewed meanwhile. `short_of_room`: and the one that was not renewed for longest, if
+/// that is more than a minute (J6).
+std::vector<MetaTxnRequest> end_holds(const CollectState& state, Timestamp now, bool short_of_room);
 
 /// The lowest schema version that a living gateway is at, `otherwise` where there is none. Zero: one cannot be read.
 uint64_t lowest_gateway(const env::MetaRange& gateways, uint64_t otherwise);

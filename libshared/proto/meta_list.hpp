@@ -59,6 +59,8 @@ inline constexpr std::array meta_list = [] {
   return std::array{
       MetaKey{"activity/", nothing, cluster, left_out, little, ignores},
       MetaKey{"advisory_lock/", nothing, database, left_out, little, ignores},
+      MetaKey{"backup/last", nothing, cluster, left_out, little, ignores},
+      MetaKey{"backup/stream", nothing, cluster, left_out, little, ignores},
       MetaKey{"claim/", nothing, cluster, left_out, little, knows},
       MetaKey{"clients/", nothing, database, left_out, little, ignores},
       MetaKey{"cluster/awaited", nothing, cluster, left_out, vital, ignores},
@@ -71,6 +73,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"collect/allowed", nothing, cluster, left_out, little, knows},
       MetaKey{"collect/dropped/", nothing, database, left_out, little, knows},
       MetaKey{"collect/guard", nothing, cluster, left_out, little, knows},
+      MetaKey{"collect/keep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/reader/", nothing, cluster, left_out, little, knows},
       MetaKey{"config/", nothing, cluster, saved, little, knows},
       MetaKey{"database/", nothing, cluster, saved, vital, ignores},

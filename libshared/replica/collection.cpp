@@ -28,8 +28,9 @@ Timestamp threshold_at(Timestamp now, Duration age) {
 
 }  // namespace
 
-void Collection::tick(Instant now) {
+void Collection::tick(Instant now, bool short_of_room) {
   now_ = now;
+  short_of_room_ = short_of_room;
   if (asking_ || now < next_) return;
   asking_ = true;
   calls_.call(proto::MetaRangeRequest{proto::config_collect_age, {}},
@@ -72,7 +73,7 @@ void Collection::read_gateways(const proto::CollectState& state, const Result<pr
 
 /// A fresh timestamp is above all that was read or written before the gateways were seen where they are.
 void Collection::act(const proto::CollectState& state, uint64_t lowest_gateway) {
-  if (!wanted_() && lowest_gateway == 0 && cleared_.empty()) return;
+  if (!wanted_() && lowest_gateway == 0 && cleared_.empty() && state.holds.empty()) return;
   asking_ = true;
   timestamps_.want([this, state, lowest_gateway](Timestamp now) { write(state, lowest_gateway, now); });
 }
@@ -86,6 +87,7 @@ void Collection::write(const proto::CollectState& state, uint64_t lowest_gateway
     }
   }
   cleared_.clear();
+  for (auto& release : proto::end_holds(state, now, short_of_room_)) calls_.call(std::move(release), [](const Result<proto::OracleReply>&) {});
   auto raise = wanted_() ? proto::raise_allowed(state, threshold_at(now, age_)) : std::nullopt;
   if (!raise) return;
   asking_ = true;

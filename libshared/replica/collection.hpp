@@ -22,8 +22,9 @@ class Collection {
   /// H3: nothing is left there; said to the others at the next look.
   void cleared(const env::KeySpan& span) { cleared_.push_back(span); }
 
-  /// Looks at the metadata every tenth of the age, or every ten seconds, and does there what is to be done.
-  void tick(Instant now);
+  /// Looks at the metadata every tenth of the age, or every ten seconds, and does there what is to be done. `short_of_room`:
+  /// the store's disk has reached its first mark (J6).
+  void tick(Instant now, bool short_of_room = false);
   Instant due() const { return asking_ ? Instant::max() : next_; }
 
  private:
@@ -42,6 +43,7 @@ class Collection {
   Allowance allowance_;
   std::vector<env::KeySpan> cleared_;
   bool asking_ = false;
+  bool short_of_room_ = false;
   Instant now_{};
   Instant next_{};
 };

@@ -245,3 +245,42 @@ TEST_CASE("F3: what cannot be read protects everything") {
   store.look();
   CHECK(store.threshold() > Timestamp{});
 }
+
+TEST_CASE("J5: a hold protects without a lease, until its time is up") {
+  Oracle oracle;
+  AskingStore store{oracle};
+  const Timestamp held{oracle.now};
+  REQUIRE(oracle.run(*proto::place_hold(oracle.state(), "feed", held, held, minutes{30})).succeeded);
+  for (int looks = 0; looks < 29; ++looks) store.look();
+  CHECK(store.threshold() == held);
+  const auto seen = oracle.state();
+  REQUIRE(oracle.run(*proto::place_hold(seen, "feed", held, Timestamp{oracle.now}, minutes{2})).succeeded);
+  CHECK_FALSE(oracle.run(proto::end_holds(seen, Timestamp{UINT64_MAX}, false).at(0)).succeeded);  // it was renewed meanwhile
+  for (int looks = 0; looks < 4; ++looks) store.look();
+  CHECK(oracle.state().holds.empty());
+  CHECK(store.threshold() > held);
+  CHECK_FALSE(proto::place_hold(oracle.state(), "feed", held, Timestamp{oracle.now}, minutes{30}));
+}
+
+TEST_CASE("J6: a store that is short of room ends the holds that nobody renews, oldest first") {
+  Oracle oracle;
+  AskingStore store{oracle};
+  const Timestamp held{oracle.now};
+  const auto place = [&](const char* name) {
+    REQUIRE(oracle.run(*proto::place_hold(oracle.state(), name, held, Timestamp{oracle.now}, minutes{600})).succeeded);
+  };
+  place("oldest");
+  store.look();
+  place("older");
+  for (const size_t left : {2, 1, 1}) {
+    store.look();
+    place("alive");
+    store.clock += minutes{1};
+    oracle.now += 30 * second;
+    store.collection.tick(store.clock, true);
+    while (store.step()) ++store.questions;
+    CHECK(oracle.state().holds.size() == left);
+    CHECK(oracle.state().holds.front().name == "alive");
+    CHECK_FALSE(oracle.rows.contains("collect/reader/oldest"));
+  }
+}
