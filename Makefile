@@ -37,7 +37,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/row sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell sqlite pg/wire pg/type pg/translate pg/catalog pg/function pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/row sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell backup sqlite pg/wire pg/type pg/translate pg/catalog pg/function pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -63,6 +63,7 @@ needs_cli    := $(needs_net) cli
 needs_bench  := $(needs_check) bench
 needs_gateway := $(needs_client) sql cli gateway
 needs_shell  := $(needs_gateway) shell
+needs_backup := $(needs_shell) $(needs_range) $(needs_lmdb) oracle server backup
 needs_sqlite := $(needs_shell) sqlite
 needs_pg     := $(needs_gateway) pg
 

@@ -1,0 +1,249 @@
+#include "backup/archive.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "backup/times.hpp"
+#include "sql/row/nameless_file.hpp"
+#include "wal/posix_fs.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr int listings_max = 8;  // times that files may be merged under a reader
+
+SegmentReader reader_of(File& file) {
+  return SegmentReader{[&file](size_t bytes) { return file.read(bytes); }, file.name()};
+}
+
+std::unexpected<Error> missing_between(const std::string& where, Timestamp from, Timestamp to) {
+  return fail(Code::bad_data, fmt::format("{} lacks the changes from {} to {}", where, shown(from), shown(to)),
+              "add the missing backup, or restore to a moment outside of that time");
+}
+
+std::unexpected<Error> foreign(const std::string& name) {
+  return fail(Code::bad_data, name + " is of another cluster than the backup before it", "keep each cluster's backups apart");
+}
+
+/// Segments as they follow each other.
+class Chain {
+ public:
+  /// `until`: zero: there is no end. Without a visitor's functions it only checks.
+  Chain(Timestamp until, Visitor visitor) : until_{until}, visitor_{std::move(visitor)} {}
+
+  Timestamp position() const { return last_.to; }
+  uint64_t cluster() const { return last_.cluster; }
+  bool has_arrived() const { return until_ && position() >= until_; }
+  /// One for each segment, unless it visits them.
+  Parts& seen() { return seen_; }
+
+  /// `named`: what the file's name says; nullptr: it is a stream.
+  Result<void> read(File& file, const Part* named) {
+    SegmentReader reader = reader_of(file);
+    Timestamp end;
+    while (!has_arrived()) {
+      const uint64_t offset = reader.bytes();
+      auto next = reader.next_segment();
+      if (!next) return std::unexpected(next.error());
+      if (!*next) return named == nullptr || end == named->to ? Result<void>{} : not_as_named(file);
+      Head& head = **next;
+      if (named != nullptr && ((!end && head.from != named->from) || head.to > named->to)) return not_as_named(file);
+      end = head.to;
+      if (auto fits = check(head, file.name(), offset); !fits) return fits;
+      const Part part{head.from ? Kind::incr : Kind::full, head.from, head.to};
+      if (auto taken = take(head, reader); !taken) return taken;
+      if (!visitor_.head) seen_.emplace_back(part).bytes = reader.bytes() - offset;
+    }
+    return {};
+  }
+
+ private:
+  static std::unexpected<Error> not_as_named(const File& file) {
+    return fail(Code::bad_data, file.name() + " does not hold the time that its name says: it is cut off, or is another file",
+                "use another copy of it, or an earlier backup");
+  }
+
+  Result<void> check(const Head& head, const std::string& name, uint64_t offset) const {
+    if (!position()) {
+      if (!head.from || !visitor_.head) return {};
+      return fail(Code::bad_data, name + " begins with an incremental backup",
+                  "put the full backup and the increments after it first");
+    }
+    if (head.cluster != last_.cluster) return foreign(name);
+    if (!head.from)
+      return fail(Code::bad_data, fmt::format("{} has a second full backup, at byte {}", name, offset), "begin with that one");
+    if (head.from > position()) return missing_between(name, position(), head.from);
+    if (head.to > position() && head.recovered != last_.recovered)  // J10
+      return fail(Code::bad_data, name + " does not follow the backup before it: ranges were recovered in between",
+                  "begin with a later full backup");
+    return {};
+  }
+
+  Result<void> take(Head& head, SegmentReader& reader) {
+    const bool wanted = head.to > position() && visitor_.head;
+    if (head.to > position()) last_ = {.cluster = head.cluster, .to = head.to, .recovered = head.recovered};
+    if (auto taken = wanted ? visitor_.head(head) : Result<void>{}; !taken) return taken;
+    for (;;) {
+      auto records = reader.next_records();
+      if (!records) return std::unexpected(records.error());
+      if (records->empty()) return {};
+      if (auto taken = wanted && visitor_.records ? visitor_.records(*records) : Result<void>{}; !taken) return taken;
+    }
+  }
+
+  const Timestamp until_;
+  const Visitor visitor_;
+  Head last_;
+  Parts seen_;
+};
+
+Result<void> read_part(const std::string& directory, const Part& part, Chain& chain) {
+  auto file = File::open(directory + "/" + part.name());
+  if (!file) return std::unexpected(file.error());
+  return chain.read(*file, &part);
+}
+
+std::unexpected<Error> begins_later(const std::string& where, Timestamp first) {
+  return fail(Code::not_found, fmt::format("the first full backup in {} is of {}", where, shown(first)), "name a later moment");
+}
+
+/// People name moments by their millisecond.
+Result<void> check_arrival(const std::string& where, const Chain& chain, Timestamp until) {
+  if (chain.position().millis() >= until.millis()) return {};
+  return fail(Code::not_found, fmt::format("the backups in {} end at {}", where, shown(chain.position())),
+              "name an earlier moment, or none for the last one");
+}
+
+}  // namespace
+
+Result<Archive> Archive::open(const std::string& path) {
+  if (path == "-" && ::isatty(STDIN_FILENO) != 0)
+    return fail(Code::usage, "standard input is a terminal", "pipe a backup into it");
+  if (path == "-") return Archive{"standard input", File{STDIN_FILENO, "standard input"}};
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error)) return Archive{path, std::nullopt};
+  auto file = File::open(path);
+  if (!file) return std::unexpected(file.error());
+  return Archive{path, *std::move(file)};
+}
+
+Result<Parts> Archive::some_parts() const {
+  auto parts = list_parts(path_);
+  if (parts && parts->empty()) return fail(Code::not_found, "there is no backup in " + path_, "ddb-backup full makes one");
+  return parts;
+}
+
+Result<Parts> Archive::list() { return stream_ ? verify() : list_parts(path_); }
+
+Result<Parts> Archive::verify() {
+  if (stream_) {
+    Chain chain{{}, {}};
+    if (auto read = chain.read(*stream_, nullptr); !read) return std::unexpected(read.error());
+    return std::move(chain.seen());
+  }
+  auto parts = some_parts();
+  // What is merged during a listing may be missed under both of its names.
+  if (parts && !orphans(*parts).empty()) parts = some_parts();
+  if (!parts) return parts;
+  uint64_t cluster = 0;
+  for (const Part& part : *parts) {
+    Chain chain{{}, {}};
+    const auto read = read_part(path_, part, chain);
+    if (!read && read.error().code == Code::not_found) continue;  // merged or pruned meanwhile
+    if (!read) return std::unexpected(read.error());
+    if (cluster != 0 && chain.cluster() != cluster) return foreign(path_ + "/" + part.name());
+    cluster = chain.cluster();
+  }
+  const Parts lost = orphans(*parts);
+  if (lost.empty()) return parts;
+  const auto before = std::find_if(parts->rbegin(), parts->rend(), [&](const Part& part) { return part.to < lost.front().from; });
+  if (before != parts->rend()) return missing_between(path_, before->to, lost.front().from);
+  return fail(Code::bad_data, fmt::format("{} lacks the full backup that {} follows", path_, lost.front().name()),
+              "add it, or take a new one");
+}
+
+Result<void> Archive::spool() {
+  if (stream_->is_regular()) return {};
+  const auto descriptor = sql::open_nameless();
+  if (!descriptor) return std::unexpected(descriptor.error());
+  File temporary{*descriptor, "a temporary file"};
+  if (auto copied = stream_->copy_to(temporary); !copied) {
+    copied.error().hint = "set TMPDIR to a directory with room for the backup";
+    return copied;
+  }
+  stream_.emplace(::dup(*descriptor), path_);
+  return {};
+}
+
+Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
+  if (stream_) {
+    if (auto spooled = spool(); !spooled) return spooled;
+    if (auto rewound = stream_->rewind(); !rewound) return rewound;
+    const auto head = [&](Head& next) {
+      return until && !next.from && next.to > until ? begins_later(path_, next.to) : visitor.head(next);
+    };
+    Chain chain{until, {head, visitor.records}};
+    if (auto read = chain.read(*stream_, nullptr); !read) return read;
+    return check_arrival(path_, chain, until);
+  }
+  auto parts = some_parts();
+  if (!parts) return std::unexpected(parts.error());
+  if (!until) until = parts->back().to;
+  const Part* const base = full_before(*parts, until);
+  if (base == nullptr) {
+    const auto first = std::ranges::find(*parts, Kind::full, &Part::kind);
+    if (first != parts->end()) return begins_later(path_, first->to);
+    return fail(Code::bad_data, path_ + " has incremental backups only", "add the full backup that they follow");
+  }
+  Chain chain{until, visitor};
+  if (auto read = read_part(path_, *base, chain); !read) return read;
+  for (int listings = 0; !chain.has_arrived();) {
+    if (const Part* const next = part_after(*parts, chain.position())) {
+      auto read = read_part(path_, *next, chain);
+      if (read) {
+        listings = 0;
+        continue;
+      }
+      if (read.error().code != Code::not_found) return read;
+    }
+    if (++listings > listings_max) break;
+    parts = some_parts();
+    if (!parts) return std::unexpected(parts.error());
+  }
+  const auto later = std::ranges::find_if(*parts, [&](const Part& part) { return part.to > chain.position(); });
+  if (chain.position().millis() >= until.millis() || later == parts->end()) return check_arrival(path_, chain, until);
+  return missing_between(path_, chain.position(), later->from ? later->from : later->to);
+}
+
+Result<Parts> Archive::prune(Duration keep) {
+  if (stream_) return fail(Code::usage, path_ + " is not a directory");
+  const auto parts = list_parts(path_);
+  if (!parts) return parts;
+  Parts old = outdated(*parts, keep);
+  if (old.empty()) return old;
+  Chain chain{{}, {}};
+  if (auto read = read_part(path_, *full_before(*parts, earlier(parts->back().to, keep)), chain); !read) {
+    read.error().hint = "nothing was removed: take a new full backup, or remove that file";
+    return std::unexpected(read.error());
+  }
+  for (const Part& part : old) {
+    const auto removed = wal::posix_files().remove(path_ + "/" + part.name());
+    if (!removed && removed.error().code != Code::not_found) return std::unexpected(removed.error());
+  }
+  std::ranges::reverse(old);
+  return old;
+}
+
+Result<Head> read_head(const std::string& path) {
+  auto file = File::open(path);
+  if (!file) return std::unexpected(file.error());
+  auto head = reader_of(*file).next_segment();
+  if (!head) return std::unexpected(head.error());
+  return **std::move(head);
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,50 @@
+// Backups as they are read: a directory, or a stream of a full backup and the increments after it.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "backup/directory.hpp"
+#include "backup/file.hpp"
+#include "backup/format.hpp"
+
+namespace ddb::backup {
+
+struct Visitor {
+  std::function<Result<void>(Head& head)> head;                       // a segment begins
+  std::function<Result<void>(std::vector<Record>& records)> records;  // of that segment
+};
+
+/// Errors of all calls: bad_data names the file and what is wrong with it; not_found; io.
+class Archive {
+ public:
+  /// A directory, a file, or "-" for standard input.
+  static Result<Archive> open(const std::string& path);
+
+  /// The files of a directory, by their names. A stream is read and checked.
+  Result<Parts> list();
+  /// Reads all of it, and checks that every increment follows a full backup of the same cluster. A stream may begin with an increment.
+  Result<Parts> verify();
+  /// J12: a full backup and the segments that lead from it to `until`, or beyond, without a gap; zero: to the end. May be called again:
+  /// a pipe is copied to a temporary file for that.
+  Result<void> walk(Timestamp until, const Visitor& visitor);
+  /// Removes the files that outdated() names, once the full backup that replaces them is checked.
+  Result<Parts> prune(Duration keep);
+
+ private:
+  Archive(std::string path, std::optional<File> stream) : path_{std::move(path)}, stream_{std::move(stream)} {}
+
+  Result<Parts> some_parts() const;
+  Result<void> spool();
+
+  std::string path_;
+  std::optional<File> stream_;
+};
+
+/// Of the file's first segment.
+Result<Head> read_head(const std::string& path);
+
+}  // namespace ddb::backup

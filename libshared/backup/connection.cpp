@@ -1,0 +1,65 @@
+#include "backup/connection.hpp"
+
+#include <optional>
+#include <thread>
+#include <utility>
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr size_t job_stack_bytes = 8 << 20;  // SQLite runs on it
+constexpr int failures_max = 6;              // each after the timeout of a request
+constexpr Duration pause_after_failure = std::chrono::milliseconds{250};
+
+bool may_pass(Code code) {
+  return code == Code::unavailable || code == Code::try_again || code == Code::conflict || code == Code::busy ||
+         code == Code::unknown_outcome || code == Code::wrong_range || code == Code::not_leader;
+}
+
+}  // namespace
+
+Connection::Connection(net::Loop& loop, const client::ClusterOptions& options)
+    : client_{loop, options}, fibers_{loop, job_stack_bytes}, kv_{client_, fibers_}, meta_{client_.oracle(), fibers_} {}
+
+Result<void> Connection::run(const std::function<Result<void>()>& job) {
+  std::optional<Result<void>> done;
+  fibers_.spawn([&] {
+    const auto now = kv_.now();
+    done = now ? job() : std::unexpected(now.error());
+  });
+  client_.loop().run_until([&] { return done.has_value() && fibers_.count() == 0; });
+  return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+}
+
+void Connection::note(const std::string& line) const {
+  if (client_.options().warning) client_.options().warning(line);
+}
+
+void Connection::sleep(Duration time) {
+  const auto parking = std::make_shared<client::Scheduler::Parking>();
+  net::Timer timer{client_.loop()};
+  timer.after(time, [parking] { parking->wake(); });
+  fibers_.park(parking);
+}
+
+Result<void> Connection::aside(const std::function<Result<void>()>& blocking) {
+  const auto parking = std::make_shared<client::Scheduler::Parking>();
+  Result<void> done;
+  std::thread thread{[&] {
+    done = blocking();
+    client_.loop().post([parking] { parking->wake(); });
+  }};
+  fibers_.park(parking);
+  thread.join();
+  return done;
+}
+
+bool Connection::pause_after(const Error& error, int failures) {
+  if (!may_pass(error.code) || client_.loop().stopped() || (!patient_ && failures >= failures_max)) return false;
+  if (failures == 2) note("still trying: " + error.message);
+  sleep(pause_after_failure);
+  return true;
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,55 @@
+// A cluster, for a program that does one long job there.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "client/fiber.hpp"
+#include "client/kv_client.hpp"
+
+namespace ddb::backup {
+
+/// Belongs to one loop and its thread. All but run() and note() is for the job, which is a fiber.
+class Connection {
+ public:
+  Connection(net::Loop& loop, const client::ClusterOptions& options);
+
+  /// Runs the loop until the job is done. unavailable: no oracle answers, and the job has not begun.
+  Result<void> run(const std::function<Result<void>()>& job);
+
+  env::Kv& kv() { return kv_; }
+  env::Meta& meta() { return meta_; }
+  uint64_t cluster() { return client_.oracle().identity().cluster; }
+
+  /// Tells the user what is no error.
+  void note(const std::string& line) const;
+  void sleep(Duration time);
+  void spawn(std::function<void()> body) { fibers_.spawn(std::move(body)); }
+  /// Runs what may block for long, as a write to a pipe, on a thread: meanwhile the loop renews leases.
+  Result<void> aside(const std::function<Result<void>()>& blocking);
+  /// As long as the result lives, and the process, no version that is visible at `ts` or later is removed (H2).
+  Result<std::unique_ptr<env::KvTxn>> pin(Timestamp ts) { return kv_.begin({.read_ts = ts}); }
+
+  /// From now on persist() never gives up: for programs that run until they are stopped.
+  void outwait_trouble() { patient_ = true; }
+  /// Repeats a call that does no harm twice while it fails for a reason that may pass, a few times.
+  template <class Call>
+  auto persist(const Call& call) {
+    for (int failures = 1;; ++failures) {
+      auto result = call();
+      if (result || !pause_after(result.error(), failures)) return result;
+    }
+  }
+
+ private:
+  bool pause_after(const Error& error, int failures);
+
+  client::ClusterClient client_;
+  client::Fibers fibers_;
+  client::KvClient kv_;
+  client::MetaClient meta_;
+  bool patient_ = false;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,330 @@
+#include "backup/feed.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "backup/consumer.hpp"
+#include "backup/cursor.hpp"
+#include "backup/moment.hpp"
+#include "backup/scan.hpp"
+#include "backup/times.hpp"
+#include "codec/archive.hpp"
+#include "codec/key.hpp"
+#include "proto/collect.hpp"
+#include "proto/held_ids.hpp"
+#include "sql/catalog/schema_store.hpp"
+#include "sql/catalog/sides.hpp"
+#include "sql/row/row_decoder.hpp"
+#include "sql/row/sorter.hpp"
+#include "sql/row/spans.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr Duration idle_save_interval = std::chrono::seconds{2};
+constexpr const char* anew_hint = "begin anew with --snapshot, and without the old cursor";
+
+/// A change on its way through the sorter.
+struct SortedChange {
+  uint64_t table = 0;
+  Timestamp ts;
+  Bytes key;
+  std::optional<Bytes> before;
+  std::optional<Bytes> after;
+
+  static constexpr auto fields() {
+    return FieldList<&SortedChange::table, &SortedChange::ts, &SortedChange::key, &SortedChange::before, &SortedChange::after>{};
+  }
+};
+
+/// J7: by time. Deletions come first within one, because a row whose key has changed is another row with the same rowid.
+Bytes order_of(const Change& change) {
+  Bytes order;
+  codec::append_key_part(order, static_cast<int64_t>(change.ts.value));
+  return order + (change.after ? '\1' : '\0') + change.key;
+}
+
+/// What has happened in (from, to], told once all changes are read.
+class Batch {
+ public:
+  Batch(Connection& connection, Lines& lines, Consumer& consumer, const Cursor& from, const Cursor& to)
+      : connection_{connection}, lines_{lines}, consumer_{consumer}, from_{from}, to_{to} {
+    const bool same = from.followed == to.followed;
+    for (const sql::Table& table : to.followed.tables) {
+      const sql::Table* const was = from.followed.find(table.id);
+      const bool anew = !same && (was == nullptr || !lines.keeps_rows(*was, table));
+      if (anew) anew_.push_back(&table);
+      if (!anew || lines.tells_history()) sources_.try_emplace(table.id, table, anew);
+    }
+    for (const sql::Table& table : from.followed.tables) {
+      const sql::Table* const is = to.followed.find(table.id);
+      if (is == nullptr || is->name != table.name) dropped_.push_back(&table);
+      if (is == nullptr && lines.tells_history()) sources_.try_emplace(table.id, table, false);
+    }
+  }
+
+  /// `all`: the keys of all tables, where one request to a range is to do for all of them; nullopt: a request for each.
+  Result<void> read(const std::optional<env::KeySpan>& all) {
+    if (from_.at >= to_.at || sources_.empty()) return {};
+    const auto sort = [&](const Change& change) -> Result<void> {
+      BytesView rest = change.key;
+      uint64_t table = 0, part = 0;
+      const auto source = codec::take_key_prefix(rest, table, part) ? sources_.find(table) : sources_.end();
+      if (source == sources_.end() || source->second.table.rows != part) return {};  // J2
+      has_changes_ = true;
+      return (source->second.anew ? of_new_tables_ : changes_)
+          .add(order_of(change), codec::encode(SortedChange{table, change.ts, change.key, change.before, change.after}));
+    };
+    if (all) return scan_changes(connection_, *all, from_.at, to_.at, sort);
+    for (const auto& [id, source] : sources_) {
+      if (auto done = scan_changes(connection_, sql::span_of_prefix(sql::row_prefix(source.table)), from_.at, to_.at, sort);
+          !done)
+        return done;
+    }
+    return {};
+  }
+
+  bool empty() const { return !has_changes_ && from_.followed == to_.followed; }
+
+  Result<void> tell() {
+    auto done = consumer_.write(lines_.begin(from_.followed, to_.followed));
+    if (done) done = tell_changes(changes_, {});
+    for (auto table = dropped_.begin(); done && table != dropped_.end(); ++table)
+      done = consumer_.write(lines_.drop(**table, to_.at));
+    for (auto table = anew_.begin(); done && table != anew_.end(); ++table) done = tell_rows(**table);
+    if (done) done = tell_changes(of_new_tables_, to_.at);
+    if (done) done = consumer_.write(lines_.end(from_.followed, to_.followed));
+    return done ? consumer_.end_batch(lines_.resolved(to_.at)) : done;
+  }
+
+ private:
+  struct Source {
+    Source(const sql::Table& the_table, bool is_anew) : table{the_table}, decoder{table}, anew{is_anew} {}
+
+    const sql::Table& table;
+    sql::RowDecoder decoder;
+    bool anew;
+  };
+
+  /// `position` zero: that of each commit.
+  Result<void> tell_changes(sql::Sorter& sorter, Timestamp position) {
+    for (;;) {
+      const auto pair = sorter.next();
+      if (!pair) return std::unexpected(pair.error());
+      if (!*pair) return {};
+      const auto sorted = codec::decode<SortedChange>((*pair)->value);
+      if (!sorted) return std::unexpected(sorted.error());
+      Source& source = sources_.at(sorted->table);
+      RowChange change{source.table, position ? position : sorted->ts, sorted->ts, {}, {}};
+      for (const auto& [value, row] : {std::pair{&sorted->before, &change.before}, std::pair{&sorted->after, &change.after}}) {
+        if (!*value) continue;
+        auto decoded = source.decoder.decode(sorted->key, **value);
+        if (!decoded) return std::unexpected(decoded.error());
+        *row = *std::move(decoded);
+      }
+      if (auto written = consumer_.write(lines_.change(change)); !written) return written;
+    }
+  }
+
+  /// J9: a transaction stores the rows of its own tables before anybody knows of these, so a new table may have rows at `from`.
+  Result<void> tell_rows(const sql::Table& table) {
+    if (auto written = consumer_.write(lines_.reset(table, to_.at)); !written) return written;
+    sql::RowDecoder decoder{table};
+    const Timestamp at = lines_.tells_history() ? from_.at : to_.at;
+    return scan_keys(connection_, sql::span_of_prefix(sql::row_prefix(table)), at, [&](const env::KeyValue& pair) {
+      const auto row = decoder.decode(pair.key, pair.value);
+      return row ? consumer_.write(lines_.copy(table, to_.at, *row)) : std::unexpected(row.error());
+    });
+  }
+
+  Connection& connection_;
+  Lines& lines_;
+  Consumer& consumer_;
+  const Cursor& from_;
+  const Cursor& to_;
+  std::map<uint64_t, Source> sources_;  // the tables whose changes are told, by id
+  std::vector<const sql::Table*> dropped_;
+  std::vector<const sql::Table*> anew_;
+  sql::Sorter changes_;
+  sql::Sorter of_new_tables_;  // told after their rows
+  bool has_changes_ = false;
+};
+
+class Feed {
+ public:
+  Feed(Connection& connection, const FeedOptions& options)
+      : connection_{connection},
+        options_{options},
+        lines_{options.sql ? sql_lines() : json_lines()},
+        consumer_{connection, options.command, !options.cursor.empty()},
+        hold_{Hold::of_path(connection, options.cursor)} {}
+
+  Result<void> run() {
+    auto done = start();
+    if (!options_.once) connection_.outwait_trouble();
+    while (done) {
+      const Instant due = net::Loop::now() + options_.every;
+      done = step();
+      if (!done || options_.once) break;
+      connection_.sleep(due - net::Loop::now());
+      done = look();
+    }
+    return !done && done.error().code == Code::too_old ? gone() : done;
+  }
+
+ private:
+  bool is_wanted(const std::string& name) const {
+    return options_.tables.empty() ||
+           std::ranges::any_of(options_.tables, [&](const std::string& one) { return sql::same_name(one, name); });
+  }
+
+  /// While a migration is open, the schema before it as long as that can be read.
+  Result<void> load_schema(uint64_t version) {
+    if (schema_version_ == version) return {};
+    const auto stored = sql::SchemaStore{MetaOfDatabase{connection_.meta(), next_.database}.get()}.load();
+    if (!stored) return std::unexpected(stored.error());
+    const sql::Schema schema = sql::can_read(stored->schema, sql::Side::before) ? stored->schema : sql::migrated(stored->schema);
+    next_.followed = {};
+    for (const auto& [id, table] : schema.tables) {
+      if (!is_wanted(table.name)) continue;
+      if (auto can = lines_->check(table); !can) return can;
+      next_.followed.tables.push_back(table);
+    }
+    for (const auto& [id, view] : schema.views) {
+      if (options_.sql && options_.tables.empty()) next_.followed.views.push_back(view);
+    }
+    schema_version_ = stored->schema.version;
+    return {};
+  }
+
+  /// Chooses where the next batch ends.
+  Result<void> look() {
+    auto moment =
+        take_moment(connection_, next_.database, [&](const SchemaVersions& all) { return load_schema(all.at(next_.database)); });
+    if (!moment) return std::unexpected(moment.error());
+    next_.at = moment->at;
+    next_.recovered = moment->recovered;
+    next_pin_ = std::move(moment->pin);
+    return {};
+  }
+
+  Result<std::optional<Cursor>> open_cursor() {
+    if (options_.cursor.empty()) return std::nullopt;
+    auto locked = File::lock(options_.cursor + ".lock");
+    if (!locked && locked.error().code == Code::busy)
+      return fail(Code::busy, "another ddb-changes uses " + options_.cursor, "give each its own cursor");
+    if (!locked) return std::unexpected(locked.error());
+    lock_.emplace(*std::move(locked));
+    auto cursor = read_cursor(options_.cursor);
+    if (!cursor || !*cursor) return cursor;
+    const char* const other = (*cursor)->cluster != next_.cluster     ? "cluster"
+                              : (*cursor)->database != next_.database ? "database"
+                              : (*cursor)->sql != next_.sql           ? "format"
+                                                                      : nullptr;
+    if (other == nullptr) return cursor;
+    return fail(Code::refused, fmt::format("{} is the cursor of a feed of another {}", options_.cursor, other),
+                "name another file");
+  }
+
+  Result<void> start() {
+    const auto database = database_number(connection_.meta(), options_.database);
+    if (!database) return std::unexpected(database.error());
+    next_ = {.cluster = connection_.cluster(), .database = *database, .sql = options_.sql};
+    auto cursor = open_cursor();
+    if (!cursor) return std::unexpected(cursor.error());
+    if (auto looked = look(); !looked) return looked;
+    if (*cursor) {
+      position_ = **std::move(cursor);
+      // Tables that the command line no longer names were not dropped.
+      std::erase_if(position_.followed.tables, [&](const sql::Table& table) { return !is_wanted(table.name); });
+    } else if (auto begun = begin(); !begun) {
+      return begun;
+    }
+    if (position_.at > next_.at)
+      return fail(Code::usage, fmt::format("{} has yet to come: it is {}", shown(position_.at), shown(next_.at)),
+                  "name a time that has passed");
+    auto pin = connection_.pin(position_.at);
+    if (!pin) return std::unexpected(pin.error());
+    pin_ = *std::move(pin);
+    return save();
+  }
+
+  /// Without a cursor nothing is known of the schema at `from` but what the tables say of their past.
+  Result<void> begin() {
+    for (const std::string& name : options_.tables) {
+      if (std::ranges::none_of(next_.followed.tables, [&](const sql::Table& table) { return sql::same_name(table.name, name); }))
+        return fail(Code::not_found, "no such table: " + name);
+    }
+    position_ = next_;
+    if (options_.from) position_.at = options_.from;
+    if (options_.snapshot) position_.followed = {};
+    std::erase_if(position_.followed.tables,
+                  [&](const sql::Table& table) { return table.readable_since(table.rows) > position_.at; });
+    return {};
+  }
+
+  Result<void> step() {
+    if (position_.recovered != next_.recovered)  // J10
+      return fail(Code::refused,
+                  fmt::format("ranges have lost their quorum since {}, and were recovered: rows that were told may be gone",
+                              shown(position_.at)),
+                  anew_hint);
+    const auto all = span_of_tables(std::max<uint64_t>(next_.database << proto::object_ids_log2, 1),
+                                    (next_.database + 1) << proto::object_ids_log2);
+    Batch batch{connection_, *lines_, consumer_, position_, next_};
+    if (auto read = batch.read(options_.tables.empty() ? std::optional{all} : std::nullopt); !read) return read;
+    const bool told = !batch.empty();
+    if (auto done = told ? batch.tell() : Result<void>{}; !done) return done;
+    if (told) position_.followed = next_.followed;
+    position_.at = next_.at;
+    pin_ = std::move(next_pin_);
+    return told || options_.once || net::Loop::now() >= hold_due_ ? save() : Result<void>{};
+  }
+
+  /// The hold moves after the cursor, and less often.
+  Result<void> save() {
+    if (options_.cursor.empty()) return {};
+    if (auto written = connection_.aside([&] { return write_cursor(options_.cursor, position_); }); !written) return written;
+    if (!options_.once && net::Loop::now() < hold_due_) return {};
+    hold_due_ = net::Loop::now() + idle_save_interval;
+    return hold_.place(position_.at, options_.hold);
+  }
+
+  /// J5: says from when on there is data.
+  std::unexpected<Error> gone() {
+    const auto range = connection_.meta().range(proto::collect_prefix, prefix_end(proto::collect_prefix));
+    const auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
+    const std::string kept = state ? ", only those since " + shown(state->allowed) : "";
+    return fail(Code::too_old, fmt::format("the changes since {} are no longer kept{}", shown(position_.at), kept), anew_hint);
+  }
+
+  Connection& connection_;
+  const FeedOptions& options_;
+  const std::unique_ptr<Lines> lines_;
+  Consumer consumer_;
+  Hold hold_;
+  Instant hold_due_{};
+  std::optional<File> lock_;
+  std::optional<uint64_t> schema_version_;  // of next_.followed
+  Cursor position_;
+  Cursor next_;
+  std::unique_ptr<env::KvTxn> pin_;
+  std::unique_ptr<env::KvTxn> next_pin_;
+};
+
+}  // namespace
+
+const sql::Table* Followed::find(uint64_t table) const {
+  const auto found = std::ranges::lower_bound(tables, table, {}, &sql::Table::id);
+  return found != tables.end() && found->id == table ? &*found : nullptr;
+}
+
+Result<void> feed(Connection& connection, const FeedOptions& options) { return Feed{connection, options}.run(); }
+
+}  // namespace ddb::backup

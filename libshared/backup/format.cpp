@@ -1,0 +1,185 @@
+#include "backup/format.hpp"
+
+#include <fmt/format.h>
+#include <isa-l/igzip_lib.h>
+
+#include <memory>
+
+#include "codec/archive.hpp"
+#include "codec/crc.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr BytesView block_magic = "ddbB";
+constexpr size_t summed_header_bytes = 16;  // what stands before the checksum
+constexpr size_t block_header_bytes = 24;
+constexpr size_t block_bytes_usual = 1 << 20;
+constexpr size_t block_bytes_max = 128 << 20;  // the longest row, or the metadata
+constexpr size_t record_overhead_bytes = 16;
+constexpr const char* damage_hint = "use another copy of it, or an earlier backup";
+
+enum class Packing : uint8_t { none = 0, deflate = 1 };
+
+struct SegmentEnd {
+  uint64_t records = 0;
+
+  static constexpr auto fields() { return FieldList<&SegmentEnd::records>{}; }
+};
+
+void append_little_endian(Bytes& out, uint64_t number, size_t bytes) {
+  for (size_t i = 0; i < bytes; ++i) out += static_cast<char>(number >> (8 * i));
+}
+
+uint64_t little_endian(BytesView bytes) {
+  uint64_t number = 0;
+  for (size_t i = 0; i < bytes.size(); ++i) number |= uint64_t{static_cast<uint8_t>(bytes[i])} << (8 * i);
+  return number;
+}
+
+/// ISA-L does not write to its input, though it does not say so.
+uint8_t* raw(const Bytes& bytes) { return reinterpret_cast<uint8_t*>(const_cast<char*>(bytes.data())); }
+
+/// nullopt: it would be no shorter.
+std::optional<Bytes> deflated(const Bytes& plain) {
+  Bytes out(plain.size(), '\0'), scratch(ISAL_DEF_LVL1_DEFAULT, '\0');
+  const auto stream = std::make_unique<isal_zstream>();
+  isal_deflate_stateless_init(stream.get());
+  stream->level = 1;
+  stream->level_buf = raw(scratch);
+  stream->level_buf_size = static_cast<uint32_t>(scratch.size());
+  stream->end_of_stream = 1;
+  stream->next_in = raw(plain);
+  stream->avail_in = static_cast<uint32_t>(plain.size());
+  stream->next_out = raw(out);
+  stream->avail_out = static_cast<uint32_t>(out.size());
+  if (isal_deflate_stateless(stream.get()) != COMP_OK) return std::nullopt;
+  out.resize(stream->total_out);
+  return out;
+}
+
+std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
+  Bytes out(plain_bytes, '\0');
+  const auto state = std::make_unique<inflate_state>();
+  isal_inflate_init(state.get());
+  state->next_in = raw(stored);
+  state->avail_in = static_cast<uint32_t>(stored.size());
+  state->next_out = raw(out);
+  state->avail_out = static_cast<uint32_t>(out.size());
+  if (isal_inflate_stateless(state.get()) != ISAL_DECOMP_OK || state->avail_out != 0) return std::nullopt;
+  return out;
+}
+
+}  // namespace
+
+Result<void> SegmentWriter::begin(const Head& head) { return put(BlockKind::head, codec::encode(head)); }
+
+Result<void> SegmentWriter::add(Record record) {
+  record_bytes_ += record.key.size() + (record.value ? record.value->size() : 0) + record_overhead_bytes;
+  records_.push_back(std::move(record));
+  ++count_;
+  return record_bytes_ < block_bytes_usual ? Result<void>{} : flush();
+}
+
+Result<void> SegmentWriter::end() {
+  if (auto flushed = flush(); !flushed) return flushed;
+  return put(BlockKind::end, codec::encode(SegmentEnd{count_}));
+}
+
+Result<void> SegmentWriter::flush() {
+  if (records_.empty()) return {};
+  const Bytes plain = codec::encode(records_);
+  records_.clear();
+  record_bytes_ = 0;
+  return put(BlockKind::records, plain);
+}
+
+Result<void> SegmentWriter::put(BlockKind kind, const Bytes& plain) {
+  if (plain.size() > block_bytes_max)
+    return fail(Code::too_long, fmt::format("the metadata has {} bytes, and a backup holds {}", plain.size(), block_bytes_max));
+  const auto packed = deflated(plain);
+  const Bytes& stored = packed ? *packed : plain;
+  Bytes block{block_magic};
+  block += {static_cast<char>(kind), static_cast<char>(packed ? Packing::deflate : Packing::none), '\0', '\0'};
+  append_little_endian(block, stored.size(), 4);
+  append_little_endian(block, plain.size(), 4);
+  checksum_ = codec::crc64(stored, codec::crc64(block, checksum_));
+  append_little_endian(block, checksum_, 8);
+  block += stored;
+  bytes_ += block.size();
+  return sink_(block);
+}
+
+std::unexpected<Error> SegmentReader::damaged(const std::string& what) const {
+  return fail(Code::bad_data, fmt::format("{} is damaged: the block at byte {} {}", name_, block_offset_, what), damage_hint);
+}
+
+std::unexpected<Error> SegmentReader::cut() const {
+  return fail(Code::bad_data, fmt::format("{} is cut off after {} bytes", name_, offset_), damage_hint);
+}
+
+Result<std::optional<SegmentReader::Block>> SegmentReader::next_block() {
+  block_offset_ = offset_;
+  const auto read = source_(block_header_bytes);
+  if (!read) return std::unexpected(read.error());
+  if (read->empty()) return std::nullopt;
+  const BytesView header = *read;
+  offset_ += header.size();
+  if (!block_magic.starts_with(header.substr(0, block_magic.size()))) {
+    if (block_offset_ > 0) return damaged("does not begin as one");
+    return fail(Code::bad_data, name_ + " is not a backup of ddb", "decompress or decrypt it first; ddb-route loads SQL dumps");
+  }
+  if (header.size() < block_header_bytes) return cut();
+  const size_t stored_bytes = little_endian(header.substr(8, 4)), plain_bytes = little_endian(header.substr(12, 4));
+  if (stored_bytes > plain_bytes || plain_bytes > block_bytes_max) return damaged("has an impossible size");
+  auto stored = source_(stored_bytes);
+  if (!stored) return std::unexpected(stored.error());
+  offset_ += stored->size();
+  if (stored->size() < stored_bytes) return cut();
+  checksum_ = codec::crc64(*stored, codec::crc64(header.substr(0, summed_header_bytes), checksum_));
+  if (checksum_ != little_endian(header.substr(summed_header_bytes))) return damaged("has changed, or belongs elsewhere");
+  const auto kind = static_cast<BlockKind>(header[4]);
+  const auto packing = static_cast<Packing>(header[5]);
+  if (packing == Packing::none) return Block{kind, *std::move(stored)};
+  auto plain = packing == Packing::deflate ? inflated(*stored, plain_bytes) : std::nullopt;
+  if (!plain) return damaged("cannot be decompressed");
+  return Block{kind, *std::move(plain)};
+}
+
+Result<std::optional<Head>> SegmentReader::next_segment() {
+  while (in_segment_) {
+    if (const auto passed = next_records(); !passed) return std::unexpected(passed.error());
+  }
+  checksum_ = count_ = 0;
+  const auto block = next_block();
+  if (!block) return std::unexpected(block.error());
+  if (!*block && offset_ == 0) return fail(Code::bad_data, name_ + " is empty", damage_hint);
+  if (!*block) return std::nullopt;
+  auto head = codec::decode<Head>((*block)->plain);
+  if ((*block)->kind != BlockKind::head || !head) return damaged("is not the head of a backup");
+  if (head->format > format_version)
+    return fail(Code::refused, fmt::format("{} has format {}, of a later release", name_, head->format), "upgrade this program");
+  if (head->to <= head->from || (!head->from && !head->definitions)) return damaged("is an impossible head");
+  in_segment_ = true;
+  return *std::move(head);
+}
+
+Result<std::vector<Record>> SegmentReader::next_records() {
+  if (!in_segment_) return {};
+  const auto block = next_block();
+  if (!block) return std::unexpected(block.error());
+  if (!*block) return cut();
+  if ((*block)->kind == BlockKind::end) {
+    const auto end = codec::decode<SegmentEnd>((*block)->plain);
+    if (!end || end->records != count_) return damaged("counts other records than there are");
+    in_segment_ = false;
+    return {};
+  }
+  auto records = codec::decode<std::vector<Record>>((*block)->plain);
+  if ((*block)->kind != BlockKind::records || !records || records->empty()) return damaged("holds no records");
+  count_ += records->size();
+  return records;
+}
+
+}  // namespace ddb::backup

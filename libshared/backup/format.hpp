@@ -1,0 +1,108 @@
+// Backups as bytes: segments of checksummed, compressed blocks (J15). ddb-backup(5) describes them.
+//
+//   segment   head block, any number of blocks of records, end block
+//   block     "ddbB", kind, packing, two zeros, stored size, plain size, checksum; payload
+//
+// On disk, for every later release: append fields only, and never reuse a number.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "env/kv.hpp"
+
+namespace ddb::backup {
+
+/// Rises when a reader of an earlier release would misunderstand a segment.
+constexpr uint32_t format_version = 1;
+
+/// Keys and values of the metadata, by key.
+using Metadata = std::vector<env::KeyValue>;
+
+struct Head {
+  uint32_t format = format_version;
+  uint64_t cluster = 0;
+  Timestamp from{};  // the segment has the changes in (from, to]; zero: all keys as of `to`
+  Timestamp to{};
+  Revision recovered{};                   // J10
+  std::optional<Metadata> definitions{};  // at `to`, but for the numbers; nullopt: nothing was written there since `from`
+  Metadata numbers{};                     // of rows and sequences, read after `to`
+
+  bool operator==(const Head&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&Head::format, &Head::cluster, &Head::from, &Head::to, &Head::recovered, &Head::definitions,
+                     &Head::numbers>{};
+  }
+};
+
+/// In a segment by key; those of one key newest first.
+struct Record {
+  Bytes key;
+  Timestamp ts;                // zero in a full backup
+  std::optional<Bytes> value;  // nullopt: erased
+
+  bool operator==(const Record&) const = default;
+  static constexpr auto fields() { return FieldList<&Record::key, &Record::ts, &Record::value>{}; }
+};
+
+enum class BlockKind : uint8_t { head = 1, records = 2, end = 3 };
+
+/// Writes one segment. Errors: the sink's; too_long of a head.
+class SegmentWriter {
+ public:
+  using Sink = std::function<Result<void>(BytesView bytes)>;
+  explicit SegmentWriter(Sink sink) : sink_{std::move(sink)} {}
+
+  Result<void> begin(const Head& head);
+  Result<void> add(Record record);
+  Result<void> end();
+  uint64_t bytes() const { return bytes_; }  // given to the sink
+
+ private:
+  Result<void> flush();
+  Result<void> put(BlockKind kind, const Bytes& plain);
+
+  Sink sink_;
+  std::vector<Record> records_;
+  size_t record_bytes_ = 0;
+  uint64_t count_ = 0;
+  uint64_t checksum_ = 0;
+  uint64_t bytes_ = 0;
+};
+
+/// Reads segments, one after the other. Errors: the source's; bad_data, naming the input and the place; refused: of a later release.
+class SegmentReader {
+ public:
+  /// So many bytes; fewer at the end only.
+  using Source = std::function<Result<Bytes>(size_t bytes)>;
+  SegmentReader(Source source, std::string name) : source_{std::move(source)}, name_{std::move(name)} {}
+
+  /// Checks and passes what is left of the segment before. nullopt: the input has ended, after at least one segment.
+  Result<std::optional<Head>> next_segment();
+  /// Empty: the segment has ended, and is whole.
+  Result<std::vector<Record>> next_records();
+  uint64_t bytes() const { return offset_; }  // read so far
+
+ private:
+  struct Block {
+    BlockKind kind;
+    Bytes plain;
+  };
+  Result<std::optional<Block>> next_block();
+  std::unexpected<Error> damaged(const std::string& what) const;
+  std::unexpected<Error> cut() const;
+
+  Source source_;
+  std::string name_;
+  bool in_segment_ = false;
+  uint64_t count_ = 0;
+  uint64_t checksum_ = 0;
+  uint64_t offset_ = 0;
+  uint64_t block_offset_ = 0;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,35 @@
+// Old versions kept for a reader that comes back in another process (J5).
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "backup/connection.hpp"
+
+namespace ddb::backup {
+
+/// A daily job may be an hour late.
+constexpr Duration hold_usual = std::chrono::hours{25};
+
+class Hold {
+ public:
+  /// Named after this machine and the file or directory that says where to go on, so that operators can tell whose it is.
+  static Hold of_path(Connection& connection, const std::string& path);
+  /// Of the backups that go to standard output.
+  static Hold of_streams(Connection& connection) { return Hold{connection, "stream"}; }
+
+  /// Keeps what is visible at `ts` and later, for `time` from now, in place of what it kept; zero: nothing. too_old: some of that may
+  /// be gone, and the hold is as it was. refused: the nodes are of a release that would never end it.
+  Result<void> place(Timestamp ts, Duration time);
+  /// For how long it was last placed; nullopt: it is not there.
+  Result<std::optional<Duration>> time();
+
+ private:
+  Hold(Connection& connection, Bytes name) : connection_{connection}, name_{std::move(name)} {}
+
+  Connection& connection_;
+  const Bytes name_;
+  bool known_to_nodes_ = false;
+};
+
+}  // namespace ddb::backup

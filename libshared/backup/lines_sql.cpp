@@ -1,0 +1,120 @@
+// A feed as SQL for sqlite3's shell, a transaction a batch. A batch may be run again on a copy that has had it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "backup/lines.hpp"
+#include "backup/times.hpp"
+#include "shell/dump.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+/// Indexes and views by id, which is the order of their creation. No triggers: what they did is among the changes.
+struct Derived {
+  std::string drop;
+  std::string create;
+  std::string of;  // the definition of an index's table: the index goes with it
+
+  bool operator==(const Derived&) const = default;
+};
+
+std::map<uint64_t, Derived> derived_of(const Followed& followed) {
+  std::map<uint64_t, Derived> all;
+  for (const sql::Table& table : followed.tables) {
+    for (const sql::Index& index : table.indexes) {
+      if (index.sql.empty() || index.state != sql::IndexState::public_) continue;
+      all[index.id] = {"DROP INDEX IF EXISTS " + sql::quote_name(index.name), index.sql,
+                       fmt::format("{} {}", table.rows, table.sql)};
+    }
+  }
+  for (const sql::View& view : followed.views) all[view.id] = {"DROP VIEW IF EXISTS " + sql::quote_name(view.name), view.sql, {}};
+  return all;
+}
+
+/// Of those in `some` that `others` lacks. The semicolon has a line of its own, for a definition may end in a comment.
+std::string statements_of(const Followed& some, const Followed& others, std::string Derived::*statement) {
+  const auto known = derived_of(others);
+  std::string text;
+  for (const auto& [id, derived] : derived_of(some)) {
+    if (const auto same = known.find(id); same != known.end() && same->second == derived) continue;
+    text += derived.*statement + ((derived.*statement).contains("--") ? "\n;\n" : ";\n");
+  }
+  return text;
+}
+
+class SqlLines final : public Lines {
+ public:
+  bool keeps_rows(const sql::Table& was, const sql::Table& is) const override { return was.sql == is.sql && was.rows == is.rows; }
+  /// Earlier rows need not fit the constraints that the table has now.
+  bool tells_history() const override { return false; }
+
+  Result<void> check(const sql::Table& table) const override {
+    if (!table.has_rowid() || !sql::rowid_name(table).empty()) return {};
+    return fail(Code::refused, "the columns of table " + table.name + " hide its rowid, so SQL cannot name its rows",
+                "leave it out, with -t");
+  }
+
+  /// Without .bail the shell would go on after an error, and commit the rest.
+  std::string begin(const Followed& before, const Followed& after) override {
+    return ".bail on\n.timeout 60000\nPRAGMA foreign_keys=OFF;\nBEGIN IMMEDIATE;\n" +
+           statements_of(before, after, &Derived::drop) + statements_of(after, before, &Derived::drop);
+  }
+
+  /// REPLACE, because two rows may exchange their unique values at one timestamp.
+  std::string change(const RowChange& change) override {
+    if (change.after) return insert("INSERT OR REPLACE", change.table, *change.after);
+    const sql::Table& table = change.table;
+    std::string line = "DELETE FROM " + sql::quote_name(table.name) + " WHERE ";
+    if (table.has_rowid()) return fmt::format("{}{}={};\n", line, sql::quote_name(sql::rowid_name(table)), change.before->rowid);
+    for (const sql::KeyColumn& column : table.primary_key) {
+      const size_t at = table.position(column.column);
+      line += (&column == table.primary_key.data() ? "" : " AND ") + sql::quote_name(table.columns[at].name) + "=";
+      literals_.append(line, codec::to_view(change.before->values[at]));
+      if (column.collation != table.columns[at].collation)
+        line += fmt::format(" COLLATE {}", sql::collation_name(column.collation));
+    }
+    return line + ";\n";
+  }
+
+  std::string drop(const sql::Table& table, Timestamp) override {
+    return "DROP TABLE IF EXISTS " + sql::quote_name(table.name) + ";\n";
+  }
+  std::string reset(const sql::Table& table, Timestamp position) override { return drop(table, position) + table.sql + ";\n"; }
+  std::string copy(const sql::Table& table, Timestamp, const sql::Row& row) override { return insert("INSERT", table, row); }
+
+  std::string end(const Followed& before, const Followed& after) override {
+    return statements_of(after, before, &Derived::create) + "COMMIT;\n";
+  }
+  std::string resolved(Timestamp position) override {
+    return fmt::format("-- resolved {} {}\n", position.value, shown(position));
+  }
+
+ private:
+  std::string insert(std::string_view verb, const sql::Table& table, const sql::Row& row) const {
+    std::string names, values;
+    if (table.has_rowid() && table.rowid_alias == 0) {
+      names = sql::rowid_name(table);
+      values = std::to_string(row.rowid);
+    }
+    for (size_t i = 0; i < table.columns.size(); ++i) {
+      if (table.columns[i].generated != sql::Generated::no) continue;
+      names += (names.empty() ? "" : ",") + sql::quote_name(table.columns[i].name);
+      values += values.empty() ? "" : ",";
+      literals_.append(values, codec::to_view(row.values[i]));
+    }
+    return fmt::format("{} INTO {}({}) VALUES({});\n", verb, sql::quote_name(table.name), names, values);
+  }
+
+  const shell::Literals literals_;
+};
+
+}  // namespace
+
+std::unique_ptr<Lines> sql_lines() { return std::make_unique<SqlLines>(); }
+
+}  // namespace ddb::backup

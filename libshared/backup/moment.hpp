@@ -1,0 +1,79 @@
+// A timestamp together with the schema that its rows belong to (J8). The schema has no place in the order of timestamps by itself.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/connection.hpp"
+#include "backup/format.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::backup {
+
+/// The metadata as one database sees it; number zero is the main one.
+class MetaOfDatabase {
+ public:
+  MetaOfDatabase(env::Meta& meta, uint64_t number);
+  env::Meta& get() const { return own_ ? *own_ : meta_; }
+
+ private:
+  env::Meta& meta_;
+  std::unique_ptr<env::Meta> own_;
+};
+
+/// Of a database that exists; zero for the empty name, and for names of the main one. not_found: there is none.
+Result<uint64_t> database_number(env::Meta& meta, const std::string& name);
+
+struct Moment {
+  Timestamp at;
+  Revision recovered;               // of the last time that ranges went on without their quorum (J10); zero: never
+  std::unique_ptr<env::KvTxn> pin;  // Connection::pin()
+};
+
+/// Versions of the schemas, by the number of their database.
+using SchemaVersions = std::map<uint64_t, uint64_t>;
+
+/// A fresh timestamp. `read` is called after it was given, maybe several times: from before the timestamp until after the last call,
+/// the schema of `database` (nullopt: of each) had the version that it is told. not_found: that database was dropped.
+Result<Moment> take_moment(Connection& connection, std::optional<uint64_t> database,
+                           const std::function<Result<void>(const SchemaVersions& versions)>& read);
+
+/// What a backup has of the metadata: the keys that proto/meta_list.hpp says are saved (J11).
+struct SavedMetadata {
+  Metadata definitions;
+  Metadata numbers;
+  std::vector<Revision> written;  // of the definitions: tells that one has changed, and changed back
+};
+Result<SavedMetadata> read_saved_metadata(env::Meta& meta);
+
+/// Saved metadata, for those who read the oracle's. Borrows it; nothing can be written.
+class MetadataView final : public env::Meta {
+ public:
+  explicit MetadataView(const Metadata& metadata) : metadata_{metadata} {}
+
+  Result<env::MetaRange> range(BytesView key, BytesView end) override;
+  Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare>, std::vector<env::MetaOp>) override { return read_only(); }
+  Result<LeaseId> grant(uint64_t) override { return read_only(); }
+  Result<void> keep_alive(LeaseId) override { return read_only(); }
+  Result<void> revoke(LeaseId) override { return read_only(); }
+
+ private:
+  static std::unexpected<Error> read_only() { return fail(Code::internal, "the metadata of a backup cannot be written"); }
+
+  const Metadata& metadata_;
+};
+
+struct DatabaseSchema {
+  std::string name;  // empty: the main one
+  uint64_t number = 0;
+  sql::Schema schema;
+};
+/// The main one first. Errors: as sql::SchemaStore::load().
+Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta);
+
+}  // namespace ddb::backup

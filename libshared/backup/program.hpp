@@ -1,0 +1,29 @@
+// What ddb-backup and ddb-changes share of their command lines: where the cluster is.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <string>
+
+#include "backup/connection.hpp"
+#include "cli/tool.hpp"
+
+namespace ddb::backup {
+
+/// Must outlive the tool's run().
+class ClusterArguments {
+ public:
+  /// Adds --oracle, --certs, --data and --timeout.
+  cli::Command& add_to(cli::Command& command);
+  /// Runs a job there. `creates`: a directory that --data names need not hold a database yet.
+  Result<void> run(cli::Context& context, bool creates, const std::function<Result<void>(Connection& connection)>& job) const;
+
+ private:
+  std::string directory_;
+  std::chrono::microseconds timeout_ = std::chrono::seconds{10};
+};
+
+/// As parse_moment(), with ages by the oracle's clock; zero for the empty text.
+Result<Timestamp> read_moment(Connection& connection, const std::string& option, const std::string& text);
+
+}  // namespace ddb::backup

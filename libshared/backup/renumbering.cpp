@@ -1,0 +1,125 @@
+#include "backup/renumbering.hpp"
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "codec/key.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+void each_table(sql::Schema& schema, const std::function<void(sql::Table&)>& visit) {
+  const auto with_second = [&](sql::Table& table) {
+    visit(table);
+    for (sql::Table& second : table.second) visit(second);
+  };
+  for (auto& [id, table] : schema.tables) with_second(table);
+  for (sql::OpenMigration& open : schema.open) {
+    for (sql::Table& table : open.next.tables) with_second(table);
+  }
+}
+
+/// Every field of a descriptor that holds the id of an object. The keys of the schema's maps are left alone.
+void each_id(sql::Schema& schema, const std::function<void(uint64_t&)>& visit) {
+  each_table(schema, [&](sql::Table& table) {
+    visit(table.id);
+    if (table.rows != 0) visit(table.rows);
+    if (table.primary_key_index != 0) visit(table.primary_key_index);
+    for (sql::Index& index : table.indexes) visit(index.id);
+  });
+  for (auto& [id, view] : schema.views) visit(view.id);
+  for (auto& [id, trigger] : schema.triggers) visit(trigger.id);
+  for (sql::OpenMigration& open : schema.open) {
+    for (sql::View& view : open.next.views) visit(view.id);
+    for (sql::Trigger& trigger : open.next.triggers) visit(trigger.id);
+    for (uint64_t& id : open.next.gone) visit(id);
+    for (sql::Passage& passage : open.passages) visit(passage.table);
+  }
+}
+
+template <class Object>
+void sort_by_id(std::map<uint64_t, Object>& objects) {
+  std::map<uint64_t, Object> sorted;
+  for (auto& [old_id, object] : objects) {
+    const uint64_t id = object.id;
+    sorted.emplace(id, std::move(object));
+  }
+  objects = std::move(sorted);
+}
+
+/// Rights on objects that were dropped go: their ids may mean others now.
+sql::Access renumbered(sql::Access access, const std::map<uint64_t, uint64_t>& ids) {
+  const auto is_gone = [&](uint64_t object) { return object != sql::the_database && !ids.contains(object); };
+  const auto renumber = [&](uint64_t& object) { object = object == sql::the_database ? object : ids.at(object); };
+  std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_gone(grant.object); });
+  std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_gone(owner.object); });
+  std::erase_if(access.audited, is_gone);
+  for (sql::Grant& grant : access.grants) renumber(grant.object);
+  for (sql::Owner& owner : access.owners) renumber(owner.object);
+  for (uint64_t& object : access.audited) renumber(object);
+  return access;
+}
+
+}  // namespace
+
+Renumbering::Renumbering(sql::Schema saved) : saved_{std::move(saved)} {
+  each_id(saved_, [&](uint64_t& id) { ids_.emplace(id, 0); });
+  each_table(saved_, [&](const sql::Table& table) {
+    stored_.emplace(table.id, table.rows);
+    for (const sql::Index& index : table.indexes) stored_.emplace(table.id, index.id);
+  });
+}
+
+void Renumbering::begin_at(uint64_t first) {
+  for (auto& [saved, id] : ids_) id = first++;
+}
+
+sql::Schema Renumbering::objects(uint64_t version, Timestamp now) const {
+  sql::Schema schema = saved_;
+  each_id(schema, [&](uint64_t& id) { id = ids_.at(id); });
+  sort_by_id(schema.tables);
+  sort_by_id(schema.views);
+  sort_by_id(schema.triggers);
+  each_table(schema, [&](sql::Table& table) {
+    table.version = version;
+    table.since = now;
+    table.readable.clear();
+    for (sql::Index& index : table.indexes) index.moved = version;
+  });
+  for (sql::OpenMigration& open : schema.open) {
+    open.gateways.clear();
+    for (sql::Passage& passage : open.passages) passage.moved = version;
+  }
+  if (schema.access) schema.access = std::make_shared<const sql::Access>(renumbered(*schema.access, ids_));
+  return schema;
+}
+
+std::optional<uint64_t> Renumbering::id(uint64_t saved) const {
+  const auto found = ids_.find(saved);
+  return found == ids_.end() ? std::nullopt : std::optional{found->second};
+}
+
+std::optional<Bytes> Renumbering::key(BytesView saved) const {
+  uint64_t table = 0, part = 0;
+  if (!codec::take_key_prefix(saved, table, part) || !stored_.contains({table, part})) return std::nullopt;
+  Bytes key;
+  codec::append_key_prefix(key, ids_.at(table), part == 0 ? 0 : ids_.at(part));
+  key += saved;
+  return key;
+}
+
+std::optional<Bytes> Renumbering::prefix(BytesView saved) const {
+  for (const auto& [table, part] : stored_) {
+    Bytes was, is;
+    codec::append_key_prefix(was, table, 0);
+    codec::append_key_prefix(is, ids_.at(table), 0);
+    was.pop_back();
+    is.pop_back();
+    if (was == saved) return is;
+  }
+  return key(saved);
+}
+
+}  // namespace ddb::backup

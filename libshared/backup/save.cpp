@@ -1,0 +1,340 @@
+#include "backup/save.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <iterator>
+#include <sstream>
+#include <utility>
+#include <vector>
+
+#include "backup/archive.hpp"
+#include "backup/hold.hpp"
+#include "backup/moment.hpp"
+#include "backup/scan.hpp"
+#include "backup/times.hpp"
+#include "cli/progress.hpp"
+#include "env/span.hpp"
+#include "proto/collect.hpp"
+#include "wal/posix_fs.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr const char* last_backup_key = "backup/last";    // "SECONDS KIND BYTES", for ddb-status and the metrics
+constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERED" of the last one on standard output
+constexpr const char* full_lock = "full";
+constexpr const char* increment_lock = "incr";
+constexpr Duration hold_while_running = std::chrono::minutes{10};
+constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then followers answer, and no range is woken (F5, F11)
+constexpr size_t merged_files = 150;
+constexpr uint64_t merged_bytes_max = 16 << 20;
+
+/// What the next increment follows.
+struct Base {
+  Timestamp at;
+  Revision recovered;
+  std::optional<std::vector<Revision>> written{};  // as SavedMetadata's; nullopt: unknown
+};
+
+/// Keeps what passes below so many bytes a second (J16).
+class Throttle {
+ public:
+  Throttle(Connection& connection, uint64_t rate) : connection_{connection}, rate_{rate} {}
+
+  void passed(size_t bytes) {
+    constexpr uint64_t steps_a_second = 20;
+    if (rate_ == 0 || (bytes_ += bytes) < rate_ / steps_a_second) return;
+    const std::chrono::duration<double> due{static_cast<double>(std::exchange(bytes_, 0)) / static_cast<double>(rate_)};
+    connection_.sleep(since_ + std::chrono::duration_cast<Duration>(due) - net::Loop::now());
+    since_ = net::Loop::now();
+  }
+
+ private:
+  Connection& connection_;
+  const uint64_t rate_;
+  uint64_t bytes_ = 0;
+  Instant since_ = net::Loop::now();
+};
+
+/// J9: of all tables, also of those that no schema has yet. Without what is dropped, and waits to be cleared.
+Result<std::vector<env::KeySpan>> living_spans(env::Meta& meta) {
+  const auto range = meta.range(env::dropped_prefix, prefix_end(env::dropped_prefix));
+  const auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
+  if (!state) return std::unexpected(state.error());
+  std::vector<env::KeySpan> spans{span_of_tables(1, UINT64_MAX)};
+  for (const proto::DroppedEntry& entry : state->dropped) {
+    for (const env::KeySpan& dropped : entry.what.spans) {
+      std::vector<env::KeySpan> left;
+      for (const env::KeySpan& span : spans) std::ranges::move(env::subtract(span, dropped), std::back_inserter(left));
+      spans = std::move(left);
+    }
+  }
+  return spans;
+}
+
+class Saver {
+ public:
+  Saver(Connection& connection, const SaveOptions& options)
+      : connection_{connection},
+        options_{options},
+        hold_{is_stream() ? Hold::of_streams(connection) : Hold::of_path(connection, options.path)} {}
+
+  Result<void> full() {
+    if (auto entered = enter(full_lock); !entered) return entered;
+    if (const auto last = find_base(); !last && last.error().code != Code::not_found) return std::unexpected(last.error());
+    const auto moment = take(Kind::full);
+    if (!moment) return std::unexpected(moment.error());
+    // While increments are being taken, the hold is theirs.
+    const auto no_increments = is_stream() ? Result<File>{File{-1, {}}} : File::lock(own_file(increment_lock, "lock"));
+    const auto time = options_.hold ? options_.hold : hold_.time();
+    if (no_increments && time && *time) keep(moment->at, **time);
+    return {};
+  }
+
+  Result<void> increment() {
+    if (auto entered = enter(increment_lock); !entered) return entered;
+    if (auto resumed = resume(); !resumed) return resumed;
+    const auto moment = take(Kind::incr);
+    if (!moment) return std::unexpected(moment.error());
+    keep(moment->at, options_.hold.value_or(hold_usual));
+    return {};
+  }
+
+  Result<void> follow() {
+    if (is_stream()) return fail(Code::usage, "follow needs a directory");
+    if (auto entered = enter(increment_lock); !entered) return entered;
+    if (auto resumed = resume(); !resumed) return resumed;
+    connection_.outwait_trouble();
+    const Duration hold = options_.hold.value_or(hold_usual);
+    for (bool was_full = false;;) {
+      const Instant began = net::Loop::now();
+      const auto moment = take(Kind::follow);
+      const bool is_full = !moment && moment.error().code == Code::store_full;
+      if (!moment && !is_full) return std::unexpected(moment.error());
+      if (is_full != std::exchange(was_full, is_full))
+        connection_.note(is_full ? to_string(moment.error()) + "; the changes wait in the cluster" : "there is room again");
+      if (is_full) {
+        // J6: the hold alone keeps the changes, and is not renewed, or this disk would fill those of the nodes.
+        if (hold != Duration{}) pin_.reset();
+        connection_.sleep(std::max(options_.every, net::Loop::now() - began));
+        continue;
+      }
+      keep(moment->at, hold);
+      if (small_.size() >= merged_files) merge();
+      connection_.sleep(began + options_.every - net::Loop::now());
+    }
+  }
+
+ private:
+  bool is_stream() const { return options_.path == "-"; }
+  std::string path_of(const Part& part) const { return options_.path + "/" + part.name(); }
+  std::string own_file(std::string_view lock, std::string_view what) const {
+    return fmt::format("{}/.{}.{}", options_.path, lock, what);
+  }
+
+  /// A full backup may be taken while increments are: they lead on from it as well.
+  Result<void> enter(const char* lock) {
+    if (is_stream()) {
+      if (::isatty(STDOUT_FILENO) == 0) return {};
+      return fail(Code::usage, "standard output is a terminal", "redirect it, or name a directory");
+    }
+    if (::mkdir(options_.path.c_str(), 0700) != 0 && errno != EEXIST)
+      return fail(Code::cannot_create, fmt::format("cannot create {}: {}", options_.path, std::strerror(errno)));
+    auto locked = File::lock(own_file(lock, "lock"));
+    if (!locked && locked.error().code == Code::busy)
+      return fail(Code::busy, fmt::format("another ddb-backup is writing to {}", options_.path),
+                  "wait until it has finished, or stop it");
+    if (!locked) return std::unexpected(locked.error());
+    lock_.emplace(*std::move(locked));
+    draft_ = own_file(lock, "part");
+    return {};
+  }
+
+  /// not_found says why an increment has nothing to follow.
+  Result<Base> find_base() {
+    if (is_stream()) return find_last_stream();
+    const auto parts = list_parts(options_.path);
+    if (!parts) return std::unexpected(parts.error());
+    if (parts->empty()) return fail(Code::not_found, "there is no backup in " + options_.path);
+    const auto head = read_head(path_of(parts->back()));
+    if (!head) return fail(Code::not_found, head.error().message);
+    if (head->cluster != connection_.cluster())
+      return fail(Code::refused, options_.path + " has backups of another cluster", "name another directory");
+    const Parts lost = orphans(*parts);
+    if (!lost.empty() && lost.back().to == parts->back().to)
+      return fail(Code::not_found, "a backup is missing from " + options_.path);
+    return Base{parts->back().to, head->recovered};
+  }
+
+  Result<Base> find_last_stream() {
+    const auto last = connection_.persist([&] { return connection_.meta().range(last_stream_key, {}); });
+    if (!last) return std::unexpected(last.error());
+    Base base;
+    std::istringstream text{last->entries.empty() ? "" : last->entries.front().value};
+    if (text >> base.at.value >> base.recovered.value && base.at) return base;
+    return fail(Code::not_found, "no backup has gone to standard output yet");
+  }
+
+  void start_over(const std::string& why) {
+    connection_.note(why + ": taking a full backup");
+    base_.reset();
+    small_.clear();
+  }
+
+  Result<void> resume() {
+    const auto base = find_base();
+    const Duration time = std::max(options_.hold.value_or(hold_usual), hold_while_running);
+    const auto held = base ? hold_.place(base->at, time) : std::unexpected(base.error());
+    if (!held && held.error().code != Code::not_found && held.error().code != Code::too_old) return held;
+    if (!held) {
+      start_over(held.error().message);
+      return {};
+    }
+    return move_to(*base);
+  }
+
+  Result<void> move_to(Base base) {
+    auto pin = connection_.pin(base.at);
+    if (!pin) return std::unexpected(pin.error());
+    pin_ = *std::move(pin);
+    base_ = std::move(base);
+    return {};
+  }
+
+  /// One backup: full, unless there is a base.
+  Result<Moment> take(Kind kind) {
+    SavedMetadata saved;
+    std::vector<env::KeySpan> spans;
+    auto moment = take_moment(connection_, std::nullopt, [&](const SchemaVersions&) -> Result<void> {
+      auto living = base_ ? std::vector{span_of_tables(1, UINT64_MAX)} : living_spans(connection_.meta());
+      auto metadata = living ? read_saved_metadata(connection_.meta()) : std::unexpected(living.error());
+      if (!metadata) return std::unexpected(metadata.error());
+      spans = *std::move(living);
+      saved = *std::move(metadata);
+      return {};
+    });
+    if (!moment) return moment;
+    if (base_ && base_->recovered != moment->recovered) start_over("ranges have lost their quorum, and were recovered");  // J10
+    if (base_ && base_->at >= moment->at) start_over("the last backup is of a time that the cluster has not reached");
+    Head head{.cluster = connection_.cluster(),
+              .from = base_ ? base_->at : Timestamp{},
+              .to = moment->at,
+              .recovered = moment->recovered};
+    if (!base_ || base_->written != saved.written) head.definitions = std::move(saved.definitions);
+    head.numbers = std::move(saved.numbers);
+    connection_.sleep(std::min(closing_wait, options_.every / 2));
+    Part part{base_ ? kind : Kind::full, head.from, head.to};
+    const auto written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
+    if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
+      start_over("the changes since " + shown(base_->at) + " are no longer kept");
+      return take(kind);
+    }
+    if (!written) return std::unexpected(written.error());
+    if (part.kind != Kind::follow || part.bytes > merged_bytes_max) {
+      merge();
+    } else {
+      small_.push_back(part);
+    }
+    if (auto moved = move_to({moment->at, moment->recovered, std::move(saved.written)}); !moved)
+      return std::unexpected(moved.error());
+    if (auto recorded = record(part); !recorded) return std::unexpected(recorded.error());
+    return moment;
+  }
+
+  Result<void> to_stream(const Head& head, const std::vector<env::KeySpan>& spans, Part& part) {
+    File out{STDOUT_FILENO, "standard output"};
+    if (auto written = write(head, spans, out, part); !written) return written;
+    return connection_.aside([&] { return out.is_regular() ? out.sync() : out.drain(); });
+  }
+
+  Result<void> to_directory(const Head& head, const std::vector<env::KeySpan>& spans, Part& part) {
+    return publish(part, [&](File& file) { return write(head, spans, file, part); });
+  }
+
+  /// The file appears whole, or not at all.
+  Result<void> publish(const Part& part, const std::function<Result<void>(File&)>& fill) {
+    auto file = File::create(draft_);
+    auto done = file ? fill(*file) : std::unexpected(file.error());
+    if (done) done = connection_.aside([&] { return file->publish(path_of(part)); });
+    if (!done) (void)wal::posix_files().remove(draft_);
+    return done;
+  }
+
+  Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, File& file, Part& part) {
+    SegmentWriter writer{[&](BytesView bytes) { return connection_.aside([&] { return file.write(bytes); }); }};
+    Throttle throttle{connection_, options_.rate};
+    cli::Progress progress{"ddb-backup", "keys"};
+    uint64_t count = 0;
+    const auto add = [&](Record record) {
+      throttle.passed(record.key.size() + (record.value ? record.value->size() : 0));
+      progress.update(++count);
+      return writer.add(std::move(record));
+    };
+    const auto add_key = [&](env::KeyValue& pair) { return add({std::move(pair.key), {}, std::move(pair.value)}); };
+    const auto add_change = [&](const Change& change) { return add({change.key, change.ts, change.after}); };
+    auto done = writer.begin(head);
+    for (auto span = spans.begin(); done && span != spans.end(); ++span)
+      done = head.from ? scan_changes(connection_, *span, head.from, head.to, add_change)
+                       : scan_keys(connection_, *span, head.to, add_key);
+    if (done) done = writer.end();
+    part.bytes = writer.bytes();
+    return done;
+  }
+
+  Result<void> record(const Part& part) {
+    std::vector<env::MetaOp> ops{
+        {last_backup_key, fmt::format("{} {} {}", part.to.millis() / 1000, name_of(part.kind), part.bytes), {}, {}}};
+    if (is_stream()) ops.push_back({last_stream_key, fmt::format("{} {}", base_->at.value, base_->recovered.value), {}, {}});
+    const auto done = connection_.persist([&] { return connection_.meta().txn({}, ops); });
+    if (done) return {};
+    return fail(done.error().code, "the backup is complete, but the cluster could not note that: " + done.error().message);
+  }
+
+  /// Without the hold the backup is whole all the same, and the next one is a full one.
+  void keep(Timestamp at, Duration time) {
+    const auto held = hold_.place(at, time);
+    if (!held) connection_.note("the changes from now on may not be kept: " + held.error().message);
+  }
+
+  /// Many small files of `follow` become one. Where that fails they stay, and do as well.
+  void merge() {
+    const Parts parts = std::exchange(small_, {});
+    if (parts.size() < 2) return;
+    const auto merged = publish({Kind::follow, parts.front().from, parts.back().to}, [&](File& whole) {
+      return connection_.aside([&]() -> Result<void> {
+        for (const Part& part : parts) {
+          auto file = File::open(path_of(part));
+          if (auto copied = file ? file->copy_to(whole) : std::unexpected(file.error()); !copied) return copied;
+        }
+        return {};
+      });
+    });
+    if (!merged) return;
+    for (const Part& part : parts) (void)wal::posix_files().remove(path_of(part));
+  }
+
+  Connection& connection_;
+  const SaveOptions& options_;
+  Hold hold_;
+  std::optional<File> lock_;
+  std::string draft_;  // where a file is written until it is whole
+  std::optional<Base> base_;
+  std::unique_ptr<env::KvTxn> pin_;  // at the base
+  Parts small_;                      // the last files of `follow`, one after the other
+};
+
+}  // namespace
+
+Result<void> save(Connection& connection, Kind kind, const SaveOptions& options) {
+  Saver saver{connection, options};
+  return kind == Kind::full ? saver.full() : kind == Kind::incr ? saver.increment() : saver.follow();
+}
+
+}  // namespace ddb::backup

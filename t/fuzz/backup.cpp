@@ -1,0 +1,63 @@
+// Segments of backups, also with checksums that fit; names of their files; cursors of feeds; what ranges say of changes.
+#include <utility>
+
+#include "backup/cursor.hpp"
+#include "backup/directory.hpp"
+#include "backup/format.hpp"
+#include "codec/crc.hpp"
+#include "fuzz/fuzz.hpp"
+#include "proto/changes.hpp"
+
+using namespace ddb;
+
+namespace {
+
+void read_all(BytesView bytes) {
+  backup::SegmentReader reader{[&](size_t count) -> Result<Bytes> {
+                                 Bytes some{bytes.substr(0, count)};
+                                 bytes.remove_prefix(some.size());
+                                 return some;
+                               },
+                               "input"};
+  for (auto head = reader.next_segment(); head && *head; head = reader.next_segment()) DDB_ASSERT((*head)->from < (*head)->to);
+}
+
+/// With the checksums that a writer would give these blocks. Sizes stay below 64 KB, or a run would only clear memory.
+Bytes sealed(Bytes bytes) {
+  uint64_t sum = 0;
+  for (size_t at = 0; at + 24 <= bytes.size();) {
+    bytes[at + 10] = bytes[at + 11] = bytes[at + 14] = bytes[at + 15] = '\0';
+    const size_t stored = static_cast<uint8_t>(bytes[at + 8]) + 256 * static_cast<uint8_t>(bytes[at + 9]);
+    sum = codec::crc64(BytesView{bytes}.substr(at + 24, stored), codec::crc64(BytesView{bytes}.substr(at, 16), sum));
+    for (size_t i = 0; i < 8; ++i) bytes[at + 16 + i] = static_cast<char>(sum >> (8 * i));
+    at += 24 + stored;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  const BytesView bytes = fuzz::view(data, size);
+  read_all(sealed(Bytes{bytes}));
+  if (const auto part = backup::Part::named(Bytes{bytes})) DDB_ASSERT(part->name() == bytes);
+  if (const auto cursor = backup::decode_cursor(bytes))
+    DDB_ASSERT(backup::decode_cursor(backup::encode_cursor(*cursor)) == cursor);
+  (void)proto::changes_wanted(bytes);
+  fuzz::check_message<proto::KeyChanges>(bytes);
+  return 0;
+}
+
+std::vector<Bytes> fuzz::seeds() {
+  Bytes segment;
+  backup::SegmentWriter writer{[&](BytesView block) -> Result<void> {
+    segment += block;
+    return {};
+  }};
+  DDB_ASSERT(writer.begin({.cluster = 1, .to = Timestamp{9}, .definitions = backup::Metadata{{"key", "value"}}}));
+  DDB_ASSERT(writer.add({"row", Timestamp{5}, Bytes(500, 'x')}) && writer.add({"gone", Timestamp{6}, std::nullopt}) &&
+             writer.end());
+  return {std::move(segment), backup::Part{backup::Kind::incr, Timestamp{5}, Timestamp{1ULL << 56}}.name(),
+          backup::encode_cursor({.at = Timestamp{7}, .followed = {{sql::Table{}}, {}}}), proto::select_changes(Timestamp{3}),
+          codec::encode(proto::KeyChanges{{{Timestamp{4}, "value"}}, "before", true})};
+}

@@ -1,0 +1,119 @@
+// Segments as bytes: J15.
+#include "backup/format.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+using namespace ddb;
+using namespace ddb::backup;
+
+namespace {
+
+const Head full_head{
+    .cluster = 9, .to = Timestamp{100}, .definitions = Metadata{{"schema/version", "v"}}, .numbers = {{"rowid/1", "\5"}}};
+
+std::vector<Bytes> blocks_of(const Head& head, const std::vector<Record>& records) {
+  std::vector<Bytes> blocks;
+  SegmentWriter writer{[&](BytesView block) -> Result<void> {
+    blocks.emplace_back(block);
+    return {};
+  }};
+  REQUIRE(writer.begin(head));
+  for (const Record& record : records) REQUIRE(writer.add(record));
+  REQUIRE(writer.end());
+  return blocks;
+}
+
+Bytes joined(const std::vector<Bytes>& blocks) {
+  Bytes all;
+  for (const Bytes& block : blocks) all += block;
+  return all;
+}
+
+struct Contents {
+  std::vector<Head> heads;
+  std::vector<Record> records;
+};
+
+Result<Contents> contents_of(BytesView bytes) {
+  SegmentReader reader{[&](size_t count) -> Result<Bytes> {
+                         const Bytes some{bytes.substr(0, count)};
+                         bytes.remove_prefix(some.size());
+                         return some;
+                       },
+                       "input"};
+  for (Contents contents;;) {
+    const auto head = reader.next_segment();
+    if (!head) return std::unexpected(head.error());
+    if (!*head) return contents;
+    contents.heads.push_back(**head);
+    for (bool more = true; more;) {
+      const auto records = reader.next_records();
+      if (!records) return std::unexpected(records.error());
+      contents.records.insert(contents.records.end(), records->begin(), records->end());
+      more = !records->empty();
+    }
+  }
+}
+
+Code trouble_with(BytesView bytes) {
+  const auto read = contents_of(bytes);
+  return read ? Code{} : read.error().code;
+}
+
+const std::vector<Record> few_records{{"a", Timestamp{7}, Bytes(300, 'x')}, {"a", Timestamp{6}, std::nullopt}, {"b", {}, ""}};
+
+}  // namespace
+
+TEST_CASE("segments are read as they were written, one after the other") {
+  const Head next{.cluster = 9, .from = Timestamp{100}, .to = Timestamp{200}};
+  const auto read = contents_of(joined(blocks_of(full_head, few_records)) + joined(blocks_of(next, {})));
+  REQUIRE(read);
+  CHECK(read->heads == std::vector{full_head, next});
+  CHECK(read->records == few_records);
+}
+
+TEST_CASE("J15: any bit that is flipped, and any cut, is noticed") {
+  const Bytes whole = joined(blocks_of(full_head, few_records));
+  for (size_t at = 0; at < whole.size(); ++at) {
+    CHECK(trouble_with(BytesView{whole}.substr(0, at)) == Code::bad_data);
+    Bytes flipped = whole;
+    flipped[at] = static_cast<char>(flipped[at] ^ (1 << at % 3));
+    CHECK(trouble_with(flipped) == Code::bad_data);
+  }
+}
+
+TEST_CASE("J15: blocks that are swapped, doubled, missing or another segment's are noticed") {
+  const std::vector<Record> large{{"a", {}, Bytes(1 << 20, 'a')}, {"b", {}, Bytes(1 << 20, 'b')}};
+  const std::vector<Bytes> b = blocks_of(full_head, large);
+  REQUIRE(b.size() == 4);
+  CHECK(joined(b).size() < 100'000);
+  Head other = full_head;
+  other.cluster = 10;
+  CHECK(contents_of(joined(b)));
+  CHECK_FALSE(contents_of(joined({b[0], b[2], b[1], b[3]})));
+  CHECK_FALSE(contents_of(joined({b[0], b[1], b[1], b[3]})));
+  CHECK_FALSE(contents_of(joined({b[0], b[1], b[3]})));
+  CHECK_FALSE(contents_of(joined({b[0], blocks_of(other, large)[1], b[2], b[3]})));
+}
+
+TEST_CASE("a segment of a later format is refused") {
+  Head later = full_head;
+  later.format = format_version + 1;
+  CHECK(trouble_with(joined(blocks_of(later, {}))) == Code::refused);
+}
+
+TEST_CASE("J15: what the first release with backups wrote is read") {
+  const std::string hex =
+      "64646242010000002900000029000000bfd7022060a3ad079701090064009192c40e736368656d612f76657273696f6ec401"
+      "769192c407726f7769642f31c4010564646242020100001c00000042010000076150da98568f7c9b3cf9086322fb51469d8a"
+      "514034008519db81c9471893188e30000064646242030000000200000002000000b4aaf17e2f68ba849103";
+  Bytes bytes;
+  for (size_t at = 0; at + 1 < hex.size(); at += 2) bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
+  const auto read = contents_of(bytes);
+  REQUIRE(read);
+  CHECK(read->heads.at(0).definitions == full_head.definitions);
+  CHECK(read->records == few_records);
+}

@@ -1,0 +1,141 @@
+// ddb-backup: takes, checks, prunes and restores backups. See ddb-backup(1).
+#include <signal.h>
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "backup/program.hpp"
+#include "backup/restore.hpp"
+#include "backup/save.hpp"
+#include "backup/times.hpp"
+
+namespace {
+
+using namespace ddb;
+using backup::Kind;
+
+struct Arguments {
+  backup::ClusterArguments cluster;
+  std::string path;
+  std::optional<std::string> hold;
+  std::string every = "2s";
+  uint32_t rate = 0;
+  std::string keep;
+  std::string to;
+  backup::Wanted wanted;
+};
+
+Result<void> save(cli::Context& context, const Arguments& arguments, Kind kind) {
+  const auto every = backup::parse_span("--every", arguments.every),
+             hold = backup::parse_span("--hold", arguments.hold.value_or("0"));
+  if (!every || !hold) return std::unexpected(every ? hold.error() : every.error());
+  const backup::SaveOptions options{.path = arguments.path,
+                                    .hold = arguments.hold ? std::optional{*hold} : std::nullopt,
+                                    .rate = uint64_t{arguments.rate} * 1'000'000,
+                                    .every = *every};
+  return arguments.cluster.run(context, false,
+                               [&](backup::Connection& connection) { return backup::save(connection, kind, options); });
+}
+
+/// The files that `follow` has written one after the other are one row.
+void print(cli::Output& out, const backup::Parts& parts) {
+  out.columns({"kind", "from", "to", "files", "bytes", "timestamp"});
+  for (size_t next = 0; next < parts.size();) {
+    backup::Part row = parts[next];
+    uint64_t files = 1;
+    for (++next; next < parts.size() && row.kind == Kind::follow && parts[next].kind == row.kind && parts[next].from <= row.to;
+         ++next, ++files) {
+      row.to = parts[next].to;
+      row.bytes += parts[next].bytes;
+    }
+    const auto from = row.from ? std::optional{backup::shown(row.from)} : std::nullopt;
+    out.row(name_of(row.kind), from, backup::shown(row.to), files, row.bytes, row.to);
+  }
+}
+
+Result<void> show(cli::Context& context, const Arguments& arguments,
+                  const std::function<Result<backup::Parts>(backup::Archive&)>& work) {
+  auto archive = backup::Archive::open(arguments.path);
+  const auto parts = archive ? work(*archive) : std::unexpected(archive.error());
+  if (!parts) return std::unexpected(parts.error());
+  print(context.out(), *parts);
+  return {};
+}
+
+Result<void> prune(cli::Context& context, const Arguments& arguments) {
+  const auto keep = backup::parse_span("--keep", arguments.keep);
+  if (!keep) return std::unexpected(keep.error());
+  return show(context, arguments, [&](backup::Archive& archive) { return archive.prune(*keep); });
+}
+
+Result<void> restore(cli::Context& context, const Arguments& arguments) {
+  backup::Wanted wanted = arguments.wanted;
+  if (!wanted.as.empty() && wanted.tables.size() != 1)
+    return fail(Code::usage, "--as is the new name of one table", "name it with --table");
+  if (!wanted.database.empty() && wanted.tables.empty())
+    return fail(Code::usage, "--database says where tables are", "name them with --table");
+  auto archive = backup::Archive::open(arguments.path);
+  if (!archive) return std::unexpected(archive.error());
+  return arguments.cluster.run(context, true, [&](backup::Connection& connection) -> Result<void> {
+    const auto at = backup::read_moment(connection, "--to", arguments.to);
+    if (!at) return std::unexpected(at.error());
+    wanted.at = *at;
+    const auto restored = backup::restore(connection, *archive, wanted);
+    if (!restored) return std::unexpected(restored.error());
+    context.out().columns({"moment", "databases", "tables", "timestamp"});
+    context.out().row(backup::shown(restored->at), restored->databases, restored->tables, restored->at);
+    return {};
+  });
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  cli::Tool tool{"ddb-backup", "take, check, prune and restore backups"};
+  Arguments arguments;
+  ::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files is a full disk
+
+  const auto saves = [&](Kind kind, const std::string& summary) -> cli::Command& {
+    return arguments.cluster.add_to(tool.command(std::string{name_of(kind)}, summary))
+        .option("dir", arguments.path,
+                kind == Kind::follow ? "the directory of the backups" : "the directory of the backups, or - for standard output")
+        .required()
+        .option("--hold", arguments.hold,
+                "how long the cluster keeps the changes for the next increment; default: 25h once there are increments")
+        .option("--rate", arguments.rate, "read at most so many megabytes a second; 0: no limit")
+        .action([&, kind](cli::Context& context) { return save(context, arguments, kind); });
+  };
+  saves(Kind::full, "save all databases as they are now");
+  saves(Kind::incr, "save the changes since the last backup");
+  saves(Kind::follow, "save the changes as they happen, until it is stopped")
+      .option("--every", arguments.every, "time between two increments");
+
+  const auto reads = [&](const std::string& name, const std::string& summary) -> cli::Command& {
+    return tool.command(name, summary)
+        .option("dir", arguments.path, "the directory of the backups, a file, or - for standard input")
+        .required();
+  };
+  reads("list", "print the backups").with_output().action([&](cli::Context& context) {
+    return show(context, arguments, &backup::Archive::list);
+  });
+  reads("verify", "read the backups, and check that they are whole").with_output().action([&](cli::Context& context) {
+    return show(context, arguments, &backup::Archive::verify);
+  });
+  arguments.cluster.add_to(reads("restore", "load everything into a cluster without tables, or single tables into any"))
+      .option("--to", arguments.to,
+              "as of this time: an age such as -1h, a date and time in UTC, or a timestamp; default: the last moment")
+      .option("-t,--table", arguments.wanted.tables, "only this table, with its indexes and triggers; can be repeated")
+      .option("--as", arguments.wanted.as, "give the table this name")
+      .option("--database", arguments.wanted.database, "the database of these tables; default: the main one")
+      .action([&](cli::Context& context) { return restore(context, arguments); });
+
+  tool.command("prune", "remove old backups")
+      .with_output()
+      .option("dir", arguments.path, "the directory of the backups")
+      .required()
+      .option("--keep", arguments.keep, "keep every moment up to so long before the last one, such as 7d")
+      .required()
+      .action([&](cli::Context& context) { return prune(context, arguments); });
+  return tool.run(argc, argv);
+}
