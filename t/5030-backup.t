@@ -230,6 +230,16 @@ test_expect_success 'other databases, roles and rights come back' '
 	test "$(pg other -c "SELECT price FROM item2 ORDER BY price" | paste -s -d " ")" = "1.50 10"
 '
 
+test_expect_success 'a migration that is open goes on in the restored database' '
+	mkdir migrations && echo "CREATE TABLE person (id INTEGER PRIMARY KEY, name TEXT);" >migrations/1-base.sql &&
+	ddb-migrate start --data open --finish && in_copy open "INSERT INTO person VALUES (1, '\''ada'\'')" &&
+	echo "ALTER TABLE person ADD COLUMN loud TEXT; UPDATE person SET loud = upper(name); ALTER TABLE person DROP COLUMN name;" >migrations/2-loud.sql &&
+	ddb-migrate start --data open && ddb-backup full --data open - >open.full &&
+	test_expect_code 77 ddb-backup restore open.full --table person 2>err && grep "was being migrated" err &&
+	ddb-backup restore --data eleventh open.full && in_copy eleventh "INSERT INTO person VALUES (2, '\''bob'\'')" &&
+	ddb-migrate start --data eleventh --finish && test "$(in_copy eleventh "SELECT group_concat(loud) FROM person")" = ADA,BOB
+'
+
 # Ranges collect only if there is something to collect.
 has_collected() {
 	sql "UPDATE note SET body = random()" && ! sql "SELECT count(*) FROM note AS OF SYSTEM TIME $1" >/dev/null 2>&1

@@ -124,9 +124,10 @@ class Restorer {
   Result<void> run(Archive& archive) {
     connection_.spawn([this] { keep_leases(); });
     auto done = prepare();
+    if (done) done = publish(Publishing::rehearsal);
     const bool loads = done.has_value();
     if (done) done = load(archive);
-    if (done) done = publish();
+    if (done) done = publish(Publishing::for_good);
     for (Target& target : targets_) {
       // Where this fails, gateways do it.
       if (!done) (void)target.drafts.discard(target.ticket, 0, loads);
@@ -138,6 +139,9 @@ class Restorer {
   }
 
  private:
+  /// A rehearsal changes no table. It finds out before the rows are loaded what the oracle would refuse: a name, a size, a certificate.
+  enum class Publishing : uint8_t { rehearsal, for_good };
+
   void keep_leases() {
     for (; !ending_; connection_.sleep(options_.refresh_interval)) {
       for (Target& target : targets_) {
@@ -177,13 +181,12 @@ class Restorer {
       const auto block = target.drafts.reserve(target.ticket, std::max<uint64_t>(target.ids.count(), 1));
       if (!block) return std::unexpected(block.error());
       target.ids.begin_at(block->first);
-      if (const auto fits = joined(target, *target.gateway.schema(), {}); !fits) return std::unexpected(fits.error());
     }
     return {};
   }
 
   /// The next version of `schema`, with the restored objects.
-  Result<sql::Schema> joined(Target& target, sql::Schema schema, Timestamp now) const {
+  Result<sql::Schema> joined(const Target& target, sql::Schema schema, Timestamp now) const {
     if (whole_ && has_objects(schema)) return not_empty(target.saved.name);
     sql::Schema objects = target.ids.objects(++schema.version, now);
     for (const auto& [id, table] : objects.tables) {
@@ -314,7 +317,7 @@ class Restorer {
     return saved ? Result<bool>{true} : std::unexpected(saved.error());
   }
 
-  Result<void> publish() {
+  Result<void> publish(Publishing how) {
     for (int attempt = 0; attempt < publish_attempts_max; ++attempt) {
       Gathered all;
       auto ops = whole_ ? cluster_keys() : std::vector<env::MetaOp>{};
@@ -325,12 +328,13 @@ class Restorer {
         ready = gather(*target, all);
       if (!ready) return std::unexpected(ready.error());
       if (!*ready) continue;
+      if (how == Publishing::rehearsal) all.compares.push_back({proto::schema_head_key, Revision{UINT64_MAX}});
       auto done = connection_.meta().txn(std::move(all.compares), std::move(all.ops));
       if (!done && done.error().code == Code::unknown_outcome)
         done.error().hint = "all tables are there, or none: look, before you run it again";
       if (!done && done.error().code == Code::too_long) done.error().hint = "restore some tables at a time, with --table";
       if (!done) return std::unexpected(done.error());
-      if (done->succeeded) return {};
+      if (done->succeeded || how == Publishing::rehearsal) return {};
     }
     return fail(Code::try_again, "the schema keeps changing", "try again");
   }

@@ -50,7 +50,8 @@ class Throttle {
 
   void passed(size_t bytes) {
     constexpr uint64_t steps_a_second = 20;
-    if (rate_ == 0 || (bytes_ += bytes) < rate_ / steps_a_second) return;
+    bytes_ += bytes;
+    if (rate_ == 0 || bytes_ < rate_ / steps_a_second) return;
     const std::chrono::duration<double> due{static_cast<double>(std::exchange(bytes_, 0)) / static_cast<double>(rate_)};
     connection_.sleep(since_ + std::chrono::duration_cast<Duration>(due) - net::Loop::now());
     since_ = net::Loop::now();

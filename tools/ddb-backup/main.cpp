@@ -83,6 +83,8 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     wanted.at = *at;
     const auto restored = backup::restore(connection, *archive, wanted);
     if (!restored) return std::unexpected(restored.error());
+    if (restored->at.millis() < at->millis())
+      context.note("the schema changed just then: the tables are as of a moment before that");
     context.out().columns({"moment", "databases", "tables", "timestamp"});
     context.out().row(backup::shown(restored->at), restored->databases, restored->tables, restored->at);
     return {};
