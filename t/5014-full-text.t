@@ -71,6 +71,13 @@ test_expect_success 'a program written for SQLite takes its full-text tables alo
 	ddb-sqlite return program.db && file_answers program.db
 '
 
+test_expect_success 'a backup has them whole, and a feed has those with documents of their own' '
+	ddb-route import app.db && ddb-backup full saved && ddb-backup restore --data restored saved && answers restored &&
+	ddb-backup restore --table bare --as old saved && test "$(ask "SELECT rowid FROM old('\''desks'\''); PRAGMA integrity_check(old)" | xargs)" = "2 ok" &&
+	ddb-changes --once --sql | sqlite3 copy.db && test "$(sqlite3 copy.db "SELECT rowid FROM \"my notes\"('\''desks'\'')")" = 2 &&
+	test_expect_code 77 ddb-changes --once -t bare 2>err && grep "no documents of its own" err
+'
+
 test_expect_success 'a migration makes one, or renames it, and leaves its rows to a script' '
 	mkdir migrations && echo "CREATE VIRTUAL TABLE memos USING fts5(body);" >migrations/0001-memos.sql && ddb-migrate start --finish &&
 	ask "INSERT INTO memos(rowid, body) SELECT value, '\''the w'\'' || (value % 20) || '\'' '\'' FROM generate_series(1, 1500)" &&
@@ -97,7 +104,7 @@ EOS
 fingerprint() { ask "SELECT total(rowid * length(body)) FROM notes"; }
 has_changed() { now=$(fingerprint) && test "$now" != "$before"; }
 goes_on() { test_within 60 fingerprint && before=$(fingerprint) && test_within 60 has_changed; }
-index_is_cut() { test "$(ddb-split list --tsv | grep -c notes_idx)" -ge 2; }
+index_is_cut() { test "$(ddb-split list --tsv | grep -c "notes.notes_idx")" -ge 2; }
 
 test_expect_success 'index and rows stay equal while ranges split and a node is killed' '
 	for writer in 1 2; do

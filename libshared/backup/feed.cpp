@@ -192,7 +192,10 @@ class Feed {
     const sql::Schema schema = sql::can_read(stored->schema, sql::Side::before) ? stored->schema : sql::migrated(stored->schema);
     next_.followed = {};
     for (const auto& [id, table] : schema.tables) {
-      if (!is_wanted(table.name)) continue;
+      const bool only_index = table.text && table.text->content != sql::Content::own;
+      if (!is_wanted(table.name) || (only_index && options_.tables.empty())) continue;
+      if (only_index)
+        return fail(Code::refused, "full-text table " + table.name + " has no documents of its own", "follow the table that has them");
       if (auto can = lines_->check(table); !can) return can;
       next_.followed.tables.push_back(table);
     }

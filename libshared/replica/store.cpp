@@ -178,7 +178,7 @@ void Store::tick(Instant now, uint64_t wall_millis) {
   lease_.tick();
   founder_.tick(now);
   reporter_.tick(now);
-  collection_.tick(now);
+  collection_.tick(now, space_ != Space::ample);
   closer_.tick(now);
   rest_rounds_.tick(now);
   checker_.tick();
