@@ -77,7 +77,7 @@ test_expect_success 'SE3: a key is for what its certificate says' '
 	test_expect_code 77 env DDB_CERTS=keys/gate ddb-oracle remove --yes 3 2>err && grep "certificate of an operator" err &&
 	DDB_CERTS=keys/anna ddb-oracle put --yes config/replicas 3 &&
 	test_expect_code 77 env DDB_CERTS=keys/ada ddb-route -c "SELECT a FROM t" 2>err && grep "certificate of a gateway" err &&
-	cat "$cluster"/oracle-*/log >log && grep "refused 127.0.0.1:.*operator" log
+	cat "$cluster"/oracle-*/log >log && grep "event=refused peer=127.0.0.1 .*operator" log
 '
 
 test_expect_success 'SE5: a thousand that begin and never go on keep nobody out' '

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "net/log_pairs.hpp"
+
 namespace ddb::net {
 
 namespace {
@@ -33,7 +35,7 @@ void Arrivals::take(ConnectionPtr connection) {
   const auto& keys = keys_for(options_.connection);
   if (!keys || !keys->can_serve()) {
     if (may_go_without(*connection)) return accepted_(std::move(connection));
-    if (options_.refused) options_.refused("refused " + connection->peer() + ": it has no keys for TLS yet");
+    if (options_.refused) options_.refused(refusal_line(connection->peer(), "this server has no keys for TLS yet"));
     return;  // which closes it
   }
   if (waiting_.size() == waiting_max) turn_away(waiting_.begin(), "too many others came before it had said who it is");
@@ -84,8 +86,7 @@ void Arrivals::let_in(Place who) {
 }
 
 void Arrivals::turn_away(Place who, const std::string& reason) {
-  const std::string& peer = who->connection->peer();
-  if (options_.refused) options_.refused("refused " + (reason.starts_with(peer) ? reason : peer + ": " + reason));
+  if (options_.refused) options_.refused(refusal_line(who->connection->peer(), reason));
   waiting_.erase(who);  // which closes it
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "codec/archive.hpp"
+#include "net/log_pairs.hpp"
 #include "proto/oracle.hpp"
 
 namespace ddb::server {
@@ -14,14 +15,13 @@ constexpr size_t reply_bytes_max = proto::frame_bytes_max - 1000;  // the rest i
 }  // namespace
 
 Result<std::unique_ptr<Incoming>> Incoming::open(net::Loop& loop, const net::Address& address, bool insecure, proto::Asked what,
-                                             const net::Identity& identity, Events events) {
+                                                 const net::Identity& identity, Events events) {
   std::unique_ptr<Incoming> incoming{new Incoming{loop, what, identity, std::move(events)}};
   net::ConnectionOptions options;
   options.output_bytes_max = 4 * size_t{proto::frame_bytes_max};  // several pages of the longest rows may be on their way
-  auto listener = net::Listener::open(loop, address, {.insecure = insecure, .connection = options, .refused = incoming->events_.refused},
-                                      [self = incoming.get()](net::ConnectionPtr connection) {
-                                        self->accept(std::move(connection));
-                                      });
+  auto listener =
+      net::Listener::open(loop, address, {.insecure = insecure, .connection = options, .refused = incoming->events_.refused},
+                          [self = incoming.get()](net::ConnectionPtr connection) { self->accept(std::move(connection)); });
   if (!listener) return std::unexpected(listener.error());
   incoming->listener_ = std::move(*listener);
   return incoming;
@@ -35,10 +35,14 @@ void Incoming::accept(net::ConnectionPtr connection) {
       loop_, std::move(connection), identity_,
       net::Link::Events{.hello = [](const proto::Hello&) {},
                         .packet = [this, id](proto::Packet&& packet) { received(id, std::move(packet)); },
-                        .closed = [this, id](const Error&) {
-                          events_.closed(id);
-                          links_.erase(id);
-                        }});
+                        .closed =
+                            [this, id](const Error& why) {
+                              const bool is_stranger = why.code == Code::refused || why.code == Code::bad_data;
+                              if (is_stranger && events_.refused) events_.refused(net::refusal_line(peer(id), why.message));
+                              events_.closed(id);
+                              if (times_) times_->closed(id);
+                              links_.erase(id);
+                            }});
 }
 
 /// SE3. Members alone speak to each other; whoever else does is let go.
@@ -46,23 +50,31 @@ bool Incoming::permits(replica::ConnectionId from, const proto::Packet& packet) 
   net::Link& link = *links_.at(from);
   if (link.rank() == proto::Rank::member) return true;
   const auto* request = std::get_if<proto::ClientRequest>(&packet);
-  const auto may = request != nullptr ? proto::may_ask(link.rank(), what_, *request)
-                                      : std::unexpected(Error{Code::refused, "that is for members, and this is the certificate of a " + std::string{to_string(link.rank())}, {}, {}});
+  const auto may =
+      request != nullptr
+          ? proto::may_ask(link.rank(), what_, *request)
+          : std::unexpected(Error{Code::refused,
+                                  "that is for members, and this is the certificate of a " + std::string{to_string(link.rank())},
+                                  {},
+                                  {}});
   if (may) return true;
-  if (events_.refused) events_.refused("refused " + link.peer() + ": " + may.error().message);
+  if (events_.refused) events_.refused(net::refusal_line(link.peer(), may.error().message));
   if (request == nullptr) {
     link.close();
     events_.closed(from);
+    if (times_) times_->closed(from);
     loop_.post([this, from] { links_.erase(from); });
     return false;
   }
-  reply({{from, request->id}, codec::encode(proto::OracleReply{may.error()})});  // in all kinds of replies errors are the first alternative
+  reply({{from, request->id},
+         codec::encode(proto::OracleReply{may.error()})});  // in all kinds of replies errors are the first alternative
   return false;
 }
 
 void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
   if (!permits(from, packet)) return;
   if (auto* request = std::get_if<proto::ClientRequest>(&packet)) {
+    if (times_) times_->arrived(from, *request, net::Loop::now());
     events_.request({from, request->id}, std::move(*request));
   } else if (const auto* batch = std::get_if<proto::PeerBatch>(&packet)) {
     events_.peers(*batch);
@@ -79,9 +91,13 @@ std::string Incoming::peer(replica::ConnectionId connection) const {
 void Incoming::reply(replica::StoreReply reply) {
   // Of very many ranges that begin at long keys, say.
   if (reply.body.size() > reply_bytes_max) {
-    const Error large{Code::too_long, fmt::format("the answer would have {} bytes, more than one can have", reply.body.size()), "ask for less", {}};
+    const Error large{Code::too_long,
+                      fmt::format("the answer would have {} bytes, more than one can have", reply.body.size()),
+                      "ask for less",
+                      {}};
     reply.body = codec::encode(proto::OracleReply{large});
   }
+  if (times_) times_->answered(reply, net::Loop::now());
   const auto found = links_.find(reply.to.connection);
   if (found != links_.end()) found->second->send(proto::ClientReply{reply.to.request, std::move(reply.body)});
 }

@@ -4,10 +4,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "net/link.hpp"
 #include "proto/permission.hpp"
 #include "replica/store.hpp"
+#include "server/request_times.hpp"
 
 namespace ddb::server {
 
@@ -31,6 +33,9 @@ class Incoming {
   void reply(replica::StoreReply reply);  // dropped when the connection is gone
   std::string peer(replica::ConnectionId connection) const;  // its other end, as HOST:PORT; empty: it is gone
 
+  /// Measures requests from now on.
+  const RequestTimes& time_requests() { return times_.emplace(what_); }
+
  private:
   Incoming(net::Loop& loop, proto::Asked what, const net::Identity& identity, Events events)
       : loop_{loop}, what_{what}, identity_{identity}, events_{std::move(events)} {}
@@ -44,6 +49,7 @@ class Incoming {
   const Events events_;
   std::map<replica::ConnectionId, std::unique_ptr<net::Link>> links_;
   replica::ConnectionId last_;
+  std::optional<RequestTimes> times_;
   std::unique_ptr<net::Listener> listener_;
 };
 

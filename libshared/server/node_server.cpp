@@ -6,6 +6,7 @@
 
 #include "base/overloaded.hpp"
 #include "client/cleaner.hpp"
+#include "client/oracle_check.hpp"
 #include "client/oracle_client.hpp"
 #include "codec/archive.hpp"
 #include "net/entropy.hpp"
@@ -18,6 +19,7 @@
 #include "server/peers.hpp"
 #include "server/request_queue.hpp"
 #include "server/store_host.hpp"
+#include "server/store_metrics.hpp"
 
 namespace ddb::server {
 
@@ -64,6 +66,7 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const Node
   node->to_oracle_.store = node->identity().store;
   node->oracle_ = std::make_unique<client::OracleClient>(loop, node->to_oracle_, client_options);
   node->events_.info(fmt::format("store {:016x} listens on {}", node->identity().store.value, net::to_string(node->incoming_->address())));
+  if (auto served = node->serve_metrics(); !served) return std::unexpected(served.error());
   node->register_store();
   return node;
 }
@@ -78,6 +81,7 @@ Result<bool> NodeServer::mend(const NodeServerOptions& options, const Events& ev
 }
 
 void NodeServer::stop(std::function<void()> done) {
+  stopping_ = true;
   if (!host_) return loop_.post(std::move(done));
   host_->stop(stop_patience, std::move(done));
 }
@@ -163,6 +167,29 @@ proto::FiguresReply NodeServer::tell_figures(const proto::FiguresRequest& of) {
   if (!unknown) figures.disk_size = disk.capacity;
   figures.disk_free = host_->room();
   return figures;
+}
+
+// --- Metrics ---
+
+Result<void> NodeServer::serve_metrics() {
+  if (options_.metrics.listen.host.empty()) return {};
+  const auto figures = [this, &requests = incoming_->time_requests()](net::Exposition& out) {
+    requests.add_to(out);
+    add_node_metrics(out, host_.get(), options_.directory);
+  };
+  auto server = net::MetricsServer::open(
+      loop_, options_.metrics, options_.insecure,
+      {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning});
+  if (!server) return std::unexpected(server.error());
+  metrics_ = *std::move(server);
+  events_.info("event=metrics address=" + net::to_string(metrics_->address()));
+  return {};
+}
+
+void NodeServer::check_ready(net::MetricsServer::Checked done) {
+  if (stopping_) return done(fail(Code::unavailable, "stopping"));
+  if (!host_) return done(fail(Code::unavailable, "starting: the oracle has not registered this node"));
+  client::check_oracle(*oracle_, net::readiness_timeout, std::move(done));
 }
 
 // --- Registration ---

@@ -11,6 +11,7 @@
 #include "lmdb/engine.hpp"
 #include "net/link.hpp"
 #include "net/loop.hpp"
+#include "net/metrics_server.hpp"
 #include "proto/figures.hpp"
 #include "proto/oracle.hpp"
 #include "proto/range.hpp"
@@ -43,6 +44,7 @@ struct NodeServerOptions {
   bool insecure = false;
   std::vector<net::Address> oracles;
   lmdb::StoreOptions disk = {};  // sizes of its files
+  net::MetricsOptions metrics = {};
 };
 
 /// Belongs to one loop and its thread. Listens from open() on, and refuses requests until the oracle has taken its registration.
@@ -63,6 +65,8 @@ class NodeServer {
  private:
   NodeServer(net::Loop& loop, const NodeServerOptions& options, Events events);
   Result<void> listen();
+  Result<void> serve_metrics();
+  void check_ready(net::MetricsServer::Checked done);
   const lmdb::Identity& identity() const;
 
   std::string address() const;
@@ -96,6 +100,8 @@ class NodeServer {
   std::unique_ptr<client::OracleClient> oracle_;
   std::unique_ptr<client::ClusterClient> cluster_;  // when there was something to clear away
   std::unique_ptr<client::Cleaner> cleaner_;
+  std::unique_ptr<net::MetricsServer> metrics_;
+  bool stopping_ = false;
 };
 
 }  // namespace ddb::server

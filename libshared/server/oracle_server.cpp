@@ -1,5 +1,6 @@
 #include "server/oracle_server.hpp"
 
+#include <charconv>
 #include <fmt/format.h>
 #include <set>
 
@@ -33,6 +34,13 @@ Result<std::vector<std::string>> parse_peers(const std::string& text) {
   return peers;
 }
 
+/// Of backup/last, which ddb-backup writes as "SECONDS KIND BYTES". Zero: it is not there, or something else is.
+uint64_t last_backup_seconds(const env::MetaRange& read) {
+  uint64_t seconds = 0;
+  for (const env::MetaEntry& entry : read.entries) (void)std::from_chars(entry.value.data(), entry.value.data() + entry.value.size(), seconds);
+  return seconds;
+}
+
 }  // namespace
 
 OracleServer::OracleServer(net::Loop& loop, const OracleServerOptions& options, Events events)
@@ -60,8 +68,42 @@ Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const 
                                {.serving = [self = server.get()] { self->serving(); }, .failed = server->events_.failed, .refused = server->events_.warning});
   if (!host) return std::unexpected(host.error());
   server->host_ = std::move(*host);
+  if (auto served = server->serve_metrics(); !served) return std::unexpected(served.error());
   server->begin();
   return server;
+}
+
+Result<void> OracleServer::serve_metrics() {
+  if (options_.metrics.listen.host.empty()) return {};
+  const auto figures = [this, &requests = host_->incoming().time_requests()](net::Exposition& out) {
+    requests.add_to(out);
+    add_oracle_metrics(out, host_->store_host(), options_.directory, facts_);
+  };
+  auto server = net::MetricsServer::open(
+      loop_, options_.metrics, options_.insecure,
+      {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning});
+  if (!server) return std::unexpected(server.error());
+  metrics_ = *std::move(server);
+  events_.info("event=metrics address=" + net::to_string(metrics_->address()));
+  return {};
+}
+
+/// Reads through the leader, as a client would, and keeps what it hears for the metrics.
+void OracleServer::check_ready(net::MetricsServer::Checked done) {
+  facts_.status.reset();
+  if (stopping_) return done(fail(Code::unavailable, "stopping"));
+  if (!connected_) return done(fail(Code::unavailable, "starting: " + host_->waiting_for()));
+  const Instant until = net::Loop::now() + net::readiness_timeout;
+  const auto heard_status = [this, done](Result<proto::OracleReply> reply) {
+    if (auto* const status = reply ? std::get_if<proto::OracleStatusReply>(&*reply) : nullptr) facts_.status = std::move(*status);
+    done(host_->hears_leader() ? Result<void>{} : fail(Code::unavailable, "this member does not hear from a leader"));
+  };
+  const auto heard_backup = [this, done, until, heard_status](Result<proto::OracleReply> reply) {
+    if (!reply) return done(std::unexpected(reply.error()));
+    if (const auto* const read = std::get_if<env::MetaRange>(&*reply)) facts_.backup_at = last_backup_seconds(*read);
+    oracle_->call(proto::OracleStatusRequest{}, heard_status, std::max(until - net::Loop::now(), Duration{1}));
+  };
+  oracle_->call(proto::MetaRangeRequest{"backup/last", {}}, heard_backup, net::readiness_timeout);
 }
 
 void OracleServer::begin() {
@@ -113,6 +155,7 @@ void OracleServer::serving() {
                         host_->identity().cluster));
   meeting_.after({}, [this] {  // not within a callback of the client that goes
     connect();
+    connected_ = true;
     register_member();
     look_around();
   });

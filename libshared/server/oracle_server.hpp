@@ -9,7 +9,9 @@
 #include "lmdb/engine.hpp"
 #include "net/address.hpp"
 #include "net/loop.hpp"
+#include "net/metrics_server.hpp"
 #include "server/events.hpp"
+#include "server/store_metrics.hpp"
 
 namespace ddb::client {
 class OracleClient;
@@ -31,6 +33,7 @@ struct OracleServerOptions {
   bool insecure = false;
   lmdb::StoreOptions disk = {};  // sizes of its files
   bool alone = false;            // this process is all of the cluster
+  net::MetricsOptions metrics = {};
 };
 
 /// Belongs to one loop and its thread. Serves until it is stopped or fails.
@@ -48,6 +51,8 @@ class OracleServer {
 
  private:
   OracleServer(net::Loop& loop, const OracleServerOptions& options, Events events);
+  Result<void> serve_metrics();
+  void check_ready(net::MetricsServer::Checked done);
   void begin();
   void tell_waiting();
   void connect();
@@ -67,6 +72,9 @@ class OracleServer {
   Instant sought_ = led_;           // when members were last looked for where options have them
   std::unique_ptr<OracleHost> host_;
   std::unique_ptr<client::OracleClient> oracle_;
+  std::unique_ptr<net::MetricsServer> metrics_;
+  OracleFacts facts_;
+  bool connected_ = false;  // it serves, and oracle_ is the client that stays
   bool registering_ = false;
   bool stopping_ = false;
 };

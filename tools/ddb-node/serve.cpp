@@ -9,6 +9,8 @@ Result<void> serve(cli::Context& context, const ServeOptions& options) {
   auto oracles = context.oracles();
   if (!oracles) return std::unexpected(oracles.error());
   server.oracles = *std::move(oracles);
+  server.metrics.program = context.tool_name();
+  server.metrics.version = cli::version;
   cli::Daemon daemon{options.log};
   return daemon.run<server::NodeServer>(server, "stopping: handing over leaderships");
 }

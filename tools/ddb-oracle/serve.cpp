@@ -5,7 +5,10 @@
 namespace ddb::oracle {
 
 Result<void> serve(const ServeOptions& options) {
-  return cli::Daemon{options.log}.run<server::OracleServer>(options.server, "stopping");
+  server::OracleServerOptions server = options.server;
+  server.metrics.program = "ddb-oracle";
+  server.metrics.version = cli::version;
+  return cli::Daemon{options.log}.run<server::OracleServer>(server, "stopping");
 }
 
 }  // namespace ddb::oracle

@@ -1,0 +1,92 @@
+#include "server/store_metrics.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <vector>
+
+#include "server/store_host.hpp"
+
+namespace ddb::server {
+
+namespace {
+
+using MetricType = net::Exposition::Type;
+using proto::ReplicaStatus;
+
+constexpr size_t busiest_ranges_max = 20;
+
+bool is_leader(const ReplicaStatus& one) { return one.leader && one.leader == one.replica; }
+
+template <class Of>
+uint64_t total(const std::vector<ReplicaStatus>& replicas, Of of) {
+  uint64_t sum = 0;
+  for (const ReplicaStatus& one : replicas) sum += static_cast<uint64_t>(std::invoke(of, one));
+  return sum;
+}
+
+void add_disk(net::Exposition& out, const StoreHost& host, const std::string& directory, bool full) {
+  std::error_code unknown;
+  const auto disk = std::filesystem::space(directory, unknown);
+  out.gauge("ddb_disk_size_bytes", "The size of the file system with the data directory.", unknown ? 0 : disk.capacity);
+  out.gauge("ddb_disk_free_bytes", "Space left for the store, besides its reserve.", host.room());
+  out.gauge("ddb_disk_full", "1 if the store has too little space for writes of clients.", full ? 1 : 0);
+  out.family(MetricType::histogram, "ddb_log_sync_duration_seconds", "Time to write and sync one batch of the log.");
+  out.sample({}, host.sync_times());
+}
+
+void add_busiest(net::Exposition& out, std::vector<ReplicaStatus> replicas) {
+  std::erase_if(replicas, [](const ReplicaStatus& one) { return one.requests_per_1000s == 0; });
+  const size_t count = std::min(replicas.size(), busiest_ranges_max);
+  std::ranges::partial_sort(replicas, replicas.begin() + count, std::greater{}, &ReplicaStatus::requests_per_1000s);
+  replicas.resize(count);
+  out.family(MetricType::gauge, "ddb_range_requests_per_second", "Recent requests to each of the busiest ranges.");
+  for (const ReplicaStatus& one : replicas)
+    out.sample({{"range", std::to_string(one.descriptor.id.value)}}, one.requests_per_1000s / 1000.0);
+  out.family(MetricType::gauge, "ddb_range_bytes", "The size of each of the busiest ranges.");
+  for (const ReplicaStatus& one : replicas) out.sample({{"range", std::to_string(one.descriptor.id.value)}}, one.bytes);
+}
+
+}  // namespace
+
+void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory) {
+  if (host == nullptr) return;
+  proto::NodeStatusReply status = host->core().status();
+  const std::vector<ReplicaStatus>& all = status.replicas;
+  // An empty replica that waits for its rows knows no leader, and says nothing about its range.
+  const auto is_leaderless = [](const ReplicaStatus& one) { return !one.leader && !one.descriptor.replicas.empty(); };
+  const auto is_damaged = [](const ReplicaStatus& one) { return std::ranges::count(one.health.damaged, one.replica) > 0; };
+  const auto unapplied = [](const ReplicaStatus& one) { return one.commit.value - std::min(one.commit, one.applied).value; };
+  add_disk(out, *host, directory, status.full);
+  out.gauge("ddb_node_id", "The number of this node.", status.node.value);
+  out.gauge("ddb_replicas", "Replicas on this node.", all.size());
+  out.gauge("ddb_replicas_leading", "Replicas that lead their range.", total(all, is_leader));
+  out.gauge("ddb_replicas_leaderless", "Replicas that know no leader of their range.", total(all, is_leaderless));
+  out.gauge("ddb_replicas_installing", "Replicas that are being built from a snapshot.", total(all, &ReplicaStatus::installing));
+  out.gauge("ddb_replicas_damaged", "Replicas that the last comparison found damaged.", total(all, is_damaged));
+  out.gauge("ddb_replicas_stopped", "Replicas of ranges that serve nobody, because no majority agrees on their rows.",
+            total(all, [](const ReplicaStatus& one) { return one.health.stopped; }));
+  out.gauge("ddb_entries_unapplied", "Log entries that are committed but not applied.", total(all, unapplied));
+  out.gauge("ddb_stored_bytes", "Keys and values of all replicas, with old versions.", total(all, &ReplicaStatus::bytes));
+  out.gauge("ddb_stored_rows", "Live rows and index entries of all replicas.", total(all, &ReplicaStatus::rows));
+  add_busiest(out, std::move(status.replicas));
+}
+
+void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts) {
+  if (host == nullptr) return;
+  const proto::NodeStatusReply status = host->core().status();
+  const ReplicaStatus own = status.replicas.empty() ? ReplicaStatus{} : status.replicas.front();
+  add_disk(out, *host, directory, status.full);
+  out.gauge("ddb_oracle_leading", "1 if this member leads the oracle.", is_leader(own) ? 1 : 0);
+  out.gauge("ddb_oracle_term", "The Raft term, which rises with each election.", own.term.value);
+  out.gauge("ddb_oracle_members", "Members of the oracle.", own.descriptor.replicas.size());
+  out.family(MetricType::gauge, "ddb_node_up", "1 if the node has a lease; only from the leader.");
+  if (is_leader(own) && facts.status) {
+    for (const proto::StoreStatus& one : facts.status->stores)
+      out.sample({{"node", std::to_string(one.node.value)}, {"address", one.address}}, one.lease_ms > 0 ? 1 : 0);
+  }
+  out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds", "When the last backup finished; 0 if there was none.");
+  if (facts.backup_at) out.sample({}, *facts.backup_at);
+}
+
+}  // namespace ddb::server

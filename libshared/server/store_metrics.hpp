@@ -1,0 +1,25 @@
+// The figures of nodes and oracles in ddb-metrics(7).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "net/metrics.hpp"
+#include "proto/oracle.hpp"
+
+namespace ddb::server {
+
+class StoreHost;
+
+/// Each looks at every replica once. `host`: nullptr while the server is starting; then nothing is added.
+void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory);
+
+/// What a member of the oracle has last heard from the leader.
+struct OracleFacts {
+  std::optional<proto::OracleStatusReply> status;
+  std::optional<uint64_t> backup_at;  // Unix seconds; zero: there was none
+};
+void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts);
+
+}  // namespace ddb::server
