@@ -11,6 +11,10 @@
 
 namespace ddb::gateway {
 
+/// How long an idle client of a stopping server keeps its connection. A request that it sends meanwhile is refused, so that it knows that
+/// nothing was run; after a closed connection it could not know.
+constexpr Duration farewell = std::chrono::milliseconds{200};
+
 /// Used on its loop's thread. A client leaves by itself, once its connection and its fiber are done.
 template <class Key, class Client>
 class Clients {

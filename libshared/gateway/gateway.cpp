@@ -125,14 +125,14 @@ sql::SessionOptions Gateway::completed(sql::SessionOptions options) {
 void Gateway::yield() {
   const auto parking = std::make_shared<client::Scheduler::Parking>();
   loop_.post([parking] { parking->wake(); });
-  (void)fibers_.park(parking);
+  (void)fibers_.park_for(&Pauses::turn, parking);
 }
 
 bool Gateway::sleep(Duration time) {
   const auto parking = std::make_shared<client::Scheduler::Parking>();
   net::Timer timer{loop_};
   timer.after(time, [parking] { parking->wake(); });
-  return fibers_.park(parking);
+  return fibers_.park_for(&Pauses::sleep, parking);
 }
 
 Result<std::vector<proto::RowLock>> Gateway::row_locks(uint32_t most, bool awaited) {

@@ -10,6 +10,7 @@
 #include "client/kv_client.hpp"
 #include "gateway/open_database.hpp"
 #include "gateway/other_databases.hpp"
+#include "gateway/timed_fibers.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/session.hpp"
 
@@ -53,7 +54,8 @@ class Gateway {
 
   /// In a fiber. Of all databases, so many at most. Errors: as client::row_locks().
   Result<std::vector<proto::RowLock>> row_locks(uint32_t most, bool awaited);
-  client::Fibers& fibers() { return fibers_; }
+  TimedFibers& fibers() { return fibers_; }
+  client::OracleClient& oracle() { return cluster_.oracle(); }
   const client::Figures& figures() { return cluster_.figures(); }
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }
@@ -68,7 +70,7 @@ class Gateway {
   net::Loop& loop_;
   std::function<void(const Error&)> trouble_;
   client::ClusterClient cluster_;
-  client::Fibers fibers_;
+  TimedFibers fibers_;
   client::KvClient kv_;
   client::MetaClient meta_;
   std::string address_;

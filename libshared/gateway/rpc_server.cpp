@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "cli/text.hpp"
 #include "gateway/clients.hpp"
 #include "gateway/rpc_message.hpp"
 #include "gateway/unread.hpp"
@@ -17,8 +18,7 @@ sql::SqlError sql_error(Error error) { return {.error = std::move(error), .sqlst
 const Error interrupted{Code::failed, "interrupted", {}, {}};
 const Error stopping{Code::unavailable, "the gateway is stopping, and has not run this", "run it at another gateway, or again in a moment", {}};
 
-/// What a client sends before it sees the end of its connection is answered.
-constexpr Duration farewell = std::chrono::milliseconds{200};
+constexpr const char* rpc_database = "ddb";  // the usual name of the main one
 
 }  // namespace
 
@@ -32,8 +32,7 @@ struct RpcServer::Impl : std::enable_shared_from_this<Impl> {
   net::Loop& loop;
   RpcServerOptions options;
   std::unique_ptr<net::Listener> listener;
-  Clients<uint64_t, Client> clients{loop};
-  uint64_t last_client = 0;
+  Clients<uint32_t, Client> clients{loop};
   uint64_t statements = 0;
   uint64_t errors = 0;
   Instant started = net::Loop::now();
@@ -42,14 +41,16 @@ struct RpcServer::Impl : std::enable_shared_from_this<Impl> {
 /// One connection and its session. Lives until both are done: the connection's callbacks and the fiber hold it.
 ///
 ///   open -(the peer closes, or sends garbage: nothing more is sent)-> closed
+///   open -(drain(), and no statement or transaction is under way any more)-> leaving
 ///   open -(stop(): queries are interrupted, and what runs is answered)-> leaving
 ///   leaving -(a request, which is refused; or none for a while)-> closed
 /// A fiber is at work while requests wait; a closed client without one is gone.
 class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
  public:
-  Client(Impl& server, uint64_t id, net::ConnectionPtr connection) : server_{server}, id_{id}, connection_{std::move(connection)} {}
+  Client(Impl& server, uint32_t id, net::ConnectionPtr connection) : server_{server}, id_{id}, connection_{std::move(connection)} {}
 
   void start() {
+    server_.options.sessions.add(id_, {.activity = [this] { return activity(); }, .signal = [this](bool ends) { signal(ends); }});
     connection_->start({.frame = [self = shared_from_this()](BytesView bytes) { self->received(bytes); },
                         .closed = [self = shared_from_this()](const Error&) { self->close(); }});
     if (server_.options.log_ins == nullptr || server_.options.log_ins->method() == Method::trust) return;
@@ -57,6 +58,11 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
       const auto client = self.lock();
       if (client && !client->closed_ && !client->role_) client->connection_->close(), client->close();
     });
+  }
+
+  void drain() {
+    draining_ = true;
+    if (!working_ && !in_transaction()) leave();
   }
 
   void leave() {
@@ -75,6 +81,29 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   }
 
  private:
+  bool in_transaction() const { return session_ && session_->in_transaction(); }
+
+  std::optional<Activity> activity() const {
+    if (!role_ && !session_) return std::nullopt;
+    return Activity{.process = id_,
+                    .role = role_.value_or(sql::everybody),
+                    .user = cli::valid_utf8(newcomer_.role),
+                    .database = rpc_database,
+                    .address = newcomer_.address,
+                    .state = executing_ ? "active" : in_transaction() ? "idle in transaction" : "idle",
+                    .statement = cli::valid_utf8(statement_),
+                    .connected_at = connected_at_,
+                    .transaction_at = executing_ || in_transaction() ? transaction_at_ : 0,
+                    .statement_at = statement_at_,
+                    .awaits = session_ && session_->waits_for_lock() ? Awaits::row : Awaits::nothing,
+                    .protocol = Protocol::rpc};
+  }
+
+  void signal(bool ends) {
+    if (ends) close();
+    else if (executing_) session_->interrupt();
+  }
+
   void received(BytesView bytes) {
     reader_.feed(bytes);
     take_requests();
@@ -161,6 +190,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     running_.reset();
     wait_for_reader(*connection_, replies_unread_max, closed_, server_.options.sleep);
     if (!connection_->open()) close();
+    if (draining_ && !in_transaction()) leave();
   }
 
   /// SE6. The answer to the role alone: what to go on with, or nothing, if he is in.
@@ -261,6 +291,8 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
       auto session = server_.options.open_session(std::move(with));
       if (!session) return std::unexpected(sql_error(session.error()));
       session_ = *std::move(session);
+      session_->identify(id_);
+      account_.emplace(id_, Protocol::rpc, *as, cli::valid_utf8(newcomer_.role), rpc_database, [this] { return session_->waits_for_lock(); });
     }
     return {};
   }
@@ -268,17 +300,31 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   sql::SqlResult<sql::StatementResult> execute(const ExecuteCall& call, sql::RowSink& rows) {
     if (auto opened = open_session(); !opened) return std::unexpected(opened.error());
     if (closed_) return std::unexpected(sql_error(interrupted));
-    return session_->execute(call.sql, call.parameters, rows);
+    statement_ = shown_part(std::string_view{call.sql}.substr(std::min(call.sql.find_first_not_of(" \t\r\n"), call.sql.size())));
+    statement_at_ = unix_microseconds();
+    if (!session_->in_transaction()) transaction_at_ = statement_at_;
+    Statements::Run measured{server_.options.statements, *account_};
+    executing_ = true;
+    auto result = session_->execute(call.sql, call.parameters, rows);
+    executing_ = false;
+    if (result) {
+      measured.end({.text = call.sql, .rows = std::max<uint64_t>(result->rows, result->changes)});
+    } else {
+      measured.end({.text = call.sql, .sqlstate = result.error().sqlstate});
+      server_.options.statements.add_error(result.error().sqlstate);
+    }
+    return result;
   }
 
   void end() {
     session_.reset();
     connection_->finish();
+    server_.options.sessions.remove(id_);
     server_.clients.remove(id_);
   }
 
   Impl& server_;
-  const uint64_t id_;
+  const uint32_t id_;
   net::ConnectionPtr connection_;
   net::Timer greeting_{server_.loop};
   RequestReader reader_;
@@ -288,15 +334,23 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   Newcomer newcomer_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come
   std::optional<uint64_t> role_;
+  std::optional<Account> account_;  // with the session
+  std::string statement_;           // the last one
+  const int64_t connected_at_ = unix_microseconds();
+  int64_t transaction_at_ = 0;
+  int64_t statement_at_ = 0;
+  bool executing_ = false;
   bool working_ = false;  // a fiber is
+  bool draining_ = false;
   bool leaving_ = false;
   bool closed_ = false;
   net::Timer farewell_{server_.loop};
 };
 
 void RpcServer::Impl::accepted(net::ConnectionPtr connection) {
-  const auto client = std::make_shared<Client>(*this, ++last_client, std::move(connection));
-  clients.add(last_client, client);
+  const uint32_t id = options.sessions.next_number();
+  const auto client = std::make_shared<Client>(*this, id, std::move(connection));
+  clients.add(id, client);
   client->start();
 }
 
@@ -341,6 +395,11 @@ RpcServer::RpcServer(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
 RpcServer::~RpcServer() = default;
 
 const net::Address& RpcServer::address() const { return impl_->listener->address(); }
+
+void RpcServer::drain(std::function<void()> done) {
+  impl_->listener.reset();
+  impl_->clients.dismiss([](Impl::Client& client) { client.drain(); }, std::move(done));
+}
 
 void RpcServer::stop(std::function<void()> done) {
   impl_->listener.reset();

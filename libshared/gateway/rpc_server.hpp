@@ -6,6 +6,8 @@
 
 #include "client/figures.hpp"
 #include "gateway/log_ins.hpp"
+#include "gateway/sessions.hpp"
+#include "gateway/statements.hpp"
 #include "net/connection.hpp"
 #include "sql/session.hpp"
 
@@ -22,6 +24,8 @@ struct RpcServerOptions {
   std::function<void(std::function<void()>)> spawn;
   std::function<void(Duration)> sleep;  // suspends the fiber
   std::function<Result<std::unique_ptr<sql::Session>>(sql::SessionOptions options)> open_session;
+  Sessions& sessions;
+  Statements& statements;
   std::function<Result<Timestamp>()> now = {};  // of the oracle; may be empty
   LogIns* log_ins = nullptr;  // nullptr: nobody has to log in
   std::function<void(const std::string& line)> refused = {};  // as net::ListenOptions
@@ -36,7 +40,10 @@ class RpcServer {
   ~RpcServer();  // only once stopped, or when no fiber will run again
   const net::Address& address() const;  // with the real port
 
-  /// Takes no more connections and requests, interrupts what runs, tells its clients, and calls back when all are gone.
+  /// Takes no more connections, and lets each client finish its statement or transaction. Calls back when all are gone.
+  void drain(std::function<void()> done);
+  /// Takes no more connections and requests, interrupts what runs, tells its clients, and calls back when all are gone: instead of a
+  /// drain() that has not.
   void stop(std::function<void()> done);
 
  private:

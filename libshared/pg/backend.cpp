@@ -49,13 +49,7 @@ Backend::Backend(Surroundings surroundings) : surroundings_{std::move(surroundin
   environment_.access = surroundings_.access;
   environment_.databases = surroundings_.databases.names;
   environment_.cluster = surroundings_.locks.meta;
-  if (surroundings_.activity) {
-    environment_.activity = [this] {
-      if (!all_clients_) all_clients_ = surroundings_.activity();
-      return *all_clients_;
-    };
-  }
-  environment_.signal = surroundings_.signal;
+  if (surroundings_.gateways != nullptr) show_gateways();
   environment_.row_locks = surroundings_.locks.row_locks;
   environment_.note_effect = firings_.on_fire = [this] {
     if (session_) session_->note_effect();
@@ -68,23 +62,6 @@ Backend::Backend(Surroundings surroundings) : surroundings_{std::move(surroundin
   environment_.notify = [this](std::string channel, std::string payload) { return notify(std::move(channel), std::move(payload)); };
 }
 Backend::~Backend() = default;
-
-Activity Backend::activity() const {
-  const bool open = block_ || implicit_;
-  const char* const waits = !block_ ? "idle" : failed_ ? "idle in transaction (aborted)" : "idle in transaction";
-  return {.process = surroundings_.process,
-          .role = role_,
-          .user = environment_.user,
-          .database = environment_.database,
-          .application = settings_.get("application_name").value_or(""),
-          .address = newcomer_.address,
-          .state = running_ ? "active" : waits,
-          .statement = last_statement_,
-          .connected_at = connected_at_,
-          .transaction_at = open || running_ ? environment_.transaction_microseconds : 0,
-          .statement_at = statement_at_,
-          .waits = locks_.waits() || (session_ && session_->waits_for_lock())};
-}
 
 std::shared_ptr<const sql::Schema> Backend::schema() {
   if (!session_) return surroundings_.schema();
@@ -249,6 +226,10 @@ bool Backend::converse() {
       break;
     }
     if (!*message) break;
+    if (std::exchange(resting_, false) && draining_ && !std::holds_alternative<Terminate>(**message)) {
+      say_goodbye("57P01", stopping_words);
+      break;
+    }
     if (!handle(**std::move(message))) over_ = true;
   }
   tell_heard();
@@ -292,6 +273,7 @@ Report Backend::report_of(const SqlError& error, std::string_view near) {
 /// `text`: what the client sent, in which the statement begins at `offset`.
 void Backend::fail(SqlError error, std::string_view text, size_t offset) {
   if (leaves_) return failed();
+  if (surroundings_.statements != nullptr) surroundings_.statements->add_error(error.sqlstate);
   const bool placed = error.position && !text.empty();
   const size_t at = placed ? std::min(offset + error.position->offset, text.size()) : 0;
   Report report = report_of(error, placed ? text.substr(at) : std::string_view{});
@@ -318,6 +300,7 @@ void Backend::ready() {
   query_.reset();
   tell_heard();
   if (!leaves_) put_ready(out_, status());
+  resting_ = !block_;
   const int64_t patience = block_ ? settings_.milliseconds("idle_in_transaction_session_timeout") : 0;
   if (patience > 0) idle_ = true, surroundings_.alarm(patience);
   flush();
@@ -405,6 +388,7 @@ bool Backend::handle(Message message) {
 
 void Backend::start(const Startup& message) {
   if (surroundings_.full) return say_goodbye("53300", "sorry, too many clients already");
+  if (draining_) return say_goodbye("57P03", "the database system is shutting down");  // libpq tries its next host
   std::vector<std::string> unknown;
   std::vector<std::pair<std::string, std::string>> wanted;
   for (const auto& [name, value] : message.parameters) {
@@ -442,6 +426,8 @@ void Backend::welcome(uint64_t role) {
   if (const auto begun = begin_with_defaults(refused); !begun) return say_goodbye(begun.error().sqlstate, begun.error().error.message);
   const auto is_new = connect_to(environment_.database);
   if (!is_new) return say_goodbye(is_new.error().sqlstate, is_new.error().error.message);
+  account_.emplace(surroundings_.process, gateway::Protocol::postgresql, role, environment_.user, environment_.database,
+                   [this] { return awaits() != Awaits::nothing; });
   settings_.initialize("session_authorization", environment_.user);
   put_authentication_ok(out_);
   (void)settings_.take_changes();
@@ -482,7 +468,7 @@ void Backend::run_query() {
       done = std::unexpected(statement.error());
     } else if (const auto* copy = std::get_if<CopyCommand>(&(*statement)->command); copy != nullptr && copy->from) {
       done = ready_to_run(**statement);
-      if (done) done = begin_copy_in(*copy);
+      if (done) done = begin_copy_in(**statement, *copy);
       if (done) return;
     } else {
       Portal portal{.statement = *statement, .describe = true};

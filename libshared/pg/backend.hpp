@@ -20,6 +20,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "gateway/all_gateways.hpp"
 #include "gateway/log_ins.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/catalog/settings.hpp"
@@ -41,6 +42,7 @@ namespace ddb::pg {
 constexpr size_t portal_bytes_max = 64 << 20;      // rows that a part of WITH returns
 constexpr size_t statements_bytes_max = 64 << 20;  // texts of the prepared statements of one client
 constexpr size_t output_batch_bytes = 64 << 10;    // rows leave as soon as there is so much of them
+constexpr const char* stopping_words = "terminating connection: the gateway is stopping";
 
 struct LiftedStatement;
 struct SessionDefaults;
@@ -65,8 +67,8 @@ struct Surroundings {
   gateway::LogIns* log_ins = nullptr;                 // nullptr: nobody has to log in
   std::function<gateway::Newcomer()> newcomer = {};   // who the client is, but for the role that he names
   std::string isolation = {};                            // as ServerOptions has it
-  std::function<std::vector<Activity>()> activity = {};  // as in Environment
-  std::function<bool(uint32_t process, bool ends)> signal = {};
+  gateway::AllGateways* gateways = nullptr;   // nullptr: it knows of no session or statement
+  gateway::Statements* statements = nullptr;  // nullptr: they are not counted
   /// The roles that there are; may be empty, and give nullptr: none.
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   bool full = false;  // there are too many clients: he is told so, once he has said what he speaks
@@ -93,6 +95,10 @@ class Backend {
   Activity activity() const;
   /// If it is for the client, the next work() tells it.
   void hear(const Notification& notification);
+  /// The gateway is stopping: the first message outside of a transaction is not run, and ends the conversation (57P01).
+  void drain() { draining_ = true; }
+  /// It has not begun, or has answered everything and is in no transaction.
+  bool rests() const { return resting_ || !welcomed_; }
   /// Its connection will end: an error of what runs is told no more.
   void leave_soon() { leaves_ = true; }
   /// Told before the connection is closed by the server.
@@ -132,6 +138,14 @@ class Backend {
   void decode(Message& message) const;
   void decode_text(Message& message) const;
   bool flush();
+
+  // What others see of the session, and it of them (backend_activity.cpp).
+  void show_gateways();
+  void warn_of_silence(const Result<void>& asked, const std::vector<std::string>& silent);
+  Awaits awaits() const;
+  void begin_statement(const Statement& statement);
+  /// perform(), counted.
+  Tag measure(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
 
   // The extended protocol (backend_extended.cpp).
   SqlResult<void> parse(const Parse& message);
@@ -318,7 +332,7 @@ class Backend {
   void tell_heard();
 
   // COPY (backend_copy.cpp).
-  SqlResult<void> begin_copy_in(const CopyCommand& command);
+  SqlResult<void> begin_copy_in(const Statement& statement, const CopyCommand& command);
   SqlResult<void> read_copied(BytesView bytes, bool all);
   bool copy_in(const Message& message);  // false: the message is none of COPY's
   SqlResult<void> copy_rows();
@@ -369,6 +383,10 @@ class Backend {
   int64_t statement_at_ = 0;
   std::string last_statement_;
   std::optional<std::vector<Activity>> all_clients_;  // as the running statement has seen them
+  std::optional<std::vector<gateway::StatementTotals>> all_statements_;  // likewise
+  std::optional<gateway::Account> account_;                              // once he has logged in
+  bool resting_ = false;  // the last answer was ReadyForQuery outside of a transaction
+  bool draining_ = false;
   bool running_ = false;   // a statement is
   bool late_ = false;      // and takes longer than it may
   bool idle_ = false;      // an alarm waits for the client, which has a transaction open

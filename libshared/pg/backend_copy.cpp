@@ -54,7 +54,7 @@ Encoding encoding_of(const CopyCommand& command, const Settings& settings) {
 
 }  // namespace
 
-SqlResult<void> Backend::begin_copy_in(const CopyCommand& command) {
+SqlResult<void> Backend::begin_copy_in(const Statement& statement, const CopyCommand& command) {
   if (settings_.is_on("transaction_read_only")) return refuse("25006", "cannot execute COPY FROM in a read-only transaction");
   const auto schema = with_temporaries();
   const sql::Table* table = schema->find_table(command.table);
@@ -62,6 +62,7 @@ SqlResult<void> Backend::begin_copy_in(const CopyCommand& command) {
   auto columns = copied_columns(*table, command.columns);
   if (!columns) return std::unexpected(columns.error());
   if (auto readied = ready_session(); !readied) return readied;
+  begin_statement(statement);
   if (auto begun = begin_implicit(); !begun) return begun;
   copy_ = std::make_unique<CopyIn>(command);
   copy_->encoding = encoding_of(command, settings_);
@@ -177,6 +178,10 @@ SqlResult<void> Backend::insert_copied() {
 void Backend::end_copy(std::optional<SqlError> error) {
   const auto copy = std::move(copy_);
   const bool in_query = query_ != nullptr;
+  if (surroundings_.statements != nullptr) {
+    const gateway::Ending ending{last_statement_, copy->rows, error ? std::string_view{error->sqlstate} : std::string_view{}};
+    surroundings_.statements->add(*account_, ending, net::Loop::now() - copy->began);
+  }
   if (error) {
     fail(*std::move(error));
     if (in_query) query_->next = query_->statements.size();

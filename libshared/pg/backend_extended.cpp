@@ -149,7 +149,7 @@ SqlResult<void> Backend::execute(const Execute& message, bool alone) {
     return {};
   }
   if (auto runs = ready_to_run(*statement); !runs) return runs;
-  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return begin_copy_in(*copy);
+  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return begin_copy_in(*statement, *copy);
   portal.started = true;
   const auto rows = std::make_shared<Rows>(*this, portal, rows_max);
   const std::vector<sql::Parameter> parameters = std::move(portal.parameters);

@@ -49,6 +49,7 @@ struct Backend::CopyIn {
   explicit CopyIn(const CopyCommand& with) : command{with}, reader{command} {}
 
   const CopyCommand command;
+  const Instant began = net::Loop::now();
   CopyReader reader;
   Encoding encoding = {};
   std::string unread = {};  // in it: a line that has not come as a whole

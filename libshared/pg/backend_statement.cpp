@@ -259,16 +259,13 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
   if (auto runs = ready_to_run(statement); !runs) return std::unexpected(runs.error());
   // What a client has set may be refused: it can be set otherwise then.
   if (auto opened = is_setting(statement.command) ? open_session() : ready_session(); !opened) return std::unexpected(opened.error());
-  statement_at_ = surroundings_.unix_microseconds();
-  if (!block_ && !implicit_) environment_.transaction_microseconds = statement_at_;
-  last_statement_ = statement.text;
+  begin_statement(statement);
   const int64_t time = settings_.milliseconds("statement_timeout");
   if (time > 0) surroundings_.alarm(time);
   running_ = true;
-  all_clients_.reset();
   session_->lock_timeout(settings_.lock_timeout());
   locks_.begin_statement(session_->has_locks());
-  auto tag = perform(statement, parameters, rows, alone);
+  auto tag = measure(statement, parameters, rows, alone);
   running_ = false;
   if (!block_ && !implicit_) send_notifications(tag.has_value());
   if (time > 0) surroundings_.alarm(0);

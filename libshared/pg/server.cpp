@@ -6,18 +6,14 @@
 
 #include "gateway/clients.hpp"
 #include "gateway/unread.hpp"
+#include "net/log_pairs.hpp"
 #include "pg/backend.hpp"
-#include "pg/other_gateways.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 constexpr size_t surplus_max = 256;  // clients beyond those that are served, and yet to be told so
-
-int64_t unix_microseconds() {
-  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-}
 
 }  // namespace
 
@@ -27,9 +23,6 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   Impl(net::Loop& the_loop, ServerOptions the_options) : loop{the_loop}, options{std::move(the_options)} {}
   void accepted(net::ConnectionPtr connection);
   void cancel(const CancelRequest& request);
-  std::vector<Activity> activity() const;
-  std::vector<Activity> activity_everywhere();
-  bool signal(uint32_t process, bool ends);
   Result<void> listen(const LockRoom& database);
 
   net::Loop& loop;
@@ -37,12 +30,7 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   std::unique_ptr<net::Listener> listener;
   gateway::Clients<uint32_t, Client> clients{loop};  // by process
   size_t surplus = 0;  // of the clients: those who are told that there are too many
-  uint32_t last_process = (options.random() & 0x3fffU) << 16;  // so that two gateways' clients seldom have one number
   std::set<const env::Meta*> heard;  // databases
-  OtherGateways others{options.locks,
-                       {.clients = [this] { return activity(); },
-                        .signal = [this](uint32_t process, bool ends) { return signal(process, ends); },
-                        .spawn = options.spawn}};
 };
 
 /// One connection. Lives until both its conversation and its fiber are done.
@@ -61,7 +49,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
         full_{full},
         backend_{{.open_session = server.options.open_session,
                   .schema = server.options.schema,
-                  .unix_microseconds = unix_microseconds,
+                  .unix_microseconds = gateway::unix_microseconds,
                   .send = [this](Bytes bytes) { return send(std::move(bytes)); },
                   .cancel = [this](const CancelRequest& request) { server_.cancel(request); },
                   .alarm = [this](int64_t milliseconds) { alarm(milliseconds); },
@@ -73,14 +61,16 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .log_ins = server.options.log_ins,
                   .newcomer = [this] { return gateway::newcomer_at(*connection_); },
                   .isolation = server.options.isolation,
-                  .activity = [this] { return server_.activity_everywhere(); },
-                  .signal = [this](uint32_t other, bool ends) { return server_.signal(other, ends) || server_.others.signal(other, ends); },
+                  .gateways = server.options.gateways,
+                  .statements = server.options.statements,
                   .access = server.options.access,
                   .full = full}} {
     server_.surplus += full_ ? 1 : 0;
   }
 
   void start() {
+    server_.options.sessions.add(process_, {.activity = [this] { return backend_.welcomed() ? std::optional{backend_.activity()} : std::nullopt; },
+                                            .signal = [this](bool ends) { signal(ends); }});
     connection_->start({.frame = [self = shared_from_this()](BytesView bytes) { self->received(bytes); },
                         .closed = [self = shared_from_this()](const Error&) { self->close(); }});
     const bool trusted = server_.options.log_ins == nullptr || server_.options.log_ins->method() == gateway::Method::trust;
@@ -104,6 +94,18 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
     close();
   }
 
+  void drain() {
+    draining_ = true;
+    backend_.drain();
+    if (!working_) say_farewell();
+  }
+
+  /// 57P01 promises that nothing was committed which the client has not heard of.
+  void stop() {
+    if (working_ && !closed_ && !backend_.rests()) dismiss("08007", std::string{stopping_words} + ", and the statement may have committed");
+    else if (!closed_) dismiss(backend_.welcomed() ? "57P01" : "57P03", stopping_words);
+  }
+
   const Backend& backend() const { return backend_; }
 
   void hear(const Notification& notification) {
@@ -112,12 +114,24 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
     if (!working_ && !closed_) work();
   }
 
-  void interrupt() { backend_.interrupt(); }
   void interrupt(uint32_t secret) {
     if (secret == secret_) backend_.interrupt();
   }
 
  private:
+  void signal(bool ends) {
+    if (ends) dismiss("57P01", "terminating connection due to administrator command");
+    else backend_.interrupt();
+  }
+
+  void say_farewell() {
+    if (!backend_.rests() || farewell_.pending()) return;
+    farewell_.after(gateway::farewell, [self = weak_from_this()] {
+      const auto client = self.lock();
+      if (client && !client->working_ && client->backend_.rests()) client->stop();
+    });
+  }
+
   void received(BytesView bytes) {
     if (closed_) return;
     backend_.feed(bytes);
@@ -141,6 +155,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
     }
     working_ = false;
     if (closed_) end();
+    else if (draining_) say_farewell();
   }
 
   bool send(Bytes bytes) {
@@ -164,6 +179,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
     backend_.end();
     connection_->finish();
     server_.surplus -= full_ ? 1 : 0;
+    server_.options.sessions.remove(process_);
     server_.clients.remove(process_);
   }
 
@@ -174,49 +190,29 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
   const bool full_;
   net::Timer timer_{server_.loop};
   net::Timer greeting_{server_.loop};
+  net::Timer farewell_{server_.loop};
   Backend backend_;
   std::optional<std::pair<std::string, std::string>> dismissal_;
   bool working_ = false;  // a fiber is
   bool came_ = false;     // bytes, since work() was last called
   bool paused_ = false;
+  bool draining_ = false;
   bool closed_ = false;
 };
 
 void Server::Impl::accepted(net::ConnectionPtr connection) {
-  do ++last_process;
-  while (last_process == 0 || last_process > INT32_MAX || clients.contains(last_process));
+  const uint32_t process = options.sessions.next_number();
   // Libpq reads what it is told only once it has asked for TLS, or begun.
   const bool full = clients.size() - surplus >= options.connections_max;
-  const auto client = std::make_shared<Client>(*this, std::move(connection), last_process, options.random(), full);
-  clients.add(last_process, client);
+  if (full && options.refused) options.refused(net::refusal_line(connection->peer(), "too many clients"));
+  const auto client = std::make_shared<Client>(*this, std::move(connection), process, options.random(), full);
+  clients.add(process, client);
   client->start();
   if (surplus > surplus_max) client->dismiss("53300", "sorry, too many clients already");
 }
 
 void Server::Impl::cancel(const CancelRequest& request) {
   if (const auto client = clients.find(request.process)) client->interrupt(request.secret);
-}
-
-std::vector<Activity> Server::Impl::activity() const {
-  std::vector<Activity> out;
-  clients.each([&](const Client& client) {
-    if (client.backend().welcomed()) out.push_back(client.backend().activity());
-  });
-  return out;
-}
-
-std::vector<Activity> Server::Impl::activity_everywhere() {
-  std::vector<Activity> all = others.clients();
-  const std::vector<Activity> own = activity();
-  all.insert(all.begin(), own.begin(), own.end());
-  return all;
-}
-
-bool Server::Impl::signal(uint32_t process, bool ends) {
-  const auto client = clients.find(process);
-  if (client && ends) client->dismiss("57P01", "terminating connection due to administrator command");
-  else if (client) client->interrupt();
-  return client != nullptr;
 }
 
 /// By one watch for all clients of a database.
@@ -245,7 +241,6 @@ Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, ServerOptions opti
                                       [server = impl.get()](net::ConnectionPtr connection) { server->accepted(std::move(connection)); });
   if (!listener) return std::unexpected(listener.error());
   impl->listener = *std::move(listener);
-  impl->others.start();
   return std::unique_ptr<Server>{new Server{std::move(impl)}};
 }
 
@@ -254,10 +249,14 @@ Server::~Server() = default;
 
 const net::Address& Server::address() const { return impl_->listener->address(); }
 
+void Server::drain(std::function<void()> done) {
+  impl_->listener.reset();
+  impl_->clients.dismiss([](Impl::Client& client) { client.drain(); }, std::move(done));
+}
+
 void Server::stop(std::function<void()> done) {
   impl_->listener.reset();
-  const auto say_goodbye = [](Impl::Client& client) { client.dismiss("57P01", "terminating connection: the gateway is stopping"); };
-  impl_->clients.dismiss(say_goodbye, [impl = impl_, done = std::move(done)] { impl->others.stop(done); });
+  impl_->clients.dismiss([](Impl::Client& client) { client.stop(); }, std::move(done));
 }
 
 }  // namespace ddb::pg

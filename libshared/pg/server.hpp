@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "gateway/all_gateways.hpp"
 #include "gateway/log_ins.hpp"
 #include "net/connection.hpp"
 #include "pg/databases.hpp"
@@ -24,6 +25,9 @@ struct ServerOptions {
   OpenSession open_session;
   SchemaNow schema;
   std::function<uint32_t()> random;  // secrets of cancel requests
+  gateway::Sessions& sessions;
+  gateway::Statements* statements = nullptr;  // as in Surroundings
+  gateway::AllGateways* gateways = nullptr;
   LockRoom locks = {};
   DatabaseRoom databases = {};
   gateway::LogIns* log_ins = nullptr;  // as in Surroundings
@@ -40,7 +44,10 @@ class Server {
   ~Server();  // only once stopped, or when no fiber will run again
   const net::Address& address() const;  // with the real port
 
-  /// Takes no more connections, interrupts what runs, tells its clients (57P01), and calls back when all are gone.
+  /// Takes no more connections, and lets each client finish its statement or transaction before it is told to go (57P01). Calls back when
+  /// all are gone.
+  void drain(std::function<void()> done);
+  /// The same at once, also instead of a drain() that is not done. A client whose statement is interrupted is told 08007.
   void stop(std::function<void()> done);
 
  private:

@@ -6,6 +6,7 @@
 #include "outcome.hpp"
 #include "serve.hpp"
 #include "server/cluster.hpp"
+#include "sessions.hpp"
 #include "status.hpp"
 
 namespace {
@@ -103,6 +104,9 @@ int main(int argc, char** argv) {
       .option("--isolation", serve.isolation, "for --pg: isolation level of sessions that ask for none; default: serializable").one_of({"serializable", "repeatable read", "read committed"})
       .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
       .option("--audit", serve.audit, "for servers: file that records logins, definitions, grants, and the use of audited tables")
+      .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
+      .option("--slow", serve.slow, "for servers: log statements that take at least this long, such as 200ms; default: none")
+      .option("--drain", serve.drain, "for servers: how long open transactions may go on after SIGTERM")
       .option("--log", serve.log, "for servers: log file, reopened on SIGHUP; default: stderr")
       .flag("--insecure", serve.insecure, "for servers: allow addresses that are not loopback, to listen on and to connect to, without TLS")
       .option("file", filter.files, "file with SQL; -: the standard input. Or the directory of a database, followed by SQL")
@@ -150,6 +154,35 @@ int main(int argc, char** argv) {
       .option("address", gateways, "HOST:PORT of gateways; default: $DDB_RPC")
       .action([&](cli::Context& context) { return route::status(context, gateways); });
 
+  const auto about_sessions = [&](const char* name, const char* summary) -> cli::Command& {
+    return tool.command(name, summary).with_oracle().option("-t,--timeout", where.timeout, "timeout of a request to the cluster");
+  };
+  about_sessions("sessions", "print the sessions of all gateways: what they run, and whom they wait for")
+      .with_output()
+      .action([&](cli::Context& context) {
+        return with_cluster(context, where, [&](server::Cluster& cluster) { return route::sessions(context, cluster); });
+      });
+
+  route::EndOptions end;
+  about_sessions("end", "end a session, and roll its transaction back")
+      .flag("--cancel", end.cancel, "only cancel its running statement")
+      .option("--gateway", end.gateway, "the gateway of the session, if several have one with this id")
+      .option("id", end.session, "id of the session, as sessions prints it")
+      .required()
+      .action([&](cli::Context& context) {
+        return with_cluster(context, where, [&](server::Cluster& cluster) { return route::end_session(cluster, end); });
+      });
+
+  route::TopOptions top;
+  about_sessions("top", "print the statements that took most time at all gateways, summed up by shape")
+      .with_output()
+      .option("-n,--count", top.count, "number of lines; 0: all")
+      .option("--by", top.by, "what to sort by").one_of({"total", "mean", "max", "calls", "rows", "errors"})
+      .flag("--reset", top.reset, "print nothing, and start counting anew")
+      .action([&](cli::Context& context) {
+        return with_cluster(context, where, [&](server::Cluster& cluster) { return route::top(context, cluster, top); });
+      });
+
   return tool.run(argc, argv, [&](cli::Context& context) -> Result<void> {
     if (bail) filter.keep_going = false;
     if (!context.names_oracle() && where.directory.empty() && where.gateway.host.empty()) take_database(where, filter);
@@ -159,6 +192,8 @@ int main(int argc, char** argv) {
     if (serves && (!filter.commands.empty() || !filter.files.empty() || filter.txn_id || !filter.database.empty()))
       return fail(Code::usage, "--listen and --pg serve programs", "leave out -c, --txn-id, --database and files");
     if (!serve.isolation.empty() && serve.pg.host.empty()) return fail(Code::usage, "--isolation is for --pg", "PRAGMA transaction_isolation sets it otherwise");
+    if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
+      return fail(Code::usage, "--metrics and --slow are for servers", "add --listen or --pg");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen and --pg serve a cluster", "leave out -r");
     if (serves) return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve); });
     return with_source(context, where, [&](const Workplace& at) { return route::filter(context, at, filter); });

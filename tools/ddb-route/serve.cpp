@@ -2,12 +2,19 @@
 
 #include <fmt/format.h>
 #include <jemalloc/jemalloc.h>
+#include <set>
 #include <sys/random.h>
+#include <unistd.h>
 
 #include "cli/daemon.hpp"
 #include "cli/ready.hpp"
+#include "cli/tool.hpp"
+#include "client/oracle_check.hpp"
+#include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
+#include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
+#include "net/metrics_server.hpp"
 #include "pg/server.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -22,6 +29,13 @@ uint32_t secret() {
   uint32_t drawn = 0;
   (void)!getrandom(&drawn, sizeof drawn, 0);  // so few bytes never fail, once the kernel has any
   return drawn;
+}
+
+/// For people. All gateways of a cluster may listen on 0.0.0.0: then it has the name of the machine.
+std::string shown_address(net::Address address) {
+  char name[256] = {};
+  if ((address.host == "0.0.0.0" || address.host == "::") && gethostname(name, sizeof name - 1) == 0) address.host = name;
+  return net::to_string(address);
 }
 
 #pragma weak mallctl  // sanitizers bring an allocator of their own
@@ -49,7 +63,8 @@ class Daemon {
       });
     }
     if (auto fit = cli::prepare_keys(log_, options_.insecure); !fit) return fit;
-    cli::obey_signals(loop_, log_, "stopping", [this] { stop(); }, [this] { gateway_.fibers().stop(); });  // asked twice: nobody waits any more
+    cli::obey_signals(loop_, log_, "stopping", [this] { drain(); }, [this] { stop(), gateway_.fibers().stop(); });  // asked twice: nobody waits any more
+    if (auto served = serve_metrics(); !served) return served;
     const auto opened = gateway_.run([this] { return open_patiently(); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
@@ -118,7 +133,7 @@ class Daemon {
     const auto method = choose_method();
     if (!method) return std::unexpected(method.error());
     log_ins_.emplace(room(*method));
-    const auto refused = [this](const std::string& line) { log_.warning(line); };
+    const auto refused = [this](const std::string& line) { ++refused_, log_.warning(line); };
     const auto spawn = [this](std::function<void()> body) { gateway_.fibers().spawn(std::move(body)); };
     const auto sleep = [this](Duration time) { gateway_.sleep(time); };
     if (!options_.listen.host.empty()) {
@@ -127,6 +142,8 @@ class Daemon {
                                                      .spawn = spawn,
                                                      .sleep = sleep,
                                                      .open_session = [this](sql::SessionOptions with) { return gateway_.session(std::move(with)); },
+                                                     .sessions = sessions_,
+                                                     .statements = statements_,
                                                      .now = [this] { return gateway_.kv().now(); },
                                                      .log_ins = &*log_ins_,
                                                      .refused = refused,
@@ -143,6 +160,9 @@ class Daemon {
                                              .open_session = [this](sql::SessionOptions with) { return gateway_.session(std::move(with)); },
                                              .schema = [this] { return gateway_.schema(); },
                                              .random = secret,
+                                             .sessions = sessions_,
+                                             .statements = &statements_,
+                                             .gateways = &gateways_,
                                              .locks = {&gateway_.meta(), [this] { return gateway_.catalog().gateway_name(); }, sleep, watch_in(gateway_.main()), row_locks()},
                                              .databases = databases(),
                                              .log_ins = &*log_ins_,
@@ -153,8 +173,13 @@ class Daemon {
       pg_ = *std::move(server);
       log_.info(fmt::format("serves PostgreSQL clients on {}", net::to_string(pg_->address())));
     }
+    sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_->address()));
+    gateways_.serve({gateway_.catalog().gateway_name(), sessions_, statements_, spawn, watch_in(gateway_.main())});
     cli::tell_ready();
-    loop_.run_until([this] { return stopping_ && serving_ == 0; });
+    loop_.run_until([this] { return stopping_ && leaving_.empty(); });
+    lose_patience();
+    gateways_.stop([this] { answering_ = false; });
+    loop_.run_until([this] { return !answering_; });
     return {};
   }
 
@@ -192,18 +217,68 @@ class Daemon {
             }};
   }
 
+  // --- Metrics ---
+
+  Result<void> serve_metrics() {
+    if (options_.metrics.host.empty()) return {};
+    auto server = net::MetricsServer::open(loop_, {options_.metrics, "ddb-route", cli::version}, options_.insecure,
+                                           {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); },
+                                            .figures = [this](net::Exposition& out) { add_metrics(out); },
+                                            .refused = [this](const std::string& line) { log_.warning(line); }});
+    if (!server) return std::unexpected(server.error());
+    metrics_ = *std::move(server);
+    log_.info("event=metrics address=" + net::to_string(metrics_->address()));
+    return {};
+  }
+
+  void check_ready(net::MetricsServer::Checked done) {
+    if (stopping_) return done(fail(Code::unavailable, "stopping"));
+    if (!rpc_ && !pg_) return done(fail(Code::unavailable, "starting: waiting for the cluster"));
+    client::check_oracle(gateway_.oracle(), net::readiness_timeout, std::move(done));
+  }
+
+  void add_metrics(net::Exposition& out) {
+    statements_.add_to(out);
+    gateway::add_session_metrics(out, sessions_);
+    gateway::add_cluster_metrics(out, gateway_.figures());
+    out.counter("ddb_connections_refused_total", "Connections that were refused before a log-in.", refused_);
+    out.counter("ddb_log_ins_failed_total", "Log-ins that failed.", log_ins_ ? log_ins_->failed() : 0);
+  }
+
+  std::optional<gateway::Statements::SlowLog> slow_log() {
+    if (options_.slow == Duration::zero()) return std::nullopt;
+    return gateway::Statements::SlowLog{options_.slow, [this](const std::string& line) { log_.warning(line); }, gateway_.fibers()};
+  }
+
+  // --- Stopping ---
+
+  /// `how`: drain() or stop() of the server.
   template <class Server>
-  void stop(const std::unique_ptr<Server>& server) {
+  void dismiss(const std::unique_ptr<Server>& server, void (Server::*how)(std::function<void()>)) {
     if (!server) return;
-    ++serving_;
-    server->stop([this] { --serving_; });
+    leaving_.insert(server.get());
+    (*server.*how)([this, key = server.get()] { leaving_.erase(key); });
+  }
+
+  void drain() {
+    stopping_ = true;
+    dismiss(rpc_, &gateway::RpcServer::drain);
+    dismiss(pg_, &pg::Server::drain);
+    if (leaving_.empty()) return lose_patience();
+    patience_.after(options_.drain, [this] {
+      log_.warning(fmt::format("event=drain_timeout sessions={}", sessions_.list().size()));
+      stop();
+    });
   }
 
   void stop() {
-    stopping_ = true;
+    dismiss(rpc_, &gateway::RpcServer::stop);
+    dismiss(pg_, &pg::Server::stop);
+    lose_patience();
+  }
+
+  void lose_patience() {
     patience_.after(stop_patience, [this] { gateway_.fibers().stop(); });
-    stop(rpc_);
-    stop(pg_);
   }
 
   const ServeOptions& options_;
@@ -211,12 +286,18 @@ class Daemon {
   cli::Log audit_;
   net::Loop& loop_;
   gateway::Gateway gateway_;
+  gateway::Sessions sessions_{secret()};
+  gateway::Statements statements_{loop_, slow_log()};
+  gateway::AllGateways gateways_{{.meta = gateway_.meta(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
   std::unique_ptr<pg::Server> pg_;
+  std::unique_ptr<net::MetricsServer> metrics_;
   net::Timer patience_;
+  uint64_t refused_ = 0;  // connections
+  bool answering_ = true;  // other gateways
   bool stopping_ = false;
-  int serving_ = 0;  // servers that are being stopped
+  std::set<const void*> leaving_;  // servers that are being stopped
 };
 
 }  // namespace

@@ -16,6 +16,9 @@ struct ServeOptions {
   bool insecure = false;
   std::string auth;   // trust, password or certificate; empty: trust on loopback, else password
   std::string audit;  // file; empty: none
+  net::Address metrics;  // without a host: not served
+  Duration slow{};       // statements that take so long are logged; zero: none
+  Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
 };
 
 /// Until SIGTERM or SIGINT.

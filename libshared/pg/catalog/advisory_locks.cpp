@@ -55,20 +55,19 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
 }
 
 Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience) {
-  const auto over = [](bool* waits) { *waits = false; };
-  const std::unique_ptr<bool, decltype(over)> waiting{&waits_, over};
+  const auto over = [](std::optional<Taken>* awaited) { awaited->reset(); };
+  const std::unique_ptr<std::optional<Taken>, decltype(over)> waiting{&awaited_, over};
   CircleWatch watch{room_, owner_};
   for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
     const auto taken = take(name, until_commit);
     if (!taken) return std::unexpected(taken.error());
     if (*taken) return {};
     if (patience && waited >= *patience) return fail(Code::busy, "canceling statement due to lock timeout");
-    waits_ = true;
-    if (holds_any() && watch.is_due(waited)) {
-      const auto holder = room_.meta->range(key_of(name), {});
-      if (!holder) return std::unexpected(holder.error());
-      const auto ends =
-          holder->entries.empty() ? Result<bool>{false} : watch.is_deadlock({session_named(holder->entries[0].value)});
+    const auto holder = room_.meta->range(key_of(name), {});
+    if (!holder) return std::unexpected(holder.error());
+    if (!holder->entries.empty()) awaited_ = Taken{name, session_named(holder->entries[0].value)};
+    if (holds_any() && watch.is_due(waited) && !holder->entries.empty()) {
+      const auto ends = watch.is_deadlock({awaited_->owner});
       if (!ends) return std::unexpected(ends.error());
       if (*ends) return fail(Code::deadlock, "deadlock detected");
     }

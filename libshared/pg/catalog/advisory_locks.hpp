@@ -22,6 +22,11 @@ namespace ddb::pg {
 /// or asks for one of them.
 class AdvisoryLocks {
  public:
+  struct Taken {
+    std::string name;
+    uint32_t owner = 0;  // of the session, whichever gateway it is on
+  };
+
   /// `owner`: unique among the gateway's sessions.
   AdvisoryLocks(LockRoom room, uint32_t owner) : room_{std::move(room)}, owner_{owner}, tables_{room_, owner} {}
 
@@ -42,23 +47,18 @@ class AdvisoryLocks {
   /// Of LOCK TABLE; interrupt() ends a wait of theirs, too.
   TableLocks& tables() { return tables_; }
   Result<TableLocks::Answer> lock_tables(std::span<const TableLock> wanted, std::optional<Duration> patience) {
-    waits_ = true;
-    auto answer = tables_.take(wanted, patience, interrupted_, holds_any());
-    waits_ = false;
-    return answer;
+    return tables_.take(wanted, patience, interrupted_, holds_any());
   }
-  /// It waits for an advisory lock or for LOCK TABLE.
-  bool waits() const { return waits_; }
+  /// The advisory lock that it waits for; nullopt: none.
+  const std::optional<Taken>& awaited() const { return awaited_; }
+  /// The sessions that it waits for, at an advisory lock or in LOCK TABLE.
+  std::vector<uint32_t> blockers() const { return awaited_ ? std::vector{awaited_->owner} : tables_.blockers(); }
 
   /// The lease that all locks, including those of LOCK TABLE, depend on; zero: there are none.
   LeaseId lease() const { return held_.empty() ? tables_.lease() : held_.begin()->second.lease; }
   /// Some of these, or of LOCK TABLE's, are gone with a lease. From then on it does not have them.
   Result<bool> has_lost();
 
-  struct Taken {
-    std::string name;
-    uint32_t owner = 0;  // of the session, whichever gateway it is on
-  };
   /// By anyone in the database.
   Result<std::vector<Taken>> all_taken() const;
 
@@ -91,7 +91,7 @@ class AdvisoryLocks {
   TableLocks tables_;
   bool interrupted_ = false;
   bool holds_rows_ = false;
-  bool waits_ = false;
+  std::optional<Taken> awaited_;
 };
 
 }  // namespace ddb::pg

@@ -121,8 +121,12 @@ std::string role_name(const Environment& environment, int64_t oid);
 /// {ada=r/boss}; NULL: nothing was granted on it.
 codec::Value shown_access(const Environment& environment, const sql::Schema& schema, uint64_t object,
                           uint32_t column = sql::all_columns);
-/// Also ends it: the client himself, those of his role, and superusers.
+bool is_superuser(const Environment& environment);
+/// Superusers, and those who have the rights of its role.
 bool may_see(const Environment& environment, const Activity& one);
+/// The same, but only superusers interrupt or end the session of a superuser.
+bool may_signal(const Environment& environment, const Activity& one);
+std::vector<CatalogRow> pg_stat_statements(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 std::vector<CatalogRow> pg_stat_activity(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 /// What pg_type and pg_attribute say of a type's values (catalog_types.cpp): typbyval of one with so many bytes, and typstorage.
 bool is_by_value(int64_t size);

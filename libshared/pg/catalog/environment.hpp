@@ -9,6 +9,7 @@
 
 #include "base/result.hpp"
 #include "env/meta.hpp"
+#include "gateway/activity.hpp"
 #include "pg/catalog/advisory_locks.hpp"
 #include "pg/catalog/settings.hpp"
 #include "proto/range.hpp"
@@ -33,27 +34,8 @@ struct Prepared {
   bool by_sql = false;  // PREPARE, and not the protocol
 };
 
-/// One client of a gateway, as pg_stat_activity shows it. Moments are microseconds since 1970; zero: none.
-struct Activity {
-  uint32_t process = 0;
-  uint64_t role = sql::everybody;
-  std::string user;
-  std::string database;
-  std::string application;
-  std::string address;    // empty: a local socket
-  std::string state;      // active, idle, idle in transaction
-  std::string statement;  // the last one
-  int64_t connected_at = 0;
-  int64_t transaction_at = 0;
-  int64_t statement_at = 0;
-  bool waits = false;  // for a lock
-
-  static constexpr auto fields() {
-    return FieldList<&Activity::process, &Activity::role, &Activity::user, &Activity::database, &Activity::application,
-                     &Activity::address, &Activity::state, &Activity::statement, &Activity::connected_at,
-                     &Activity::transaction_at, &Activity::statement_at, &Activity::waits>{};
-  }
-};
+using gateway::Activity;
+using gateway::Awaits;
 
 struct Environment {
   Settings* settings = nullptr;
@@ -79,6 +61,9 @@ struct Environment {
   /// Interrupts what one of them runs, or ends its connection. False: there is none of this process.
   std::function<bool(uint32_t process, bool ends)> signal = {};
   std::function<std::shared_ptr<const sql::Access>()> access = {};  // the roles; may be empty, and give nullptr: there are none
+  /// Of all gateways, added up; and a call that has them forget it.
+  std::function<std::vector<gateway::StatementTotals>()> statements = {};
+  std::function<void()> reset_statements = [] {};
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

@@ -69,6 +69,8 @@ std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowL
 
 std::vector<int64_t> blocking(const Environment& environment, int64_t process) {
   std::vector<int64_t> out;
+  for (const Activity& one : environment.activity ? environment.activity() : std::vector<Activity>{})
+    if (one.process == process && !one.blocked_by.empty()) return {one.blocked_by.begin(), one.blocked_by.end()};
   const auto all = known_locks(environment, true);
   for (const proto::RowLock& one : all) {
     if (one.granted || static_cast<int64_t>(one.session) != process) continue;
@@ -96,7 +98,7 @@ std::vector<CatalogRow> locked_rows(const Environment& environment) {
 /// Keys are values of columns, which not everybody may read.
 std::vector<CatalogRow> ddb_row_locks(const Environment& environment, const sql::Schema& schema, sqlite3*) {
   NamedRows out{"ddb_row_locks"};
-  const bool sees_keys = may_see(environment, {});
+  const bool sees_keys = is_superuser(environment);
   const auto all = all_locks(environment);
   for (const proto::RowLock& one : all) {
     const sql::KeyName name = sql::name_of_key(schema, one.key);

@@ -1,10 +1,10 @@
 // PostgreSQL's views of its catalogs and of the session: what there is in words, without numbers of other rows.
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <string>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/catalog/locks_view.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/row_locks.hpp"
 #include "pg/catalog/setting_words.hpp"
@@ -113,35 +113,6 @@ Rows pg_prepared_statements(const Environment& environment, const Schema&, sqlit
   return out;
 }
 
-/// Of rows, and advisory ones.
-Rows pg_locks(const Environment& environment, const Schema&, sqlite3*) {
-  Rows rows = locked_rows(environment);
-  NamedRows out{"pg_locks"};
-  const auto taken = environment.locks == nullptr ? Result<std::vector<AdvisoryLocks::Taken>>{} : environment.locks->all_taken();
-  for (const AdvisoryLocks::Taken& one : taken ? *taken : std::vector<AdvisoryLocks::Taken>{}) {
-    const size_t comma = one.name.find(',');
-    const auto part = [&](size_t begin) {
-      int64_t value = 0;
-      (void)std::from_chars(one.name.data() + begin, one.name.data() + one.name.size(), value);
-      return value;
-    };
-    constexpr int64_t half = 0xffff'ffff;
-    const bool two = comma != std::string::npos;  // numbers, and not one of 64 bits
-    out.add({{"locktype", text("advisory")},
-             {"database", number(open_database)},
-             {"classid", number((two ? part(0) : part(0) >> 32) & half)},
-             {"objid", number((two ? part(comma + 1) : part(0)) & half)},
-             {"objsubid", number(two ? 2 : 1)},
-             {"virtualtransaction", text(std::to_string(one.owner) + "/0")},
-             {"pid", number(one.owner)},
-             {"mode", text("ExclusiveLock")},
-             {"granted", boolean(true)},
-             {"fastpath", boolean(false)}});
-  }
-  std::ranges::move(out.take(), std::back_inserter(rows));
-  return rows;
-}
-
 /// "4MB" and "30s" in the unit that PostgreSQL counts them by; another value as it is.
 std::string in_unit(const std::string& value, std::string_view unit) {
   struct Size {
@@ -222,6 +193,7 @@ std::span<const CatalogTable> system_views() {
       CatalogTable{"ddb_row_locks", ddb_row_locks, true},
       CatalogTable{"pg_settings", pg_settings, true},
       CatalogTable{"pg_stat_activity", pg_stat_activity, true},
+      CatalogTable{"pg_stat_statements", pg_stat_statements, true},
       CatalogTable{"pg_available_extensions", pg_available_extensions},
       CatalogTable{"pg_available_extension_versions", pg_available_extension_versions},
   };

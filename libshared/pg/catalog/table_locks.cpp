@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <memory>
 #include <set>
 
 #include "base/field_list.hpp"
@@ -56,6 +57,7 @@ class Everybody {
   }
 
   Revision changed() const { return changed_; }
+  const std::map<std::string, Session>& sessions() const { return sessions_; }
   /// Its entry; nullptr: there is none.
   const Session* find(const std::string& key) const {
     const auto found = sessions_.find(key);
@@ -136,6 +138,8 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
   const auto put = [&](const SessionLocks& locks) {
     return env::MetaOp{.key = key, .value = codec::encode(locks), .end = {}, .lease = *lease};
   };
+  const auto over = [](std::vector<uint32_t>* blockers) { blockers->clear(); };
+  const std::unique_ptr<std::vector<uint32_t>, decltype(over)> waiting{&blockers_, over};
   CircleWatch watch{room_, owner_};
   for (Duration nap = lock_nap_min, waited{};;) {
     const auto all = Everybody::read(*room_.meta);
@@ -175,10 +179,23 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
     sure_ = !after.waits;
     if (answer) return *answer;
     const Duration left = patience ? std::min(nap, *patience - waited) : nap;
+    blockers_ = all->blockers(key, wanted[at]);
     room_.sleep(left);
     waited += left;
     nap = std::min(2 * nap, lock_nap_max);
   }
+}
+
+Result<std::vector<TableLocks::Listed>> TableLocks::all() const {
+  std::vector<Listed> out;
+  if (room_.meta == nullptr) return out;
+  const auto everybody = Everybody::read(*room_.meta);
+  if (!everybody) return std::unexpected(everybody.error());
+  for (const auto& [key, session] : everybody->sessions()) {
+    for (const TableLock& held : session.locks.held) out.push_back({session_named(key), held, true});
+    if (session.locks.waits) out.push_back({session_named(key), *session.locks.waits, false});
+  }
+  return out;
 }
 
 Result<void> TableLocks::roll_back_to(std::string_view savepoint) {

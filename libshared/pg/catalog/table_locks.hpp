@@ -61,6 +61,16 @@ class TableLocks {
   /// That all it has ends with; zero: it has none.
   LeaseId lease() const { return held_.empty() ? LeaseId{} : lease_; }
 
+  /// The sessions that take() waits for just now.
+  const std::vector<uint32_t>& blockers() const { return blockers_; }
+  struct Listed {
+    uint32_t owner = 0;
+    TableLock lock;
+    bool granted = false;
+  };
+  /// What anyone in the database holds or waits for.
+  Result<std::vector<Listed>> all() const;
+
  private:
   using Held = std::vector<TableLock>;  // each once
 
@@ -71,6 +81,7 @@ class TableLocks {
   Held held_;
   LeaseId lease_;     // of its gateway, since it has some
   bool sure_ = true;  // its entry says that, and no more
+  std::vector<uint32_t> blockers_;
   sql::Savepoints<Held> savepoints_;
   std::string key_;  // of its entry, which may be there; empty: it is not
 };

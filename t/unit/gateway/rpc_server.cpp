@@ -42,6 +42,8 @@ struct Served {
                                       .spawn = [this](std::function<void()> body) { fibers.spawn(std::move(body)); },
                                       .sleep = [this](Duration time) { sleep(time); },
                                       .open_session = [this](const sql::SessionOptions&) { return sql::Session::open(memory.kv, *memory.catalog); },
+                                      .sessions = sessions,
+                                      .statements = statements,
                                       .figures = [] { return client::Figures{.requests = 17}; }};
     auto opened = gateway::RpcServer::open(loop, std::move(options));
     REQUIRE(opened);
@@ -70,6 +72,8 @@ struct Served {
   net::Loop loop;
   client::Fibers fibers{loop};
   test::MemoryGateway memory;
+  gateway::Sessions sessions{42};
+  gateway::Statements statements{loop};
   std::unique_ptr<gateway::RpcServer> server;
   bool hold = false;   // requests to the key space wait
   bool hurry = false;  // sleeping takes no time

@@ -31,7 +31,8 @@ struct Served {
                                                 return sql::Session::open(memory.kv, *memory.catalog, options);
                                               },
                                           .schema = [this] { return memory.catalog->schema(); },
-                                          .random = [] { return 42u; }});
+                                          .random = [] { return 42u; },
+                                          .sessions = sessions});
     REQUIRE(opened);
     server = *std::move(opened);
   }
@@ -54,6 +55,7 @@ struct Served {
   net::Loop loop;
   client::Fibers fibers{loop, 2 << 20};
   test::MemoryGateway memory;
+  gateway::Sessions sessions{42};
   std::unique_ptr<pg::Server> server;
   bool stopped = false;
 };

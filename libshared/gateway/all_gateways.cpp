@@ -1,0 +1,192 @@
+#include "gateway/all_gateways.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "codec/archive.hpp"
+#include "proto/gateways.hpp"
+#include "proto/meta_keys.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::gateway {
+
+struct AllGateways::Question {
+  enum class Kind : uint8_t { sessions, statements, reset, cancel, end };
+  Kind kind = Kind::sessions;
+  std::string from{};    // the gateway that asks, which needs no answer from itself; empty: another program
+  uint32_t process = 0;  // that is to get a signal
+  int64_t connected_at = 0;
+
+  static constexpr auto fields() {
+    return FieldList<&Question::kind, &Question::from, &Question::process, &Question::connected_at>{};
+  }
+};
+
+namespace {
+
+constexpr std::string_view question_key = "activity/asked";
+constexpr std::string_view sessions_prefix = "activity/of/";
+constexpr std::string_view totals_prefix = "activity/statements/";
+constexpr Duration answer_wait_max = std::chrono::seconds{1};
+constexpr size_t texts_bytes_max = 1 << 20;  // of the statements in one answer: a change of the metadata may have 4 MB
+
+/// The oracle writes it to disk, so it must not have a password.
+Bytes encode_sessions(std::vector<Activity> all) {
+  constexpr std::string_view password = "password";
+  size_t bytes = 0;
+  for (Activity& one : all) {
+    for (std::string* const text : {&one.statement, &one.user, &one.database, &one.application})
+      text->resize(shown_part(*text).size());
+    const size_t at = sql::to_lower(one.statement).find(password);
+    if (at != std::string::npos) one.statement.resize(at + password.size());
+    bytes += one.statement.size();
+    if (bytes > texts_bytes_max) one.statement.clear();
+  }
+  return codec::encode(all);
+}
+
+Bytes encode_totals(std::vector<StatementTotals> all) {
+  size_t count = 0;
+  for (size_t bytes = 0; count < all.size(); ++count) {
+    bytes += codec::encode(all[count]).size();
+    if (bytes > totals_bytes_max) break;
+  }
+  all.resize(count);
+  return codec::encode(all);
+}
+
+}  // namespace
+
+// --- Answering ---
+
+void AllGateways::serve(Here here) {
+  here_.emplace(std::move(here));
+  sessions_asked_ = statements_asked_ = true;  // somebody may have asked since this gateway is known, and before it watches
+  work([this] {
+    const auto now = room_.meta.range(question_key, {});
+    const Revision from = now ? now->revision.next() : Revision{};
+    if (!stopped_) here_->watch(std::string{question_key}, from, [this](BytesView question) { heard(question); });
+  });
+}
+
+void AllGateways::stop(std::function<void()> done) {
+  stopped_ = true;
+  if (working_) done_ = std::move(done);
+  else done();
+}
+
+void AllGateways::heard(BytesView question) {
+  using enum Question::Kind;
+  const auto asked = codec::decode<Question>(question);
+  if (!asked || stopped_ || asked->from == here_->name) return;
+  if (asked->kind == cancel || asked->kind == end)
+    return void(here_->sessions.signal(asked->process, asked->connected_at, asked->kind == end));
+  if (asked->kind == reset) here_->statements.reset();
+  (asked->kind == sessions ? sessions_asked_ : statements_asked_) = true;
+  if (!working_) work([] {});
+}
+
+void AllGateways::work(std::function<void()> first) {
+  working_ = true;
+  here_->spawn([this, first = std::move(first)] {
+    first();
+    while ((sessions_asked_ || statements_asked_) && !stopped_) {
+      if (std::exchange(sessions_asked_, false)) answer(sessions_prefix, encode_sessions(here_->sessions.list()));
+      if (std::exchange(statements_asked_, false)) answer(totals_prefix, encode_totals(here_->statements.totals()));
+    }
+    working_ = false;
+    if (done_) std::exchange(done_, nullptr)();
+  });
+}
+
+/// If it fails, whoever has asked names this gateway as silent.
+void AllGateways::answer(std::string_view prefix, Bytes value) {
+  const auto known = room_.meta.range(proto::gateway_prefix + here_->name, {});
+  if (!known || known->entries.empty()) return;
+  const LeaseId lease = known->entries.front().lease;
+  (void)room_.meta.txn({}, {{.key = Bytes{prefix} + here_->name, .value = std::move(value), .end = {}, .lease = lease}});
+}
+
+// --- Asking ---
+
+/// The names of those that answer. Gateways of releases that do not have no level; programs that serve nobody have no address.
+Result<std::vector<std::string>> AllGateways::others() {
+  const std::string_view prefix = proto::gateway_level_prefix;
+  const auto known = room_.meta.range(prefix, prefix_end(prefix));
+  if (!known) return std::unexpected(known.error());
+  std::vector<std::string> names;
+  for (const env::MetaEntry& one : known->entries) {
+    std::string name = one.key.substr(prefix.size());
+    if (name.contains('/') && (!here_ || name != here_->name)) names.push_back(std::move(name));
+  }
+  return names;
+}
+
+Result<Revision> AllGateways::ask(Question question) {
+  if (here_) question.from = here_->name;
+  const auto put = room_.meta.txn({}, {{.key = Bytes{question_key}, .value = codec::encode(question), .end = {}, .lease = {}}});
+  if (!put) return std::unexpected(put.error());
+  return put->revision;
+}
+
+template <class Row>
+Answers<Row> AllGateways::gather(const Question& question, std::string_view prefix) {
+  const auto failed = [](const Error& error) { return Answers<Row>{.rows = {}, .asked = std::unexpected(error)}; };
+  auto names = others();
+  if (!names) return failed(names.error());
+  if (names->empty()) return {};
+  const auto asked = ask(question);
+  if (!asked) return failed(asked.error());
+  std::vector<std::string> silent = *names;
+  std::vector<env::MetaEntry> entries;
+  for (Duration nap = std::chrono::milliseconds{2}, waited{}; !silent.empty() && waited < answer_wait_max;
+       waited += nap, nap *= 2) {
+    room_.sleep(nap);
+    auto known = room_.meta.range(prefix, prefix_end(prefix));
+    if (!known) return failed(known.error());
+    entries = std::move(known->entries);
+    for (const env::MetaEntry& one : entries)
+      if (one.mod_revision > *asked) std::erase(silent, one.key.substr(prefix.size()));
+  }
+  Answers<Row> answers;
+  for (const env::MetaEntry& one : entries) {
+    if (std::ranges::count(*names, one.key.substr(prefix.size())) == 0) continue;
+    if (auto rows = codec::decode<std::vector<Row>>(one.value)) std::ranges::move(*rows, std::back_inserter(answers.rows));
+  }
+  for (const std::string& name : silent) answers.silent.push_back(name.substr(0, name.rfind('/')));
+  return answers;
+}
+
+Answers<Activity> AllGateways::sessions() {
+  auto answers = gather<Activity>({.kind = Question::Kind::sessions}, sessions_prefix);
+  const auto own = here_ ? here_->sessions.list() : std::vector<Activity>{};
+  answers.rows.insert(answers.rows.begin(), own.begin(), own.end());
+  return answers;
+}
+
+Answers<StatementTotals> AllGateways::statements() {
+  auto answers = gather<StatementTotals>({.kind = Question::Kind::statements}, totals_prefix);
+  if (here_) std::ranges::move(here_->statements.totals(), std::back_inserter(answers.rows));
+  answers.rows = merged(std::move(answers.rows));
+  return answers;
+}
+
+Answers<StatementTotals> AllGateways::reset_statements() {
+  if (here_) here_->statements.reset();
+  auto answers = gather<StatementTotals>({.kind = Question::Kind::reset}, totals_prefix);
+  answers.rows.clear();
+  return answers;
+}
+
+Result<void> AllGateways::signal(const Activity& session, bool ends) {
+  if (here_ && here_->sessions.signal(session.process, session.connected_at, ends)) return {};
+  const auto asked = ask({.kind = ends ? Question::Kind::end : Question::Kind::cancel,
+                          .process = session.process,
+                          .connected_at = session.connected_at});
+  if (!asked) return std::unexpected(asked.error());
+  return {};
+}
+
+}  // namespace ddb::gateway
