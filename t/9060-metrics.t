@@ -1,0 +1,193 @@
+#!/bin/sh
+# Servers are restarted one by one under clients, with --metrics from then on: health checks, ddb-metrics(7), and Prometheus with our alerts.
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+. "$top/t/lib/pg.sh"
+/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || test_skip_all 'no psycopg2: install python3-psycopg2'
+command -v curl >/dev/null || test_skip_all 'no curl: install curl'
+
+monitoring=$top/scripts/monitoring
+servers='oracle-1 oracle-2 oracle-3 node-1 node-2 node-3 route-1 route-2'
+
+metrics_of() {
+	echo "127.0.0.1:$(($(cluster_port "$1") + 10))"
+}
+# get NAME PATH: fails unless the status is 200.
+get() {
+	curl --silent --noproxy '*' --max-time 20 --fail-with-body "http://$(metrics_of "$1")$2"
+}
+unready() {
+	! get "$1" /readyz >reason && grep -q "$2" reason
+}
+# value NAME SERIES
+value() {
+	get "$1" /metrics | awk -v series="$2" '$1 == series { print $2 }'
+}
+has() {
+	test "$(value "$1" "$2")" = "$3"
+}
+
+# restart NAME: by its own command line, with --metrics.
+restart() {
+	restarted=$1
+	tr '\0' '\n' <"/proc/$(cluster_pid "$1")/cmdline" >words && cluster_kill "$1" TERM && set -- || return
+	while read -r word; do set -- "$@" "$word"; done <words
+	"$@" --metrics "$(metrics_of "$restarted")" >>"$cluster/$restarted/log" 2>&1 &
+	echo $! >"$cluster/$restarted/pid"
+	test_within 30 get "$restarted" /readyz
+}
+all_committed() {
+	test "$(find rounds -type f | wc -l)" = 64 || test_gone "$(cat clients.pid)"
+}
+clients_go_on() {
+	rm -f rounds/* && test_within 60 all_committed && cat clients.err && ! test_gone "$(cat clients.pid)"
+}
+
+test_expect_success 'a cluster, and 64 clients that write' '
+	cluster_up -g 2 && export PGPORT=$((cluster_base + 61)) && mkdir rounds &&
+	answer "CREATE TABLE written (client int, n int, PRIMARY KEY (client, n)); CREATE TABLE counter (client int PRIMARY KEY, n int);
+		INSERT INTO counter SELECT i, 0 FROM generate_series(0, 63) i" &&
+	test_start clients /usr/bin/python3 "$top/t/monitoring/clients.py" 64 "$PGPORT,$((PGPORT + 1))" && clients_go_on
+'
+
+test_expect_success 'oracles and nodes restart, and no client hears an error' '
+	for name in oracle-1 oracle-2 oracle-3 node-1 node-2 node-3; do restart $name && clients_go_on || return; done
+'
+
+test_expect_success 'gateways restart: clients connect to the other one, and each acknowledged row is there once' '
+	restart route-1 && clients_go_on && restart route-2 && clients_go_on &&
+	touch stop && wait "$(cat clients.pid)" && read -r rows reconnects <clients.out &&
+	test "$reconnects" -ge 64 && test "$(answer "SELECT count(*) FROM written")" = "$rows"
+'
+
+test_expect_success 'health checks, and requests that are none' '
+	for name in $servers; do test "$(get $name /healthz)" = ok && test "$(get $name "/readyz?verbose")" = ok || return; done &&
+	! get node-1 /other >body && grep /metrics body &&
+	test "$(curl -s --noproxy "*" -o body -w "%{http_code}" -d x "http://$(metrics_of node-1)/metrics")" = 405 &&
+	test_expect_code 2 psql -X -p "$(metrics_of node-1 | cut -d : -f 2)" -c "SELECT 1" && get node-1 /healthz
+'
+
+test_expect_success 'an address that is in use, or open to others without TLS, is refused' '
+	test_expect_code 73 ddb-route --pg 127.0.0.1:0 --metrics "$(metrics_of node-1)" 2>err && grep "port is in use" err &&
+	test_expect_code 77 ddb-route --pg 127.0.0.1:0 --metrics 0.0.0.0:0 2>err && grep "without TLS" err &&
+	test_expect_code 64 ddb-route --metrics 127.0.0.1:0 -c "SELECT 1"
+'
+
+test_expect_success 'with keys the metrics are served by TLS, without a certificate of the client, and tell when the keys expire' '
+	ddb-keys -d keys authority && ddb-keys -d keys gateway gate 127.0.0.1 && secure=127.0.0.1:$((cluster_base + 59)) &&
+	test_start secure ddb-route --certs keys/gate --pg 127.0.0.1:0 --metrics "$secure" &&
+	test_within 30 curl -s --noproxy "*" --fail --cacert keys/ca.crt -o body "https://$secure/metrics" && test_stop secure &&
+	ends=$(date -d "$(openssl x509 -in keys/gate.crt -noout -enddate | cut -d = -f 2)" +%s) &&
+	grep -x "ddb_certificate_expiry_timestamp_seconds $ends" body
+'
+
+# listed HEADING...: names and types in these sections of the page.
+listed() {
+	for heading in 'Every server' "$@"; do
+		awk -v heading=".Ss $heading" '/^[.]S[hs] / { on = $0 == heading } on && $1 $2 == ".ItSy" { sub(":", "", $5); print $3, $5 }' "$top/man/ddb-metrics.7"
+	done | sort
+}
+served() {
+	get "$1" /metrics | awk '$2 == "TYPE" { print $3, $4 }' | sort
+}
+
+test_expect_success 'the page lists what the programs serve' '
+	listed "Nodes and oracles" Nodes >page && served node-1 | test_cmp page - &&
+	listed "Nodes and oracles" Oracles >page && served oracle-1 | test_cmp page - &&
+	listed Gateways >page && served route-1 | test_cmp page -
+'
+
+test_expect_success 'rules and dashboard use only these, and the page names every alert' '
+	listed "Nodes and oracles" Nodes Oracles Gateways | cut -d " " -f 1 >known &&
+	cat "$monitoring"/* | grep -oE "\\<(ddb|process)_[a-z_]+" | sed -E "s/_(bucket|count|sum)\$//" | sort -u | comm -13 known - >unknown &&
+	test_cmp /dev/null unknown &&
+	sed -n "s/.*- alert: //p" "$monitoring/alerts.yml" | sort >alerts &&
+	sed -n "s/^[.]It \\(Ddb[A-Za-z]*\\) .*/\\1/p" "$top/man/ddb-metrics.7" | sort | test_cmp alerts -
+'
+
+# sum KIND SERIES: over three servers.
+sum() {
+	for i in 1 2 3; do value "$1-$i" "$2"; done | awk '{ sum += $1 } END { print sum + 0 }'
+}
+
+test_expect_success 'statements and requests are counted by their kind' '
+	deletes=ddb_statement_duration_seconds_count{kind=\"delete\"} commits=ddb_request_duration_seconds_count{kind=\"commit\"} &&
+	has route-1 "$deletes" 0 && before=$(sum node "$commits") &&
+	answer "DELETE FROM counter WHERE client = 0" && ddb-route -r "127.0.0.1:$(cluster_port route-1)" -c "DELETE FROM counter WHERE client = 1" &&
+	has route-1 "$deletes" 2 && test "$(sum node "$commits")" -ge $((before + 2)) &&
+	! answer "INSERT INTO counter VALUES (2, 0)" && has route-1 "ddb_statement_errors_total{class=\"23\"}" 1 &&
+	test "$(sum oracle "ddb_request_duration_seconds_count{kind=\"timestamp\"}")" -gt 0 &&
+	test "$(sum node ddb_log_sync_duration_seconds_count)" -gt 0 && test "$(sum oracle ddb_oracle_leading)" = 1
+'
+
+test_expect_success 'every oracle tells the time of the last backup' '
+	has oracle-1 ddb_backup_last_timestamp_seconds 0 && ddb-oracle put --yes backup/last "$(date +%s) full 1000" &&
+	at=$(ddb-oracle get --no-header --tsv backup/last | cut -f 2 | cut -d " " -f 1) &&
+	for i in 1 2 3; do has oracle-$i ddb_backup_last_timestamp_seconds "$at" || return; done
+'
+
+# rule_tests UNIT: of the lines of t/monitoring/alerts.txt whose time is in this unit, m or h. Rules are evaluated once in each.
+rule_tests() {
+	printf 'rule_files: [%s]\nevaluation_interval: 1%s\ntests:\n' "$monitoring/alerts.yml" "$1"
+	awk -F ' [|] ' -v unit="$1" '!/^#/ && $2 ~ unit {
+		for (fires = 0; fires <= 1; fires++) {
+			printf "- interval: 1%s\n  input_series:\n  - {series: \047%s\047, values: \047%s\047}\n", unit, $3, $(4 + fires)
+			for (i = split($6, others, "; "); i > 0; i--) {
+				at = index(others[i], " ")
+				printf "  - {series: \047%s\047, values: \047%s\047}\n", substr(others[i], 1, at - 1), substr(others[i], at + 1)
+			}
+			printf "  promql_expr_test:\n  - eval_time: %s\n    exp_samples: [%s]\n", $2, fires ? "{labels: \047{}\047, value: 1}" : ""
+			printf "    expr: count(ALERTS{alertname=\"%s\", alertstate=\"firing\"})\n", $1
+		}
+	}' "$top/t/monitoring/alerts.txt"
+}
+query() {
+	promtool query instant "http://127.0.0.1:$cluster_base" "$1" >result && grep -q '=>' result
+}
+fires() {
+	query "ALERTS{alertname=\"$1\", alertstate=\"firing\"}"
+}
+# Some have none in an idle cluster.
+has_data() {
+	query "$1" || { answer "SELECT count(*) FROM counter" && false; }
+}
+# The expressions of the dashboard, with its variables filled in.
+panels() {
+	perl -MJSON::PP -0777 -ne 'print "$_->{expr}\n" for map { @{$_->{targets}} } @{decode_json($_)->{panels}}' "$monitoring/dashboard.json" |
+		sed 's/[$]job/ddb/g; s/[$]__rate_interval/1m/g'
+}
+
+if command -v prometheus >/dev/null; then
+	test_expect_success 'promtool accepts the metrics, and each rule fires when it should, and not before' '
+		for name in node-1 oracle-1 route-1; do get $name /metrics | promtool check metrics || return; done &&
+		grep -o "^Ddb[A-Za-z]*" "$top/t/monitoring/alerts.txt" | sort | test_cmp alerts - &&
+		rule_tests m >minutes.yml && rule_tests h >hours.yml && promtool test rules minutes.yml hours.yml
+	'
+
+	# Without the minutes that a rule waits before it fires.
+	test_expect_success 'Prometheus scrapes all servers, each panel has data, and no alert is critical' '
+		grep -v "^ *for:" "$monitoring/alerts.yml" >alerts.yml && targets=$(for name in $servers; do metrics_of $name; done | paste -sd ,) &&
+		printf "%s\n" "global: {scrape_interval: 2s, evaluation_interval: 1s}" "rule_files: [alerts.yml]" \
+			"scrape_configs: [{job_name: ddb, static_configs: [{targets: [$targets]}]}]" >prometheus.yml &&
+		test_start prometheus prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address="127.0.0.1:$cluster_base" &&
+		test_within 60 query "sum(ddb_ready) == 8" && panels >panels && test -s panels &&
+		while read -r expression; do test_within 20 has_data "$expression" || { echo "$expression" && return 1; }; done <panels &&
+		! query "ALERTS{severity=\"critical\"}"
+	'
+
+	test_expect_success 'alerts fire: for an old backup, a node that is gone, a range without quorum, an oracle without' '
+		ddb-oracle put --yes backup/last "$(($(date +%s) - 2 * 86400)) full 1000" && cluster_kill node-1 && cluster_kill node-2 &&
+		for alert in DdbBackupOld DdbServerDown DdbRangesWithoutLeader DdbNodeLost; do test_within 60 fires $alert || return; done &&
+		cluster_kill oracle-1 && cluster_kill oracle-2 &&
+		test_within 60 fires DdbOracleWithoutLeader && test_within 60 fires DdbServerNotReady && test_stop prometheus
+	'
+else
+	test_skip 'Prometheus scrapes, and alerts fire' 'no prometheus: install prometheus'
+	cluster_kill oracle-1 && cluster_kill oracle-2
+fi
+
+test_expect_success 'without an oracle nobody is ready, but all are alive' '
+	for name in oracle-3 node-3 route-1; do test_within 30 unready $name oracle && get $name /healthz && has $name ddb_ready 0 || return; done
+'
+
+test_done
