@@ -209,6 +209,7 @@ run-fuzzers: $(FUZZERS)
 bindir         := $(DESTDIR)$(PREFIX)/bin
 libdir         := $(DESTDIR)$(PREFIX)/lib/ddb
 mandir         := $(DESTDIR)$(PREFIX)/share/man
+monitoringdir  := $(DESTDIR)$(PREFIX)/share/ddb/monitoring
 completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
@@ -219,6 +220,7 @@ install: all
 	install -m 755 scripts/ddb-* $(bindir)
 	install -s -m 644 build/lib/*.so $(libdir)
 	for s in 1 5 7; do install -m 644 man/*.$$s $(mandir)/man$$s; done
+	install -D -m 644 -t $(monitoringdir) scripts/monitoring/*
 	install -m 644 scripts/completion.bash $(completionsdir)/ddb
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
 
@@ -231,7 +233,7 @@ deb: all
 	mv $(BUILD)/deb/*.deb $(BUILD) && rm -r $(BUILD)/deb
 
 uninstall:
-	rm -rf $(libdir)
+	rm -rf $(libdir) $(monitoringdir)
 	rm -f $(addprefix $(bindir)/,$(COMMANDS)) $(addprefix $(completionsdir)/,ddb $(COMMANDS))
 	for s in 1 5 7; do for page in man/*.$$s; do rm -f $(mandir)/man$$s/$${page#man/}; done; done
 

@@ -69,6 +69,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   void start_lock_clock() {
     start_clock();
     waits_until = lock_patience ? std::optional{net::Loop::now() + *lock_patience} : std::nullopt;
+    may_lock = true;
     if (!std::exchange(watched, true)) cluster.locks().add(*this);
   }
   void look(Instant now) override;
@@ -114,6 +115,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   std::optional<Instant> waits_until;     // for locks, at most
   Instant kept{};                         // when its locks were last kept
   bool watched = false;
+  bool may_lock = false;  // it has made a call that locks or waits
 };
 
 void Txn::Impl::pump() {
@@ -135,6 +137,12 @@ void Txn::Impl::pump() {
     }
   }
   if (!ended && !renewal && coordinator.has_attempt()) renew_later();
+  // A look between two requests of one call finds neither a lock nor a wait, and ends the watch: then nobody would keep the locks that
+  // come later, or end their wait.
+  if (may_lock && !watched && !ended && (coordinator.has_locks() || coordinator.is_waiting())) {
+    watched = true;
+    cluster.locks().add(*this);
+  }
 }
 
 /// V4.

@@ -50,6 +50,8 @@ class OracleHost {
   const std::string& advertised() const { return options_.advertise; }
   const lmdb::Identity& identity() const;
   net::Identity& net_identity() { return net_identity_; }
+  Incoming& incoming() { return *incoming_; }
+  const StoreHost* store_host() const { return host_.get(); }  // nullptr: it has not started
 
   /// Takes part in the founding, or goes on from where it is.
   void begin();

@@ -236,6 +236,7 @@ void StoreHost::write(proto::LogBatch batch) {
   for (const auto& record : batch.records) {
     for (const auto& entry : record.entries) logged_ += entry.data.size();
   }
+  write_began_ = net::Loop::now();
   writer_.start([this, batch = std::move(batch)] {
     const auto written = append(store_->log(), batch, {ending_, [this] { tell_full(waits_to_write_); }});
     loop_.post(guarded([this, number = batch.number, written] { batch_synced(number, written); }));
@@ -256,6 +257,7 @@ void StoreHost::batch_synced(BatchNumber number, const Result<void>& written) {
   cover_at_ = net::Loop::now() + cover_after;
   if (!written) return events_.failed(written.error());  // W4
   synced_ = number;
+  sync_times_.add(net::Loop::now() - write_began_);
   core_->batch_synced(number, net::Loop::now());
   turn();  // at once: what this batch held back is what others wait for
 }

@@ -14,6 +14,7 @@
 
 #include "lmdb/engine.hpp"
 #include "net/loop.hpp"
+#include "net/metrics.hpp"
 #include "replica/store.hpp"
 #include "server/snapshot_files.hpp"
 #include "server/worker.hpp"
@@ -63,6 +64,7 @@ class StoreHost {
   bool behind() const { return store_->overlay_bytes() >= 4 * options_.flush_bytes; }
 
   uint64_t room() const { return store_->room(); }  // see lmdb::Engine
+  const net::Histogram& sync_times() const { return sync_times_; }  // of batches of the log
 
   /// Hands over leaderships, waits up to `patience` for that, flushes, stops the threads; then `done`.
   void stop(Duration patience, std::function<void()> done);
@@ -102,6 +104,8 @@ class StoreHost {
   std::unique_ptr<replica::Store> core_;
   net::Timer tick_timer_;
   BatchNumber synced_;
+  Instant write_began_{};
+  net::Histogram sync_times_;
 
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   bool turn_pending_ = false;

@@ -16,7 +16,7 @@ void signal_client(const Call& call, bool ends) {
   const int64_t process = call.integer(0);
   for (const Activity& one : environment.activity ? environment.activity() : std::vector<Activity>{}) {
     if (one.process != process) continue;
-    if (!may_see(environment, one))
+    if (!may_signal(environment, one))
       return call.fail(std::string{"permission denied: must be a member of the role whose "} +
                        (ends ? "process is being terminated" : "query is being canceled"));
     environment.note_effect();
@@ -26,6 +26,13 @@ void signal_client(const Call& call, bool ends) {
 }
 void cancel(const Call& call) { signal_client(call, false); }
 void terminate(const Call& call) { signal_client(call, true); }
+
+void reset_statements(const Call& call) {
+  if (!is_superuser(call.environment())) return call.fail("permission denied for function pg_stat_statements_reset");
+  call.environment().note_effect();
+  call.environment().reset_statements();
+  call.give(std::string_view{""});
+}
 
 void blocking_pids(const Call& call) {
   Array processes;
@@ -57,6 +64,7 @@ constexpr std::array of_clients{
     Function{"pg_is_other_temp_schema", 1, strict<is_other_temporary>},
     Function{"inet_server_port", 0, entry<unknown_port>},
     Function{"inet_client_port", 0, entry<unknown_port>},
+    Function{"pg_stat_statements_reset", 0, entry<reset_statements>},
     Function{"pg_blocking_pids", 1, strict<blocking_pids>},
     Function{"pg_cancel_backend", 1, strict<cancel>},
     Function{"pg_terminate_backend", 1, strict<terminate>},

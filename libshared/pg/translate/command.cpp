@@ -348,7 +348,8 @@ class CommandParser : sql::TokenCursor {
   /// CREATE EXTENSION [IF NOT EXISTS] name, of what is there anyway: that migrations ask for it for gen_random_uuid().
   bool provided() const {
     const size_t at = at_ + (word(2, "IF") ? 5 : 2);
-    return at < s_.tokens.size() && (s_.name(at) == "pgcrypto" || s_.name(at) == "uuid-ossp" || s_.name(at) == "plpgsql");
+    return at < s_.tokens.size() && (s_.name(at) == "pgcrypto" || s_.name(at) == "uuid-ossp" || s_.name(at) == "plpgsql" ||
+                                     s_.name(at) == "pg_stat_statements");
   }
 
   /// CREATE OR REPLACE VIEW: the new one's SELECT has to be good before the old one goes.

@@ -160,6 +160,7 @@ constexpr Returns returns[]{
     Returns{"pg_table_is_visible", oid::boolean},
     Returns{"pg_type_is_visible", oid::boolean},
     Returns{"pg_is_in_recovery", oid::boolean},
+    Returns{"pg_stat_statements_reset", oid::text},
     Returns{"pg_cancel_backend", oid::boolean},
     Returns{"pg_terminate_backend", oid::boolean},
     Returns{"pg_try_advisory_lock", oid::boolean},
