@@ -1,5 +1,6 @@
 #include "cli/settings.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <string_view>
@@ -14,18 +15,41 @@ std::string_view trimmed(std::string_view text) {
   return first == text.npos ? std::string_view{} : text.substr(first, text.find_last_not_of(blanks) + 1 - first);
 }
 
+/// Of the NAME= that `text` begins with; empty: it does not.
+std::string_view assigned_name(std::string_view text) {
+  const size_t end =
+      std::min(text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"), text.size());
+  return trimmed(text.substr(end)).starts_with('=') ? text.substr(0, end) : std::string_view{};
+}
+
+/// Takes a value off the front of `text`. One without quotes may have blanks, and ends before the next NAME= or a comment.
+std::string_view take_value(std::string_view& text) {
+  const std::string_view first = trimmed(text);
+  const size_t closing = first.starts_with('"') || first.starts_with('\'') ? first.find(first.front(), 1) : text.npos;
+  if (closing != text.npos) {
+    text = trimmed(first.substr(closing + 1));
+    return first.substr(1, closing - 1);
+  }
+  size_t end = text.find_first_of(" \t");
+  for (; end != text.npos; end = text.find_first_of(" \t", end + 1)) {
+    if (const auto next = text.substr(end + 1); next.starts_with('#') || !assigned_name(next).empty()) break;
+  }
+  const std::string_view value = trimmed(text.substr(0, end));
+  text = end == text.npos ? std::string_view{} : trimmed(text.substr(end));
+  return value;
+}
+
 std::optional<std::string> said_in(const std::string& path, std::string_view name) {
   std::ifstream file{path};
   std::optional<std::string> found;
   for (std::string line; std::getline(file, line);) {
     std::string_view text = trimmed(line);
     if (constexpr std::string_view word = "export "; text.starts_with(word)) text = trimmed(text.substr(word.size()));
-    if (!text.starts_with(name)) continue;
-    text = trimmed(text.substr(name.size()));
-    if (!text.starts_with('=')) continue;
-    text = trimmed(text.substr(1));
-    const bool quoted = text.size() > 1 && (text.front() == '"' || text.front() == '\'') && text.back() == text.front();
-    found = quoted ? text.substr(1, text.size() - 2) : text;
+    for (auto assigned = assigned_name(text); !assigned.empty(); assigned = assigned_name(text)) {
+      text.remove_prefix(text.find('=') + 1);
+      const std::string_view value = take_value(text);
+      if (assigned == name) found = value;
+    }
   }
   return found;
 }

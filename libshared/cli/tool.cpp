@@ -40,7 +40,7 @@ Result<Format> parse_format(const std::string& text) {
 
 Result<std::chrono::microseconds> parse_duration(const std::string& text) {
   static const std::map<std::string, double> units{
-      {"us", 1}, {"ms", 1e3}, {"s", 1e6}, {"", 1e6}, {"m", 60e6}, {"h", 3600e6}};
+      {"us", 1}, {"ms", 1e3}, {"s", 1e6}, {"", 1e6}, {"m", 60e6}, {"h", 3600e6}, {"d", 86400e6}};
   const size_t digits = text.find_first_not_of("0123456789.");
   const std::string number = text.substr(0, digits);
   const auto unit = units.find(digits == std::string::npos ? "" : text.substr(digits));
