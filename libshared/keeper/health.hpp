@@ -1,0 +1,128 @@
+// What is wrong with a cluster, how bad it is, and what helps: the judgement behind ddb-status(1).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "env/clock.hpp"
+#include "proto/admin.hpp"
+#include "proto/level.hpp"
+#include "proto/meta_keys.hpp"
+
+namespace ddb::keeper {
+
+struct OracleHealth {
+  uint64_t id = 0;  // zero: unknown, or it waits to be added
+  std::string address{};
+  std::optional<Error> silence{};  // why it did not answer
+  bool leads = false;
+  bool full = false;  // its disk
+};
+
+struct NodeHealth {
+  proto::NodeInfo info{};
+  std::optional<Error> silence{};
+  std::optional<Duration> silent_for{};  // as far as upkeep has seen
+  bool drained = false;
+  bool retired = false;    // drained, and without replicas: nobody misses it
+  bool full = false;       // A7, first mark
+  uint64_t disk_size = 0;  // bytes; zero: unknown
+  uint64_t disk_free = 0;
+  std::optional<uint64_t> requests{};  // a second
+
+  /// Rounded up; zero: unknown.
+  uint64_t disk_percent() const;
+};
+
+struct RangeHealth {
+  proto::RangeDescriptor descriptor{};  // the newest that anybody has
+  bool mapped = false;                  // the oracle's map has it
+  NodeId leader{};                      // zero: no node that answers leads it
+  Term term{};                          // the leader's, as is `last`
+  LogIndex last{};
+  std::optional<LogIndex> applied{};  // the lowest
+  std::set<NodeId> up{};              // that answer, and have a replica
+  std::set<NodeId> full{};            // of these
+  bool installing = false;            // a replica gets its rows from a snapshot
+  bool damaged = false;               // a replica is (H1)
+  bool stopped = false;
+
+  /// A majority of its voters is up; of a joint configuration, of both halves.
+  bool has_quorum() const;
+  /// A7: so many voters are on full disks that the others are no majority.
+  bool lacks_room() const;
+  size_t voters() const;
+  size_t voters_up() const;
+  /// Else it is a remnant of a merge, on a node that has yet to hear of that.
+  bool is_alive() const { return mapped || static_cast<bool>(leader); }
+};
+
+struct LastBackup {
+  int64_t at = 0;  // Unix seconds of the moment that was saved
+  std::string kind{};
+  uint64_t bytes = 0;
+};
+/// "SECONDS KIND BYTES"; later words are ignored. nullopt: it is something else.
+std::optional<LastBackup> parse_last_backup(std::string_view text);
+
+struct KeyEnd {
+  std::string whose{};  // "node 2", "the authority"
+  int64_t at = 0;       // Unix seconds
+};
+
+struct TableKeys {
+  std::string name{};
+  env::KeySpan span{};
+};
+
+/// One look at a cluster.
+struct ClusterHealth {
+  uint64_t cluster = 0;
+  int64_t now = 0;  // Unix seconds, by the oracle's clock if it answers
+  std::vector<OracleHealth> oracles{};
+  std::optional<Error> no_metadata{};  // then nothing below is known
+  std::vector<NodeHealth> nodes{};
+  std::map<RangeId, RangeHealth> ranges{};
+  std::vector<TableKeys> tables{};      // read only if some range is in trouble
+  std::optional<uint32_t> replicas{};   // that every range should have; nullopt: rules of placement decide
+  std::string keeper{};                 // who looks after the ranges; empty: nobody
+  Duration repair_after{};              // U13
+  std::vector<std::string> gateways{};  // addresses of those that serve clients
+  std::optional<proto::LevelReply> levels{};
+  std::optional<LastBackup> backup{};
+  std::vector<KeyEnd> keys{};
+
+  void add_mapped(const proto::RangeDescriptor& range);
+  void add_replicas(const proto::NodeStatusReply& node);
+};
+
+struct HealthLimits {
+  uint64_t disk_percent = 90;            // a fuller disk is a problem
+  std::optional<Duration> backup_age{};  // an older backup is, and so is none; nullopt: backup_age_usual, if there is one
+  uint64_t key_days = 30;                // a key that ends sooner is
+  uint64_t gateways = 0;                 // fewer are
+};
+constexpr Duration backup_age_usual = std::chrono::hours{26};
+
+/// Numbers are exit statuses of Nagios' plugins.
+enum class Severity : uint8_t {
+  ok = 0,
+  warning = 1,   // all works, but somebody has to see to it
+  critical = 2,  // some rows cannot be read or written
+};
+
+struct Problem {
+  Severity severity = Severity::warning;
+  std::string topic;   // one word, for programs
+  std::string text;    // one sentence
+  std::string remedy;  // commands
+};
+
+/// The worst first. What has one cause is one problem, so their number does not grow with the cluster.
+std::vector<Problem> diagnose(const ClusterHealth& health, const HealthLimits& limits);
+
+}  // namespace ddb::keeper

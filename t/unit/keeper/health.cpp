@@ -1,0 +1,136 @@
+#include "keeper/health.hpp"
+
+#include <doctest/doctest.h>
+
+using namespace ddb;
+using namespace std::chrono_literals;
+using keeper::Severity;
+
+namespace {
+
+/// Three oracles, and ranges on three nodes each, all well.
+struct Watched {
+  explicit Watched(uint64_t nodes = 3, uint64_t ranges = 2) {
+    health.now = 1'000'000'000;
+    health.keeper = "somebody";
+    health.repair_after = 5min;
+    health.replicas = 3;
+    for (uint64_t id = 1; id <= 3; ++id)
+      health.oracles.push_back({.id = id, .address = "o:" + std::to_string(id), .leads = id == 1});
+    for (uint64_t id = 1; id <= nodes; ++id)
+      health.nodes.push_back({.info = {NodeId{id}, {}, {}, "n:" + std::to_string(id), {}}, .disk_size = 100, .disk_free = 50});
+    for (uint64_t id = 1; id <= ranges; ++id) {
+      keeper::RangeHealth& range = health.ranges[RangeId{id}];
+      range.descriptor.id = RangeId{id};
+      range.descriptor.span = {Bytes(1, static_cast<char>('a' + id % 20)), Bytes(1, static_cast<char>('b' + id % 20))};
+      range.mapped = true;
+      for (uint64_t i = 0; i < 3; ++i) {
+        range.leader = NodeId{(id - 1 + i) % nodes + 1};
+        range.descriptor.replicas.push_back({ReplicaId{i + 1}, {}, range.leader});
+        range.up.insert(range.leader);
+      }
+    }
+  }
+  void silence(uint64_t node) {
+    health.nodes.at(node - 1).silence = Error{Code::unavailable, "silent", {}, {}};
+    for (auto& [id, range] : health.ranges) range.up.erase(NodeId{node});
+  }
+  std::string said() const {
+    std::string text;
+    for (const auto& problem : keeper::diagnose(health, limits))
+      text += (problem.severity == Severity::critical ? "!! " : "! ") + problem.text + "\n";
+    return text;
+  }
+
+  keeper::ClusterHealth health;
+  keeper::HealthLimits limits;
+};
+
+}  // namespace
+
+TEST_CASE("a silent node: what it costs, and when copies begin") {
+  CHECK(Watched{}.said().empty());
+  Watched three;
+  three.silence(2);
+  CHECK(three.said() == "! node 2 (n:2) is silent: 2 of 2 ranges lack a replica; no other node can take copies\n");
+  Watched four{4};
+  four.silence(1);
+  four.health.nodes[0].silent_for = 192s;
+  CHECK(four.said() == "! node 1 (n:1) is silent for 3m12s: 1 of 2 ranges lacks a replica; copies begin in 1m48s\n");
+}
+
+TEST_CASE("a lost quorum comes first, with its tables; a leader that has yet to notice does not hide it") {
+  Watched cluster{4};
+  cluster.health.tables = {{"lost", {"b", "bb"}}, {"safe", {"c", "cc"}}};
+  cluster.health.keeper.clear();
+  cluster.silence(1);
+  cluster.silence(2);
+  CHECK(cluster.said().starts_with(
+      "!! range 1, with table lost, has no quorum, and cannot be read or written\n! 2 nodes (1, 2) are silent"));
+}
+
+TEST_CASE("a joint configuration needs both halves; learners and remnants of merges do not count") {
+  Watched cluster{5, 1};
+  keeper::RangeHealth& range = cluster.health.ranges.begin()->second;
+  range.descriptor.replicas[0].role = proto::ReplicaRole::outgoing;
+  range.descriptor.replicas.push_back({ReplicaId{4}, {}, NodeId{4}, proto::ReplicaRole::incoming});
+  range.descriptor.replicas.push_back({ReplicaId{5}, {}, NodeId{5}, proto::ReplicaRole::learner});
+  range.up = {NodeId{1}, NodeId{2}, NodeId{5}};
+  CHECK_FALSE(range.has_quorum());
+  range.up.insert(NodeId{4});
+  CHECK(range.has_quorum());
+  range.up.clear();
+  range.leader = {};
+  range.mapped = false;
+  CHECK(cluster.said().empty());
+}
+
+TEST_CASE("disks: filling, nearly full, and most of them full") {
+  Watched cluster;
+  cluster.health.nodes[0].disk_free = 10;
+  CHECK(cluster.said().empty());
+  cluster.health.nodes[0].disk_free = 4;
+  CHECK(cluster.said() == "! the disk of node 1 is 96% full\n");
+  cluster.health.nodes[0].full = true;
+  cluster.health.ranges.begin()->second.full = {NodeId{1}};
+  CHECK(cluster.said() == "! the disk of node 1 is nearly full: others that have room lead\n");
+  cluster.health.ranges.begin()->second.full.insert(NodeId{2});
+  CHECK(cluster.said().starts_with("!! range 1 takes no writes"));
+}
+
+TEST_CASE("replicas that are behind, too few, damaged or without a leader") {
+  Watched cluster{3, 4};
+  auto& ranges = cluster.health.ranges;
+  ranges[RangeId{1}].last = LogIndex{20'000};
+  ranges[RangeId{1}].applied = LogIndex{5};
+  ranges[RangeId{2}].descriptor.replicas.pop_back();
+  ranges[RangeId{3}].damaged = true;
+  ranges[RangeId{4}].leader = {};
+  CHECK(cluster.said() ==
+        "!! range 4 has no leader, though most replicas are up\n! range 3 has a damaged replica\n"
+        "! range 1 has a replica that is far behind\n! range 2 has fewer than 3 replicas\n");
+}
+
+TEST_CASE("backups and keys") {
+  Watched cluster;
+  cluster.limits.backup_age = 2h;
+  CHECK(cluster.said() == "! no backup is recorded\n");
+  cluster.health.backup = keeper::parse_last_backup("999928000 incr 8400 later words");
+  CHECK(cluster.said() == "! the last backup is 20h00m old\n");
+  cluster.limits.backup_age.reset();
+  cluster.health.keys = {{"node 1", cluster.health.now + 30 * 86'400}};
+  CHECK(cluster.said().empty());
+  cluster.health.keys.push_back({"node 2", cluster.health.now + 3 * 86'400});
+  CHECK(cluster.said() == "! the key of node 2 ends in 3d\n");
+  for (const char* bad : {"", "x full 1", "1 full", "-1 full 1", "99999999999999999 full 1"})
+    CHECK_FALSE(keeper::parse_last_backup(bad));
+}
+
+TEST_CASE("the problems of a large cluster are few, and short") {
+  Watched cluster{300, 5000};
+  for (uint64_t node = 1; node <= 100; ++node) cluster.silence(node);
+  for (auto& node : cluster.health.nodes) node.disk_free = 1;
+  const auto problems = keeper::diagnose(cluster.health, {});
+  CHECK(problems.size() == 3);
+  for (const auto& problem : problems) CHECK(problem.text.size() < 160);
+}

@@ -1,0 +1,254 @@
+#include "look.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <list>
+#include <thread>
+
+#include "client/hands.hpp"
+#include "codec/archive.hpp"
+#include "keeper/nodes.hpp"
+#include "keeper/office.hpp"
+#include "key_ends.hpp"
+#include "policy/memory.hpp"
+#include "policy/place_rules.hpp"
+#include "policy/retired.hpp"
+#include "policy/thresholds.hpp"
+#include "sql/catalog/schema_store.hpp"
+#include "sql/row/spans.hpp"
+
+namespace ddb::status {
+
+namespace {
+
+constexpr Duration metadata_patience = std::chrono::seconds{5};
+constexpr Duration election_patience = std::chrono::seconds{3};
+constexpr uint64_t step_seconds = 10;  // of a proto::LoadStep
+constexpr const char* last_backup_key = "backup/last";
+
+/// Asks the members of the oracle, each for itself, and those that they know of besides.
+class OracleSurvey {
+ public:
+  explicit OracleSurvey(net::Loop& loop) : loop_{loop} {}
+
+  void run(const std::vector<net::Address>& addresses, Look& look) {
+    for (const auto& address : addresses) ask(address);
+    loop_.run_until([&] { return std::ranges::all_of(members_, [](const Member& one) { return one.answer.has_value(); }); });
+    members_.sort([](const Member& a, const Member& b) { return to_string(a.address) < to_string(b.address); });
+    uint64_t term = 0;
+    for (const Member& member : members_) term = std::max(term, *member.answer ? (*member.answer)->term : 0);
+    for (const Member& member : members_) {
+      const auto& said = look.oracles.emplace_back(member.answer->value_or(proto::OracleStatusReply{}));
+      look.health.oracles.push_back({.id = said.self != 0 ? said.self : member.id,
+                                     .address = to_string(member.address),
+                                     .silence = *member.answer ? std::nullopt : std::optional{member.answer->error()},
+                                     .leads = said.self != 0 && said.self == said.leader && said.term == term});
+      if (said.cluster != 0) look.health.cluster = said.cluster;
+    }
+  }
+
+ private:
+  struct Member {
+    net::Address address;
+    uint64_t id = 0;  // as others know it
+    std::unique_ptr<client::Channel> channel{};
+    std::optional<Result<proto::OracleStatusReply>> answer{};
+  };
+
+  Member& ask(const net::Address& address) {
+    if (const auto known = std::ranges::find(members_, address, &Member::address); known != members_.end()) return *known;
+    Member& member = members_.emplace_back(Member{.address = address});
+    member.channel = std::make_unique<client::Channel>(loop_, self_, address);
+    member.channel->request(proto::oracle_range, codec::encode(proto::OracleRequest{proto::OracleStatusRequest{}}),
+                            keeper::answer_patience, [this, &member](const Result<Bytes>& body) { answered(member, body); });
+    return member;
+  }
+
+  void answered(Member& member, const Result<Bytes>& body) {
+    const auto reply = body ? codec::decode<proto::OracleReply>(*body) : std::unexpected(body.error());
+    const auto* status = reply ? std::get_if<proto::OracleStatusReply>(&*reply) : nullptr;
+    if (status == nullptr) {
+      const Error* error = reply ? std::get_if<Error>(&*reply) : &reply.error();
+      member.answer = error != nullptr ? std::unexpected(*error) : fail(Code::bad_data, "it is no oracle");
+      return;
+    }
+    member.answer = *status;
+    for (const auto& other : status->members)
+      if (const auto address = net::parse_address(other.address)) ask(*address).id = other.id;
+  }
+
+  net::Loop& loop_;
+  net::Identity self_;
+  std::list<Member> members_;  // stable while answers come
+};
+
+class Looker {
+ public:
+  explicit Looker(const std::vector<net::Address>& oracles)
+      : addresses_{oracles}, cluster_{loop_, {.oracles = oracles, .timeout = metadata_patience}} {}
+
+  Look run(bool closely) && {
+    health_.now = std::time(nullptr);
+    OracleSurvey{loop_}.run(addresses_, look_);
+    if (auto done = read_all(closely); !done) health_.no_metadata = std::move(done.error());
+    if (closely) health_.keys = key_ends(servers());
+    return std::move(look_);
+  }
+
+ private:
+  Result<void> read_all(bool closely) {
+    if (std::ranges::all_of(health_.oracles, [](const auto& oracle) { return oracle.silence.has_value(); }))
+      return std::unexpected(*health_.oracles.front().silence);
+    read_nodes();
+    read_upkeep();
+    if (!closely) return so_far_;
+    read_services();
+    if (!so_far_) return so_far_;
+    read_disks();
+    read_tables();
+    return {};
+  }
+
+  /// Nothing from the first error on, which is kept.
+  env::MetaRange read(BytesView key, BytesView end = {}) {
+    auto entries = so_far_ ? hands_.meta().range(key, end) : env::MetaRange{};
+    if (!entries) so_far_ = std::unexpected(entries.error());
+    return std::move(entries).value_or(env::MetaRange{});
+  }
+  env::MetaRange read_under(BytesView prefix) { return read(prefix, prefix_end(prefix)); }
+
+  void read_nodes() {
+    const env::MetaRange ranges = read_under(proto::range_prefix), marks = read_under(policy::drained_prefix);
+    std::vector<proto::NodeInfo> nodes;
+    for (const auto& entry : read_under(proto::node_prefix).entries)
+      if (auto node = codec::decode<proto::NodeInfo>(entry.value)) nodes.push_back(*std::move(node));
+    if (!so_far_) return;
+    for (const auto& entry : ranges.entries)
+      if (const auto info = codec::decode<proto::RangeInfo>(entry.value)) health_.add_mapped(info->descriptor);
+    const auto drained = policy::drained_nodes(marks), retired = policy::retired_nodes(marks, ranges);
+    const auto answers = hands_.ask(nodes, proto::NodeStatusRequest{}, keeper::answer_patience);
+    for (size_t i = 0; i < nodes.size(); ++i) {
+      const NodeId id = nodes[i].node;
+      auto& node = health_.nodes.emplace_back(
+          keeper::NodeHealth{.info = nodes[i], .drained = drained.contains(id), .retired = retired.contains(id)});
+      const auto* status = answers[i] ? std::get_if<proto::NodeStatusReply>(&*answers[i]) : nullptr;
+      const Error* error = answers[i] ? std::get_if<Error>(&*answers[i]) : &answers[i].error();
+      if (status == nullptr || status->store != nodes[i].store) {
+        node.silence = error != nullptr ? *error : Error{Code::refused, "another store has its address now", {}, {}};
+        continue;
+      }
+      node.full = status->full;
+      health_.add_replicas(*status);
+    }
+  }
+
+  void read_upkeep() {
+    for (const auto& entry : read(keeper::office_key).entries) health_.keeper = entry.value;
+  }
+
+  void read_services() {
+    const auto now = so_far_ ? hands_.time() : std::unexpected(so_far_.error());
+    if (!now) {
+      so_far_ = std::unexpected(now.error());
+      return;
+    }
+    health_.now = static_cast<int64_t>(now->millis() / 1000);
+    const policy::Memory memory = policy::read_memory(read_under(policy::upkeep_prefix));
+    for (keeper::NodeHealth& node : health_.nodes)
+      if (const auto silent = memory.silent.find(node.info.node); node.silence && silent != memory.silent.end())
+        node.silent_for = policy::time_since(silent->second.since, *now);
+    read_settings();
+    // ADDRESS/LEASE; those that only run a script have no address.
+    for (const auto& entry : read_under(proto::gateway_prefix).entries) {
+      const std::string name = entry.key.substr(std::string_view{proto::gateway_prefix}.size());
+      if (name.contains('/')) health_.gateways.push_back(name.substr(0, name.rfind('/')));
+    }
+    // One that was killed and started again is there twice, until its first lease has run out.
+    health_.gateways.erase(std::ranges::unique(health_.gateways).begin(), health_.gateways.end());
+    for (const auto& entry : read(last_backup_key).entries) health_.backup = keeper::parse_last_backup(entry.value);
+    if (!so_far_) return;
+    const auto levels = client::await<proto::OracleReply>(scheduler_, [&](client::Done<proto::OracleReply> done) {
+      cluster_.oracle().call(proto::LevelRequest{}, std::move(done));
+    });
+    // UP4: an earlier release does not know the question.
+    if (const auto* known = levels ? std::get_if<proto::LevelReply>(&*levels) : nullptr) health_.levels = *known;
+  }
+
+  void read_settings() {
+    const env::MetaRange settings = read_under(proto::config_prefix);
+    std::vector<std::string> complaints;  // upkeep tells these
+    health_.repair_after = policy::read_thresholds(settings, complaints).repair_after;
+    const auto replicas = std::ranges::find(settings.entries, proto::config_replicas, &env::MetaEntry::key);
+    if (replicas != settings.entries.end() && read_under(policy::place_prefix).entries.empty())
+      health_.replicas = proto::parse_level(replicas->value);  // any small number
+  }
+
+  void read_disks() {
+    std::vector<proto::NodeInfo> asked;
+    for (const auto& node : health_.nodes)
+      if (!node.silence) asked.push_back(node.info);
+    // Naming a range spares them the figures of all others.
+    for (const auto& answer : hands_.ask(asked, proto::FiguresRequest{.ranges = {RangeId{1}}}, keeper::answer_patience)) {
+      const auto* figures = answer ? std::get_if<proto::FiguresReply>(&*answer) : nullptr;
+      for (keeper::NodeHealth& node : health_.nodes) {
+        if (figures == nullptr || node.info.node != figures->node) continue;
+        node.disk_size = figures->disk_size;
+        node.disk_free = figures->disk_free;
+        if (!figures->steps.empty()) node.requests = figures->steps.front().requests / step_seconds;
+      }
+    }
+    if (!has_all_rights()) return;  // SE3: oracles tell of their stores to members alone
+    for (keeper::OracleHealth& oracle : health_.oracles) {
+      if (oracle.silence || oracle.id == 0) continue;
+      proto::NodeInfo member;
+      member.address = oracle.address;
+      const auto answers = keeper::ask_status(hands_, {member});
+      oracle.full = answers.front() && answers.front()->full;
+    }
+  }
+
+  /// A schema may be large, and is of use only to say what a range in trouble holds.
+  void read_tables() {
+    const auto is_well = [](const auto& at) {
+      const keeper::RangeHealth& range = at.second;
+      return range.leader && range.has_quorum() && !range.lacks_room() && !range.damaged && !range.stopped;
+    };
+    if (std::ranges::all_of(health_.ranges, is_well)) return;
+    const auto stored = sql::SchemaStore{hands_.meta()}.load();
+    if (!stored) return;
+    for (const auto& [id, table] : stored->schema.tables) health_.tables.push_back({table.name, sql::table_span(table)});
+  }
+
+  std::vector<Server> servers() const {
+    std::vector<Server> all;
+    for (const auto& oracle : health_.oracles)
+      if (!oracle.silence) all.push_back({"oracle " + oracle.address, oracle.address});
+    for (const auto& node : health_.nodes)
+      if (!node.silence) all.push_back({"node " + std::to_string(node.info.node.value), node.info.address});
+    for (const auto& gateway : health_.gateways) all.push_back({"gateway " + gateway, gateway});
+    return all;
+  }
+
+  const std::vector<net::Address> addresses_;
+  net::Loop loop_;
+  client::ClusterClient cluster_;
+  client::LoopScheduler scheduler_{loop_};
+  client::Hands hands_{cluster_, scheduler_};
+  Look look_;
+  keeper::ClusterHealth& health_ = look_.health;
+  Result<void> so_far_;  // the first error of the metadata
+};
+
+}  // namespace
+
+Look look(const std::vector<net::Address>& oracles) { return Looker{oracles}.run(false); }
+
+keeper::ClusterHealth look_closely(const std::vector<net::Address>& oracles, const keeper::HealthLimits& limits) {
+  keeper::ClusterHealth health = Looker{oracles}.run(true).health;
+  const auto may_pass = [](const keeper::Problem& problem) { return problem.topic == "leader" || problem.topic == "quorum"; };
+  if (std::ranges::none_of(keeper::diagnose(health, limits), may_pass)) return health;
+  std::this_thread::sleep_for(election_patience);
+  return Looker{oracles}.run(true).health;
+}
+
+}  // namespace ddb::status
