@@ -34,7 +34,7 @@ start_member 1
 start_member 2
 
 test_expect_success 'until all have been heard of nobody serves, and they say whom they wait for (Z2)' '
-	test_within 10 grep -q "has not heard from $(address 3)\$" log-2 &&
+	test_within 10 grep -q "has not heard from $(address 3)\"\$" log-2 &&
 	test_expect_code 69 ddb-oracle time --timeout 2s 2>err &&
 	test_expect_code 69 ddb-oracle status 2>err && grep "being founded: .* has not heard from $(address 3)" err
 '
@@ -90,7 +90,7 @@ test_expect_success 'a leader that is asked to end hands over: nobody waits' '
 
 test_expect_success 'an old copy of a directory is refused, and the member goes on (A6)' '
 	test_stop member-3 && cp -r data-3 copy-3 && start_member 3 &&
-	test_within 20 in_step && test_within 20 eval "tail -n 1 log-3 | grep -q registered" && test_stop member-3 &&
+	test_within 20 in_step && test_within 20 eval "tac log-3 | sed /listens/q | grep -q registered" && test_stop member-3 &&
 	test_expect_code 77 timeout 30 ddb-oracle serve --data copy-3 --listen "$(address 3)" --peers "$DDB_ORACLE" 2>err &&
 	grep "old copy" err && start_member 3 && test_within 20 in_step
 '

@@ -1,6 +1,8 @@
 // From an empty process to a serving one, and back: log, signals, and the loop of a server.
 #pragma once
 
+#include <unistd.h>
+
 #include <csignal>
 #include <functional>
 #include <memory>
@@ -10,14 +12,18 @@
 
 #include "cli/log.hpp"
 #include "cli/ready.hpp"
+#include "cli/tool.hpp"
 #include "net/keys.hpp"
 #include "net/loop.hpp"
 #include "server/events.hpp"
 
 namespace ddb::cli {
 
+/// One without an event=stopped before it tells that the process was killed.
+inline void tell_started(Log& log) { log.info(std::string{"event=started version="} + version + " pid=" + std::to_string(getpid())); }
+
 inline void tell_concern(Log& log, const net::Keys& keys) {
-  if (!keys.concern().empty()) log.warning("other machines do not take its certificate: " + keys.concern() + ": ddb-keys renew makes a new one");
+  if (!keys.concern().empty()) log.warning(as_event("keys", "other machines do not take its certificate: " + keys.concern() + ": ddb-keys renew makes a new one"));
 }
 
 /// Before a server connects to anybody: errors as of net::Keys::serve().
@@ -35,8 +41,8 @@ inline void reload_keys(Log& log) {
   const auto& keys = net::Keys::in_use();
   if (!keys) return;
   const auto loaded = keys->reload();
-  if (!loaded) return log.warning((keys->loaded() ? "keeps the keys that it has: " : "still has no keys: ") + to_string(loaded.error()));
-  log.info(keys->can_serve() ? "has read its keys anew" : "there are no keys yet");
+  if (!loaded) return log.write(Level::warning, as_event("keys", (keys->loaded() ? "keeps the keys that it has: " : "still has no keys: ") + to_string(loaded.error())));
+  log.info(as_event("keys", keys->can_serve() ? "has read its keys anew" : "there are no keys yet"));
   tell_concern(log, *keys);
 }
 
@@ -44,11 +50,11 @@ inline void reload_keys(Log& log) {
 inline void obey_signals(net::Loop& loop, Log& log, const std::string& farewell, std::function<void()> stop, std::function<void()> stop_now) {
   loop.on_signal({SIGTERM, SIGINT, SIGHUP}, [&log, farewell, stop = std::move(stop), stop_now = std::move(stop_now), stopping = false](int signal) mutable {
     if (signal == SIGHUP) {
-      if (const auto reopened = log.reopen(); !reopened) log.warning(to_string(reopened.error()));
+      if (const auto reopened = log.reopen(); !reopened) log.warning(as_event("trouble", to_string(reopened.error())));
       reload_keys(log);
       return;
     }
-    log.info(farewell);
+    log.info(as_event("stopping", farewell));
     tell_stopping();
     std::exchange(stopping, true) ? stop_now() : stop();
   });
@@ -72,7 +78,7 @@ class Daemon {
       auto ended = live<Server>(options, farewell);
       if (ended || ended.error().code != Code::bad_data) return ended;
       if constexpr (requires { Server::mend(options, server::Events{}); }) {
-        const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(line); }, .failed = {}});
+        const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); }, .failed = {}});
         if (!mended) return std::unexpected(mended.error());
         if (*mended) continue;
       }
@@ -89,10 +95,12 @@ class Daemon {
       failed = error;
       loop.stop();
     };
-    auto server = Server::open(loop, options, {.info = [this](const std::string& line) { log_.info(line); },
-                                               .warning = [this](const std::string& line) { log_.warning(line); },
-                                               .failed = fail_with});
+    auto server = Server::open(loop, options, {.info = [this](const std::string& line) { log_.count(Level::info, as_event("note", line)); },
+                                               .warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); },
+                                               .failed = fail_with,
+                                               .story = [this](bool trouble, const std::string& line) { log_.count(trouble ? Level::warning : Level::info, line); }});
     if (!server) return std::unexpected(server.error());
+    tell_started(log_);
     tell_ready();
     obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); });
     try {
@@ -100,7 +108,8 @@ class Daemon {
     } catch (const server::Failure& failure) {
       failed = failure.error;
     }
-    if (failed) log_.error(to_string(*failed));
+    if (failed) log_.error(as_event("failed", to_string(*failed)));
+    else log_.info("event=stopped");
     return failed ? Result<void>{std::unexpected(*failed)} : Result<void>{};
   }
 

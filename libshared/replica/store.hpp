@@ -134,6 +134,11 @@ class Store final : private ReplicaContext, private SnapshotHost {
   /// Answered by a reply as others are.
   void find_cuts(RequestToken from, const proto::CutsRequest& request, Instant now);
   const Replica* replica(RangeId range) const { return replicas_.find(range); }
+  // For the log of whoever runs it.
+  const Replicas& replicas() const { return replicas_; }
+  const PeerWatch& peers() const { return quiescence_.peers(); }
+  bool has_lease() const { return store_lease_valid(); }
+
   bool has_unflushed() const { return turn_.unflushed; }
   bool wants_flush() const { return turn_.wants_flush; }  // now, rather than in its time
 

@@ -23,6 +23,7 @@ struct Events {
   std::function<void(const std::string&)> info = [](const std::string&) {};
   std::function<void(const std::string&)> warning = [](const std::string&) {};
   std::function<void(const Error&)> failed;  // it has stopped for good: the process must end
+  std::function<void(bool trouble, const std::string&)> story = {};  // see Story; empty: nobody reads it
 };
 
 }  // namespace ddb::server

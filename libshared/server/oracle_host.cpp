@@ -156,7 +156,8 @@ Result<void> OracleHost::start_store() {
        .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
        .oracle = [](replica::OracleCall) {},
        .warning = events_.refused,
-       .failed = events_.failed});
+       .failed = events_.failed,
+       .story = events_.story});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   return {};

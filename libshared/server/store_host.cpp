@@ -93,7 +93,9 @@ StoreHost::StoreHost(net::Loop& loop, std::unique_ptr<lmdb::Engine> store, const
       files_{loop, *store_, directory, options.core.has_oracle ? codec::unseal : oracle::unseal, file_events()},
       tick_timer_{loop},
       synced_{store_->log().next_batch().prev()},
-      next_flush_{net::Loop::now() + options.flush_interval} {}
+      next_flush_{net::Loop::now() + options.flush_interval} {
+  if (events_.story) story_.emplace(events_.story, options.core.has_oracle);
+}
 
 StoreHost::~StoreHost() {
   *alive_ = false;
@@ -162,6 +164,7 @@ SnapshotFiles::Events StoreHost::file_events() {
 }
 
 void StoreHost::tick() {
+  if (story_ && ticks_at_ != Instant::max()) story_->woke(net::Loop::now() - ticks_at_);
   ticks_at_ = Instant::max();
   core_->tick(net::Loop::now(), wall_clock_millis());
   cover_idle();
@@ -196,6 +199,7 @@ void StoreHost::turn() {
     if (events_.warning) events_.warning(line);
   }
   if (!out.orphans.empty() && events_.orphans) events_.orphans(std::move(out.orphans));
+  if (story_) story_->look(*core_, now);
   maybe_flush(now);
   maybe_stop(now);
   arm_tick(now);
@@ -232,6 +236,7 @@ void StoreHost::cover_idle() {
 
 void StoreHost::write(proto::LogBatch batch) {
   writing_ = true;
+  if (story_) story_->began_write(net::Loop::now());
   last_records_ = batch.records.size();
   for (const auto& record : batch.records) {
     for (const auto& entry : record.entries) logged_ += entry.data.size();
@@ -253,6 +258,7 @@ void StoreHost::tell_full(bool& what) {
 
 void StoreHost::batch_synced(BatchNumber number, const Result<void>& written) {
   writing_ = waits_to_write_ = false;
+  if (story_) story_->wrote(net::Loop::now());
   cover_at_ = net::Loop::now() + cover_after;
   if (!written) return events_.failed(written.error());  // W4
   synced_ = number;
@@ -312,10 +318,11 @@ void StoreHost::maintained(const Result<lmdb::SpaceState>& space) {
   if (!space && space.error().code != Code::store_full) return events_.failed(space.error());
   const auto left = space && !waits_to_write_ ? *space : lmdb::SpaceState::none;
   ample_ = left == lmdb::SpaceState::ample;
-  core_->space(left == lmdb::SpaceState::ample ? replica::Space::ample
-               : left == lmdb::SpaceState::low ? replica::Space::low
-                                               : replica::Space::none,
-               net::Loop::now());
+  const replica::Space told = ample_                          ? replica::Space::ample
+                              : left == lmdb::SpaceState::low ? replica::Space::low
+                                                              : replica::Space::none;
+  core_->space(told, net::Loop::now());
+  if (story_) story_->space(waits_to_flush_ ? replica::Space::none : told, store_->room(), waits_to_write_, net::Loop::now());
 }
 
 void StoreHost::flushed(const Result<void>& done) {
@@ -343,6 +350,7 @@ void StoreHost::maybe_stop(Instant now) {
   // What waits for room may do so for ever. What others were promised is in the log.
   const bool stuck = (waits_to_write_ || waits_to_flush_) && now >= stop_by_;
   if (!handed_over || ((writing_ || flushing_ || core_->has_unflushed()) && !stuck)) return;
+  if (story_) story_->finish(*core_, now);
   loop_.post(std::exchange(stopped_, nullptr));
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "cli/daemon.hpp"
 #include "cli/text.hpp"
 #include "client/fiber.hpp"
 #include "command.hpp"
@@ -20,8 +21,9 @@ constexpr Duration every_min = std::chrono::milliseconds{100};
 
 class Auto {
  public:
-  Auto(Session& session, const AutoOptions& options)
+  Auto(Session& session, const AutoOptions& options, cli::Log& log)
       : options_{options},
+        log_{log},
         loop_{session.cluster.loop()},
         fibers_{loop_},
         session_{session, fibers_},
@@ -30,21 +32,37 @@ class Auto {
                 {.spawn = [this](std::function<void()> body) { fibers_.spawn(std::move(body)); },
                  .rest = [this] { rest(); },
                  .tell = [this](const auto& decision, const auto& cuts, Timestamp now) { print(decision, cuts, now); },
-                 .note = [this](const std::string& line) { session_.context.note(line); }}} {}
+                 .note = [this](const std::string& line) { note(line); }}} {}
 
   Result<void> run() {
     loop_.on_signal({SIGTERM, SIGINT}, [this](int) { stop(); });
     loop_.on_signal({SIGHUP}, [this](int) { take_keys(); });
     session_.context.out().columns({"time", "job", "range", "reason", "command"});
+    if (options_.is_daemon()) cli::tell_started(log_);
     fibers_.spawn([this] {
       result_ = keeper_.run();
       fibers_.stop();  // whoever comes next goes on with what was begun
     });
     loop_.run_until([this] { return fibers_.count() == 0; });
+    if (options_.is_daemon() && result_) log_.info("event=stopped");
     return std::move(result_);
   }
 
  private:
+  void note(const std::string& line) {
+    if (!options_.is_daemon()) return session_.context.note(line);
+    const bool stands_by = line.starts_with("standing by");
+    if (stands_by) in_office_ = false;
+    stands_by ? log_.info(cli::as_event("standby", line)) : log_.warning(cli::as_event("trouble", line));
+  }
+
+  void tell_office() {
+    if (!options_.is_daemon() || in_office_) return;
+    const auto office = session_.hands.meta().range(keeper::office_key, {});
+    in_office_ = office && !office->entries.empty() && office->entries.front().value == session_.hands.name();
+    if (in_office_) log_.info("event=in_charge");
+  }
+
   void stop() {
     keeper_.stop();
     if (wake_) std::exchange(wake_, nullptr)();
@@ -56,12 +74,13 @@ class Auto {
     if (!keys) return;
     const auto taken = keys->reload();
     const std::string trouble = taken ? std::string{} : to_string(taken.error());
-    if (!trouble.empty() && trouble != key_trouble_) session_.context.note("keeps the keys that it has: " + trouble);
+    if (!trouble.empty() && trouble != key_trouble_) note("keeps the keys that it has: " + trouble);
     key_trouble_ = trouble;
   }
 
   /// Returns early at the end.
   void rest() {
+    tell_office();
     // The first ones, in a cluster that turns TLS on, are taken when somebody says so: others may not have theirs yet.
     if (const auto& keys = net::Keys::in_use(); keys && keys->loaded()) take_keys();
     if (!options_.dry_run && ++rounds_ % rounds_to_renewal == 0) (void)renew_local_parts(session_);  // else the next time
@@ -86,6 +105,8 @@ class Auto {
   }
 
   const AutoOptions options_;
+  cli::Log& log_;
+  bool in_office_ = false;  // as last told
   net::Loop& loop_;
   client::Fibers fibers_;
   Session session_;
@@ -98,9 +119,9 @@ class Auto {
 
 }  // namespace
 
-Result<void> look_after(Session& session, const AutoOptions& options) {
+Result<void> look_after(Session& session, const AutoOptions& options, cli::Log& log) {
   if (options.every < every_min) return fail(Code::usage, "--every takes 100ms or more");
-  return Auto{session, options}.run();
+  return Auto{session, options, log}.run();
 }
 
 }  // namespace ddb::split

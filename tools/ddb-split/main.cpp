@@ -22,13 +22,15 @@ int main(int argc, char** argv) {
     return tool.command(name, summary).with_oracle().with_output()
         .option("--timeout", timeout, "timeout of a request to the cluster, such as 500ms or 10s");
   };
+  cli::Log log;
+  bool logs = false;  // it is a daemon
   const auto with_cluster = [&](auto act) -> cli::Action {
-    return [&timeout, act](cli::Context& context) -> Result<void> {
+    return [&, act](cli::Context& context) -> Result<void> {
       auto oracles = context.oracles();
       if (!oracles) return std::unexpected(oracles.error());
       split::Session session{context, {.oracles = *std::move(oracles),
                                        .timeout = timeout,
-                                       .warning = [&context](const std::string& line) { context.note(line); }}};
+                                       .warning = [&](const std::string& line) { logs ? log.warning(cli::as_event("trouble", line)) : context.note(line); }}};
       return act(session);
     };
   };
@@ -80,7 +82,10 @@ int main(int argc, char** argv) {
       .option("--every", look_after.every, "interval between two checks of all ranges, such as 10s")
       .flag("--dry-run", look_after.dry_run, "print what it would do, and do nothing")
       .flag("--once", look_after.once, "check once, do what is due, and exit")
-      .action(with_cluster([&](split::Session& session) { return split::look_after(session, look_after); }));
+      .action(with_cluster([&](split::Session& session) {
+        logs = look_after.is_daemon();
+        return split::look_after(session, look_after, log);
+      }));
 
   uint64_t asked = 0;
   verb("why", "print what auto does for a range, or why it does nothing")

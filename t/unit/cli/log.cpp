@@ -57,3 +57,14 @@ TEST_CASE("a log that cannot be opened keeps the old one") {
   log.info("still here");
   CHECK(slurp(directory.path / "log").find("still here") != std::string::npos);
 }
+
+TEST_CASE("warnings that come again and again are counted, and told before an error; other lines are all written") {
+  const Directory directory;
+  Log log;
+  REQUIRE(log.open(directory.path / "log"));
+  for (int i = 0; i < 10; ++i) log.warning("again");
+  for (int i = 0; i < 5; ++i) log.info("audit");
+  log.error("end");
+  const std::regex lines{R"((\S+ warning again\n){3}(\S+ info audit\n){5}\S+ warning again repeated=7 last=\S+Z\n\S+ error end\n)"};
+  CHECK(std::regex_match(slurp(directory.path / "log"), lines));
+}
