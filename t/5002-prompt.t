@@ -69,6 +69,14 @@ test_expect_success 'commands with a dot: tables, schema, modes, headers, help' 
 	type_keys ".mode wrong\r" && test_within 10 shown 1 "is not aligned, ascii, box, column,"
 '
 
+test_expect_success 'help and the commands of psql do what they mean' '
+	type_keys "help\r" && test_within 10 shown 1 "^Type SQL" && test_within 10 shown 2 "^.timer on|off" &&
+	type_keys "\\\\d\r" && test_within 10 shown 2 "^bicycle *\$" &&
+	type_keys "\\\\d bicycle\r" && test_within 10 shown 2 "^CREATE TABLE bicycle " &&
+	type_keys "\\\\du\r" && test_within 10 shown 1 "^.du is for psql" &&
+	type_keys "SELECT 77 AS\rhelp\r;\r" && test_within 10 shown 1 "^A statement is unfinished" && test_within 10 shown 1 "^ *77\$"
+'
+
 test_expect_success '.dump, .read and .import' '
 	printf "id,saddle_height\n2,0.8\n2,0.9\n" >more.csv && echo "INSERT INTO bicycle VALUES (3, 1);" >more.sql &&
 	type_keys ".import --csv --skip 1 more.csv bicycle\r" && test_within 10 shown 1 "^ddb-route: more.csv:3: UNIQUE constraint failed" &&
@@ -95,6 +103,15 @@ test_expect_success 'results that do not fit have a pager, unless told otherwise
 	type_keys "SELECT value FROM generate_series(1, 30);\r" && test_within 10 shown 1 "^ *30\$" && leave
 '
 
-test_expect_success '.quit leaves' 'sit_down && type_keys ".quit\r" && wait "$(cat script.pid)" && exec 3>&- && rm script.pid'
+# More rows than a pipe holds, so the statement still runs while the pager waits.
+test_expect_success 'no progress is drawn over a pager' '
+	sit_down "stty rows 10 cols 80; PAGER=\"echo pager opens; sleep 2; echo pager closes\" ddb-route" &&
+	type_keys "SELECT value, hex(zeroblob(200)) FROM generate_series(1, 20000);\r" && test_within 30 shown 1 "pager closes" && test_within 30 shown 2 "ddb> " && leave &&
+	sed -n "/^pager opens/,/pager closes/p" screen >paged && test -s paged && ! grep requests paged
+'
+
+test_expect_success '.quit and exit leave' '
+	for word in .quit exit; do sit_down && type_keys "$word\r" && wait "$(cat script.pid)" && exec 3>&- && rm script.pid || return; done
+'
 
 test_done

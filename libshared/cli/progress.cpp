@@ -9,7 +9,11 @@ namespace ddb::cli {
 
 namespace {
 constexpr std::chrono::milliseconds pause{100};
+bool progress_held = false;
 }
+
+void hold_progress(bool held) { progress_held = held; }
+bool is_progress_held() { return progress_held; }
 
 Progress::Progress(std::string label, std::string unit)
     : label_{std::move(label)},
@@ -21,7 +25,7 @@ Progress::Progress(std::string label, std::string unit)
 Progress::~Progress() { clear(); }
 
 void Progress::update(uint64_t done, uint64_t total) {
-  if (!enabled_) return;
+  if (!enabled_ || progress_held) return;
   const auto now = std::chrono::steady_clock::now();
   if (now < next_) return;
   next_ = now + pause;

@@ -7,6 +7,10 @@
 
 namespace ddb::cli {
 
+/// While a pager has the terminal, no progress is shown on it, of any kind. For the main thread.
+void hold_progress(bool held);
+bool is_progress_held();
+
 /// "ddb-route: 120000 rows, 24310/s", at most ten times a second, on stderr; erased at the end.
 class Progress {
  public:

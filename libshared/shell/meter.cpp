@@ -5,6 +5,8 @@
 
 #include <cstdio>
 
+#include "cli/progress.hpp"
+
 namespace ddb::shell {
 
 namespace {
@@ -46,7 +48,7 @@ Meter::Meter(std::string label, bool lines)
       next_{start_ + (lines ? Clock::duration{line_pause} : Clock::duration{redraw})} {}
 
 void Meter::update(const Amount& done, const Amount& all) {
-  if (!lines_ && !terminal_) return;
+  if (!lines_ && (!terminal_ || cli::is_progress_held())) return;
   const auto now = Clock::now();
   if (now < next_) return;
   next_ = now + (lines_ ? Clock::duration{line_pause} : Clock::duration{redraw});

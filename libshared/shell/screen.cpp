@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "cli/progress.hpp"
+
 namespace ddb::shell {
 
 namespace {
@@ -48,6 +50,7 @@ bool Screen::take(std::string_view text) {
   auto started = Program::start(pager(), Program::Input::written, loop_, fibers_);
   if (started) pager_ = *std::move(started);
   else lines_max_ = 0;
+  cli::hold_progress(pager_ != nullptr);
   return take(std::exchange(held_, {}));
 }
 
@@ -56,6 +59,7 @@ void Screen::end() {
   if (pager_) pager_->finish();
   else if (!held_.empty()) (void)show(held_);
   pager_.reset();
+  cli::hold_progress(false);
   held_.clear();
   lines_held_ = 0;
 }

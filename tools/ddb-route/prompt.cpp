@@ -17,6 +17,7 @@
 #include "cli/text.hpp"
 #include "shell/completion.hpp"
 #include "shell/descriptor.hpp"
+#include "shell/habits.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::route {
@@ -174,6 +175,10 @@ std::string_view Prompt::read(bool inside_statement) {
   if (const int file = impl_->file.empty() ? -1 : ::open(impl_->file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600); file >= 0) {
     (void)!::write(file, impl_->line.data(), impl_->line.size());
     ::close(file);
+  }
+  if (auto meant = shell::what_is_meant(impl_->line, inside_statement)) {
+    std::fputs(meant->advice.c_str(), stdout);
+    impl_->line = std::move(meant->line);
   }
   return impl_->line;
 }
