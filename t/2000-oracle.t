@@ -25,6 +25,13 @@ test_expect_success 'with nobody there: 69 within the timeout, naming the addres
 	test_expect_code 69 ddb-oracle watch a --timeout 1s 2>err
 '
 
+test_expect_success 'a misspelt setting, or one with a unit, is refused; those of the manual are known' '
+	test_expect_code 77 ddb-oracle put config/split_byte 5 2>err && grep "no setting config/split_byte: perhaps config/split_bytes" err &&
+	test_expect_code 77 ddb-oracle put config/collect_age 10m 2>err && grep "takes a whole number" err &&
+	sed -n "s|^[.]It Li config/|config/|p" "$top/man/ddb-oracle.1" >settings && test -s settings &&
+	for key in $(cat settings); do test_expect_code 69 ddb-oracle put --timeout 10ms "$key" 5 || return; done
+'
+
 test_expect_success 'without an address: usage' '
 	(unset DDB_ORACLE && test_expect_code 64 ddb-oracle time 2>err) &&
 	grep DDB_ORACLE err

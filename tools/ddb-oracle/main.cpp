@@ -53,7 +53,7 @@ int main(int argc, char** argv) {
       .option("value", put.value, "value; -: the standard input").required()
       .option("--if-revision", if_revision, "only if the last change of the key was at this revision; 0: only if it does not exist")
       .option("--lease", put.lease, "delete the key when this lease ends")
-      .flag("--yes", put.yes, "allow keys that ddb itself uses")
+      .flag("--yes", put.yes, "allow keys that ddb itself uses, and unknown settings")
       .action([&](cli::Context& context) { return oracle::put(context, client, put, if_revision); });
 
   with_keys(verb("del", "delete keys"), keys).with_output()

@@ -6,6 +6,7 @@
 
 #include "cli/text.hpp"
 #include "proto/meta_list.hpp"
+#include "settings.hpp"
 
 namespace ddb::oracle {
 
@@ -95,10 +96,13 @@ Result<void> put(cli::Context& context, const ClientOptions& client, const PutOp
   if (auto allowed = check_own({options.key, {}}, options.yes); !allowed) return allowed;
   auto value = options.value == "-" ? read_stdin() : Result<Bytes>{options.value};
   if (!value) return std::unexpected(value.error());
+  if (auto known = options.yes ? Result<void>{} : check_setting(options.key, *value); !known) return known;
   auto session = Session::open(context, client);
   if (!session) return std::unexpected(session.error());
+  const std::vector<std::string> complaints = complaints_about(options.key, *value);
   const auto revision = change(**session, {options.key, std::move(*value), {}, LeaseId{options.lease}}, if_revision);
   if (!revision) return std::unexpected(revision.error());
+  for (const std::string& line : complaints) context.note(line);
   context.out().columns({"revision"});
   context.out().row(*revision);
   return {};

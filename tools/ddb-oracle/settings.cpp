@@ -1,0 +1,40 @@
+#include "settings.hpp"
+
+#include <algorithm>
+
+#include "policy/thresholds.hpp"
+#include "proto/closed_lag.hpp"
+#include "proto/collect.hpp"
+#include "proto/meta_keys.hpp"
+
+namespace ddb::oracle {
+
+Result<void> check_setting(const std::string& key, const std::string& value) {
+  if (!key.starts_with(proto::config_prefix)) return {};
+  // t/2000-oracle.t puts each one that the manual lists.
+  const std::vector<std::string> settings{proto::config_replicas,   proto::config_oracle_place,   proto::config_collect_age,
+                                          proto::config_closed_lag, proto::config_check_interval, "config/split_bytes",
+                                          "config/split_requests",  "config/split_cpu",           "config/split_network",
+                                          "config/repair_after",    "config/balance_after"};
+  if (std::ranges::find(settings, key) == settings.end()) {
+    const auto shared = [&](const std::string& one) { return std::ranges::mismatch(one, key).in1 - one.begin(); };
+    const std::string& nearest = *std::ranges::max_element(settings, {}, shared);
+    const bool is_near = 4 * static_cast<size_t>(shared(nearest)) > 3 * nearest.size();
+    return fail(Code::refused, "there is no setting " + key,
+                (is_near ? "perhaps " + nearest : "ddb-oracle(1) lists them") + "; --yes writes it all the same");
+  }
+  const bool is_number = !value.empty() && value.find_first_not_of("0123456789") == std::string::npos;
+  if (is_number || key == proto::config_oracle_place) return {};
+  return fail(Code::refused, key + " takes a whole number without a unit, not \"" + value + "\"", "see ddb-oracle(1)");
+}
+
+std::vector<std::string> complaints_about(const std::string& key, const std::string& value) {
+  env::MetaRange one;
+  one.entries.emplace_back().key = key;
+  one.entries.back().value = value;
+  std::vector<std::string> complaints;
+  (void)policy::read_thresholds(one, complaints);
+  return complaints;
+}
+
+}  // namespace ddb::oracle
