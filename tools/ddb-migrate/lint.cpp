@@ -50,7 +50,8 @@ Result<void> lint(cli::Context& context, const LintOptions& options) {
   bool warned = false;
   // Each by itself, on what those before it have made.
   for (const migrate::Migration& migration : *migrations) {
-    auto difference = migrate::difference(*schema, {migration}, now);
+    const auto translated = in_sqlite(options.dialect, *schema, {migration});
+    auto difference = translated ? migrate::difference(*schema, *translated, now) : std::unexpected(translated.error());
     if (!difference) {
       Error error = std::move(difference.error());
       if (options.schema.empty() && error.hint.empty() && error.message.contains("no such table"))

@@ -33,16 +33,22 @@ int main(int argc, char** argv) {
   std::vector<std::string> files;
   std::string directory;
   bool rows = false;
+  std::string dialect;
+  const auto with_dialect = [&](cli::Command& command) -> cli::Command& {
+    return command.option("--dialect", dialect, "SQL of the files; default: as Prisma or Drizzle have noted it, or else sqlite")
+        .one_of({"sqlite", "postgresql"});
+  };
   std::chrono::microseconds timeout = std::chrono::seconds{10};
-  tool.command("plan", "print what the pending migrations change, their cost, and what old clients will see")
+  with_dialect(tool.command("plan", "print what the pending migrations change, their cost, and what old clients will see"))
       .with_oracle_or_data(directory)
       .with_output()
       .option("--timeout", timeout, "timeout of a request to the cluster")
       .flag("--rows", rows, "read all rows, and print those that would not fit")
       .option("file", files, files_help)
       .action([&](cli::Context& context) {
-        return with_cluster(context, directory, timeout,
-                            [&](server::Cluster& cluster) { return migration::plan(context, cluster, files, rows); });
+        return with_cluster(context, directory, timeout, [&](server::Cluster& cluster) {
+          return migration::plan(context, cluster, files, migration::dialect_of(dialect, files), rows);
+        });
       });
 
   std::vector<std::string> names;
@@ -57,13 +63,16 @@ int main(int argc, char** argv) {
       });
 
   migration::LintOptions lint;
-  tool.command("lint", "check migrations for risks, without a cluster")
+  with_dialect(tool.command("lint", "check migrations for risks, without a cluster"))
       .with_output()
       .option("--schema", lint.schema,
               "schema before the first file, as written by ddb-dump or sqlite3's .schema; default: empty")
       .flag("--strict", lint.strict, "exit with 1 if there is a warning")
       .option("file", lint.files, files_help)
-      .action([&](cli::Context& context) { return migration::lint(context, lint); });
+      .action([&](cli::Context& context) {
+        lint.dialect = migration::dialect_of(dialect, lint.files);
+        return migration::lint(context, lint);
+      });
 
   migration::RollOut order;
   const auto verb = [&](const char* name, const char* summary, migration::RollOut::Verb wanted) -> cli::Command& {
@@ -74,6 +83,7 @@ int main(int argc, char** argv) {
         .action([&, wanted](cli::Context& context) {
           order.verb = wanted;
           order.files = files;
+          order.dialect = migration::dialect_of(dialect, files);
           return with_cluster(
               context, directory, timeout, [&](server::Cluster& cluster) { return migration::roll_out(context, cluster, order); },
               wanted == migration::RollOut::Verb::start);
@@ -90,7 +100,14 @@ int main(int argc, char** argv) {
       verb("start", "start the pending migrations, and serve the old and the new schema at the same time", Verb::start)
           .flag("--finish", order.finish, "run to the end without serving two schemas; some changes need this")
           .option("file", files, files_help);
-  worker(start);
+  worker(with_dialect(start));
+  with_dialect(
+      verb("baseline", "record the migrations that an imported schema has already, without running them", Verb::baseline))
+      .option("--through", order.baseline.through,
+              "this migration and all before it; default: as the application's own table says")
+      .flag("--dry-run", order.baseline.dry_run, "only print what would be recorded")
+      .flag("--force", order.baseline.force, "even if the database lacks tables or columns that they make")
+      .option("file", files, files_help);
   verb("advance", "switch gateways to the new schema, for clients that do not select one", Verb::advance)
       .option("--watch", order.watch,
               "compare the performance of both schemas for this time, and switch back if the new one is clearly worse")
@@ -104,7 +121,7 @@ int main(int argc, char** argv) {
       .flag("--force", order.force, "even if clients still select the old schema; they get errors from then on")
       .option("migration", order.name, open_one);
   verb("abort", "drop the new schema, and keep the old one", Verb::abort).option("migration", order.name, open_one);
-  verb("revert", "undo a finished migration, by the down sections of its files", Verb::revert)
+  with_dialect(verb("revert", "undo a finished migration, by the down sections of its files", Verb::revert))
       .flag("--finish", order.finish, "run to the end without serving two schemas; some changes need this")
       .option("migration", order.name, "name of the migration")
       .required()

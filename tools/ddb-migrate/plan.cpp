@@ -35,11 +35,12 @@ constexpr uint32_t probed_at_once = 4096;
 /// One plan, from the cluster's schema to its lines.
 class Planner {
  public:
-  Planner(cli::Context& context, server::Cluster& cluster, std::vector<migrate::Migration> migrations, bool rows)
+  Planner(cli::Context& context, server::Cluster& cluster, std::vector<migrate::Migration> migrations, Dialect dialect, bool rows)
       : context_{context},
         cluster_{cluster.loop(), cluster.options()},
         gateway_{cluster.loop(), cluster.options()},
         migrations_{std::move(migrations)},
+        dialect_{dialect},
         rows_{rows} {}
 
   Result<void> run() {
@@ -63,7 +64,9 @@ class Planner {
       std::erase_if(left->migrations,
                     [&](const auto& migration) { return std::ranges::find(open.files, migration.name) != open.files.end(); });
     if (left->migrations.empty()) context_.note("there is nothing to do");
-    auto difference = migrate::difference(schema, left->migrations, time_of_start());
+    const auto translated = in_sqlite(dialect_, schema, std::move(left->migrations));
+    if (!translated) return std::unexpected(translated.error());
+    auto difference = migrate::difference(schema, *translated, time_of_start());
     if (!difference) return std::unexpected(difference.error());
     for (const auto& remark : difference->remarks) context_.note(to_string(remark.place) + ": " + remark.text);
     if (auto measured = measure(schema, *difference); !measured) return measured;
@@ -192,6 +195,7 @@ class Planner {
   client::ClusterClient cluster_;
   gateway::Gateway gateway_;
   std::vector<migrate::Migration> migrations_;
+  const Dialect dialect_;
   const bool rows_;                 // they are to be looked at
   std::map<uint64_t, Size> sizes_;  // by table id
   std::map<uint64_t, migrate::ReadPace> paces_;
@@ -199,10 +203,11 @@ class Planner {
 
 }  // namespace
 
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, bool rows) {
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, Dialect dialect,
+                  bool rows) {
   auto migrations = read_migrations(files);
   if (!migrations) return std::unexpected(migrations.error());
-  return Planner{context, cluster, *std::move(migrations), rows}.run();
+  return Planner{context, cluster, *std::move(migrations), dialect, rows}.run();
 }
 
 }  // namespace ddb::migration

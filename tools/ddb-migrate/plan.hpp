@@ -5,11 +5,13 @@
 #include <vector>
 
 #include "cli/tool.hpp"
+#include "dialect.hpp"
 #include "server/cluster.hpp"
 
 namespace ddb::migration {
 
 /// `rows`: looks at all rows, and says which would not fit.
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, bool rows);
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, Dialect dialect,
+                  bool rows);
 
 }  // namespace ddb::migration

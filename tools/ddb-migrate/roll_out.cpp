@@ -78,6 +78,11 @@ class Run {
  private:
   Result<void> work() {
     using Verb = RollOut::Verb;
+    if (order_.verb == Verb::baseline) {
+      const auto migrations = read_migrations(order_.files);
+      if (!migrations) return std::unexpected(migrations.error());
+      return baseline(context_, gateway_, *migrations, order_.dialect, order_.baseline, user_and_host());
+    }
     migrate::Phases phases{world()};
     Worker::Bounds bounds{.rate = order_.rate, .condition = order_.condition};
     if (!order_.until.empty()) {
@@ -155,18 +160,34 @@ class Run {
     if (!migrations) return std::unexpected(migrations.error());
     const auto records = migrate::read_records(gateway_.meta());
     if (!records) return std::unexpected(records.error());
-    const auto pending = migrate::pending(*std::move(migrations), *records);
+    auto pending = migrate::pending(*std::move(migrations), *records);
     if (!pending) return std::unexpected(pending.error());
     for (const std::string& late : pending->late) context_.note(late + " comes before migrations that are done: it runs now");
     if (pending->migrations.empty() && !phases.open()) {
       context_.note("all migrations are done");
       return {};
     }
+    const auto schema = gateway_.catalog().newest_schema();
+    if (!schema) return std::unexpected(schema.error());
+    auto translated = in_sqlite(order_.dialect, sql::migrated(**schema), std::move(pending->migrations));
+    if (!translated) return std::unexpected(translated.error());
+    pending->migrations = *std::move(translated);
     return started(phases.start(*pending, order_.finish), worker);
   }
 
   Result<void> revert(migrate::Phases& phases, Worker& worker) {
-    const auto migrations = read_migrations(order_.files);
+    auto migrations = read_migrations(order_.files);
+    if (!migrations) return std::unexpected(migrations.error());
+    const auto records = migrate::read_records(gateway_.meta());
+    if (!records) return std::unexpected(records.error());
+    const auto schema = gateway_.catalog().newest_schema();
+    if (!schema) return std::unexpected(schema.error());
+    const auto record = records->find(order_.name);
+    std::erase_if(*migrations, [&](const migrate::Migration& one) {
+      return record == records->end() || std::ranges::count(record->second.files, one.name, &proto::MigrationFile::name) == 0;
+    });
+    // If one is open, nothing of the files is run: it goes on, or this is refused.
+    if ((*schema)->open.empty()) migrations = in_sqlite_backwards(order_.dialect, **schema, *std::move(migrations));
     if (!migrations) return std::unexpected(migrations.error());
     return started(phases.revert(order_.name, *migrations, order_.finish), worker);
   }

@@ -1,0 +1,25 @@
+// Records migrations as done without running them: the schema came with an import, and has them already.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/tool.hpp"
+#include "dialect.hpp"
+#include "gateway/gateway.hpp"
+
+namespace ddb::migration {
+
+struct Baseline {
+  std::string through{};  // this one and all before it; empty: as the application's own table says
+  bool dry_run = false;
+  bool force = false;  // even if the schema lacks tables or columns that the files make
+};
+
+/// In a fiber of the open gateway. All are recorded, or none. Prints a row for each of `migrations`.
+/// not_found: nothing says which are done; bad_data: the application's record has one that failed; refused: the schema lacks
+/// something; try_again: a migration is open.
+Result<void> baseline(cli::Context& context, gateway::Gateway& gateway, const std::vector<migrate::Migration>& migrations,
+                      Dialect dialect, const Baseline& order, const std::string& who);
+
+}  // namespace ddb::migration
