@@ -1,0 +1,29 @@
+// The error of a request that no replica has answered in time, for people.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/brief.hpp"
+#include "base/result.hpp"
+#include "txn/range_map.hpp"
+
+namespace ddb::client {
+
+/// Adds the range that holds `key`, its nodes and the remedy to an error that is unavailable or unknown_outcome; others stay as
+/// they are. `detail` becomes the key, by which SQL names the table.
+inline void name_range(Error& error, const txn::RangeMap& map, const Bytes& key) {
+  const auto* route = error.code == Code::unavailable || error.code == Code::unknown_outcome ? map.find(key) : nullptr;
+  if (route == nullptr) return;
+  std::vector<NodeId> nodes;
+  for (const auto& replica : route->descriptor.replicas)
+    if (replica.role != proto::ReplicaRole::learner && replica.role != proto::ReplicaRole::removed) nodes.push_back(replica.node);
+  const std::string range = "range " + std::to_string(route->descriptor.id.value) + " has no leader that answers";
+  error.message = error.code == Code::unavailable ? range + " (" + error.message + ")" : error.message + "; " + range;
+  error.hint += (error.hint.empty() ? "" : "; ") +
+                (nodes.size() == 1 ? "node " + brief_list(nodes) : "most of nodes " + brief_list(nodes, ", ", 9)) +
+                " must run: see ddb-status, and for nodes that are lost for good ddb-split recover-quorum";
+  error.detail = key;
+}
+
+}  // namespace ddb::client

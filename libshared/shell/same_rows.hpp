@@ -1,0 +1,13 @@
+// Whether a table of ddb and one of a SQLite file hold the same.
+#pragma once
+
+#include "shell/sqlite_file.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::shell {
+
+/// Of a table that both define alike: rowids, types and values, in any order. Reads both once, in constant memory.
+Result<bool> has_same_rows(sql::Session& session, const SqliteFile& file, const sql::Table& table);
+
+}  // namespace ddb::shell
