@@ -121,7 +121,8 @@ test_expect_success 'three machines: keys, services, users' '
 	desk part-2 && for one in a b c; do on $one part-3 || return; done && export DDB_CERTS=keys/admin DDB_ORACLE=10.0.0.1:7101 && test_within 20 ddb-route --timeout 5s -c "CREATE TABLE t (a)" &&
 	desk part-4 && export PGPASSWORD="change me" && ddb-route -c "GRANT ALL ON t TO ada" && for one in 10.0.0.1 10.0.0.2 10.0.0.3; do test_within 30 answers $one || return; done &&
 	test "$(ddb-route -r 10.0.0.2:7141 -U ada --no-header -c "SELECT 1")" = 1 && test "$(PGSSLROOTCERT=keys/ca.crt PGSSLMODE=verify-full answers 10.0.0.3)" = 0 &&
-	test_expect_code 69 env -u DDB_CERTS ddb-oracle time --timeout 2s && ! grep -r insecure a/etc/ddb
+	test_expect_code 69 env -u DDB_CERTS ddb-oracle time --timeout 2s && ! grep -r insecure a/etc/ddb &&
+	echo "ddb-status check --gateways 3 --disk 100" >check && test_within 60 on a check
 '
 
 test_expect_success 'one more' '
