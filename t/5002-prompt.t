@@ -105,9 +105,9 @@ test_expect_success 'results that do not fit have a pager, unless told otherwise
 
 # More rows than a pipe holds, so the statement still runs while the pager waits.
 test_expect_success 'no progress is drawn over a pager' '
-	sit_down "stty rows 10 cols 80; PAGER=\"echo pager opens; sleep 2; echo pager closes\" ddb-route" &&
+	echo "echo pager opens; sleep 2; echo pager closes" >pager && sit_down "stty rows 10 cols 80; PAGER=\"sh pager\" ddb-route" &&
 	type_keys "SELECT value, hex(zeroblob(200)) FROM generate_series(1, 20000);\r" && test_within 30 shown 1 "pager closes" && test_within 30 shown 2 "ddb> " && leave &&
-	sed -n "/^pager opens/,/pager closes/p" screen >paged && test -s paged && ! grep requests paged
+	sed -n "/pager opens/,/pager closes/p" screen >paged && test -s paged && ! grep requests paged
 '
 
 test_expect_success '.quit and exit leave' '

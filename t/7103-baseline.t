@@ -81,6 +81,7 @@ ALTER INDEX "User_email_key" RENAME TO "by_email";
 EOS
 cat >pg/2_more/down.sql <<'EOS'
 ALTER TABLE "User" DROP COLUMN "nick", ADD COLUMN "old" CHARACTER VARYING;
+ALTER INDEX "by_email" RENAME TO "User_email_key";
 EOS
 
 pg() {

@@ -39,8 +39,11 @@ std::string cut_to(std::string line, size_t columns) {
 void wrap_into(PageLines& lines, std::string indent, std::string_view text, size_t columns) {
   for (size_t count = 1; !text.empty(); ++count) {
     size_t size = count == item_lines_max ? text.size() : bytes_within(text, columns - indent.size());
-    if (const size_t blank = text.rfind(' ', size); size < text.size() && blank != std::string_view::npos && blank > 0)
-      size = blank;
+    if (size < text.size()) {
+      const size_t clause = text.rfind("; ", size - 1), blank = text.rfind(' ', size);
+      if (clause != std::string_view::npos && 2 * clause > size) size = clause + 1;  // a command stays in one piece
+      else if (blank != std::string_view::npos && blank > 0) size = blank;
+    }
     lines.push_back(indent + std::string{text.substr(0, size)});
     text.remove_prefix(std::min(text.find_first_not_of(' ', size), text.size()));
     indent.assign(indent.size(), ' ');
