@@ -1,0 +1,120 @@
+#!/bin/sh
+# ddb-oncall(7), word by word: each job on a cluster of this machine, where ddb-up stands in for systemd and apt.
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+# The page's jobs, each in a file job-NAME.
+awk '
+	/^[.]\\" job: / { name = $3 }
+	/^[.]Bd/ { inside = name != ""; next }
+	/^[.]Ed/ { inside = 0; name = "" }
+	inside { gsub(/\\e/, "\\"); print >("job-" name) }' "$top/man/ddb-oncall.7"
+
+# job NAME: its commands must all succeed; what they print is in "said".
+job() {
+	: >"ran-$1"
+	# Each line is a command; set -e has no effect within the && of a test.
+	(eval "$(sed '$!s/$/ \&\&/' "job-$1")") >said 2>&1
+	job_status=$?
+	cat said
+	return $job_status
+}
+systemctl() {
+	ddb-up "$cluster" >/dev/null
+}
+journalctl() {
+	sort "$cluster"/*/log gateway.log
+}
+apt() {
+	cluster_kill "oracle-$machine" TERM && cluster_kill "node-$machine" TERM && ddb-up "$cluster" >/dev/null
+}
+# The disk of this machine may be as full as it likes.
+is_well() {
+	ddb-status check --disk 100
+}
+sql() {
+	ddb-route --no-header -c "$1"
+}
+: >gateway.log
+
+test_expect_success 'a cluster, and a look at it' '
+	cluster_up -a && sql "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO item VALUES (1, 1), (2, 2), (300, 3)" &&
+	ddb-split at item 100 && test_within 30 is_well && job look
+'
+
+test_expect_success 'a machine is down, and comes back' '
+	cluster_kill node-1 && cluster_kill oracle-1 && ! is_well && sql "UPDATE item SET name = 10 WHERE id = 1" && job back && test_within 30 is_well
+'
+
+test_expect_success 'upgrade' '
+	for machine in 1 2 3; do job restart && sql "SELECT count(*) FROM item" || return; done && job upgrade && is_well
+'
+
+backups=$trash/backups gateways=1
+test_expect_success 'be warned: there is no backup' '
+	test_expect_code 1 job alert && grep "^WARNING: no backup" said
+'
+
+test_expect_success 'back up' '
+	job backup && job incr && { job alert; ! grep -v disk said; }
+'
+
+test_expect_success 'restore one table, as it was before a mistake' '
+	sql "UPDATE item SET name = 20 WHERE id = 2" && sql "SELECT * FROM item" >expected &&
+	time=$(ddb-oracle time --no-header | cut -f 2 | tr T " " | tr -d Z) && sql "SELECT 1" && sql "DELETE FROM item WHERE id > 1" &&
+	job changes && test "$(grep -c item said)" = 2 && job incr && job restore && sql "SELECT * FROM item" >actual && test_cmp expected actual
+'
+
+pg() {
+	psql -XAtq -h "$trash" ddb "$@"
+}
+blocker() {
+	session=$(ddb-route sessions --tsv | awk -F '\t' 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } $at["blocked_by"] ~ /^[0-9]/ { print $at["blocked_by"] }') &&
+		test -n "$session"
+}
+if command -v psql >/dev/null; then
+	test_expect_success 'a session blocks others' '
+		test_start gateway ddb-route --pg "unix:$trash/.s.PGSQL.5432" --slow 200ms --log gateway.log && test_within 30 grep -q "serves PostgreSQL" gateway.log &&
+		mkfifo holder && { pg <holder >held 2>&1 & } && exec 3>holder && echo "BEGIN; SELECT id FROM item WHERE id = 1 FOR UPDATE;" >&3 && test_within 20 grep -x 1 held &&
+		test_start waiter pg -c "UPDATE item SET name = 11 WHERE id = 1" && test_within 20 blocker && sleep 0.2 && job blocked &&
+		wait "$(cat waiter.pid)" && rm waiter.pid && exec 3>&- && test "$(sql "SELECT name FROM item WHERE id = 1")" = 11
+	'
+
+	test_expect_success 'it is slow' '
+		job slow && grep -i "UPDATE item SET" said && test_within 10 job slow-log && grep -i "event=slow_statement.*UPDATE item" said && test_stop gateway
+	'
+else
+	test_skip 'a session blocks others; it is slow' 'psql is missing'
+	: >ran-blocked && : >ran-slow && : >ran-slow-log
+fi
+
+test_expect_success 'a machine of three is lost: the new one comes first' '
+	node=2 && member=$(ddb-oracle members --tsv | awk -F "\t" "/:$(cluster_port oracle-2)/ { print \$1 }") && ! ddb-split drain $node &&
+	cluster_up -a -n 4 && job add && grep ":$(cluster_port node-4)" said && cluster_kill node-2 && cluster_kill oracle-2 && job lose &&
+	address=127.0.0.1:$(cluster_port oracle-4) && test_start oracle-4 ddb-oracle serve --data oracle-4 --listen "$address" --join "$DDB_ORACLE" &&
+	test_within 20 grep -q "waits to be added" oracle-4.err && job join && DDB_ORACLE=$(ddb-oracle get cluster/oracles --no-header | cut -f 2) &&
+	test_within 30 is_well && test "$(sql "SELECT count(*) FROM item")" = 3
+'
+
+test_expect_success 'a disk is full: another machine takes its ranges' '
+	test_start node-5 ddb-node serve --data node-5 --listen "127.0.0.1:$(cluster_port node-5)" && test_within 20 grep -q serves node-5.err &&
+	node=3 && job disk && ddb-split list --no-header | cut -f 5 >nodes && ! grep 3 nodes && test_within 30 is_well
+'
+
+test_expect_success 'the logs tell of all that' '
+	test_within 20 eval "job logs >/dev/null && grep event=replica_dropped said" &&
+	for event in started stopped peer_silent peer_back elected replica_built split_off in_charge; do grep -q "event=$event" said || return; done
+'
+
+# t/6011-recover-quorum.t waits for the leases, and goes on.
+test_expect_success 'most machines are lost: nothing is done in haste' '
+	cluster_kill node-1 && test_stop node-5 KILL; job recover; grep -e "try again after that" -e --yes said && test_expect_code 2 is_well
+'
+
+test_expect_success 'no job of the page is left out, and it has each event of a store' '
+	for file in job-*; do test -e "ran-${file#job-}" || return; done &&
+	grep -ohE "\"(event=[a-z_]+|(peer|disk)_[a-z_]+)" "$top/libshared/server/story.cpp" | sed "s/^\"//; s/^event=//" >events && test -s events &&
+	for event in $(cat events); do grep -q "^[.]It Li.* $event\\b" "$top/man/ddb-oncall.7" || return; done
+'
+
+test_done
