@@ -6,7 +6,7 @@
 disk=$cluster/node-3/data
 mkdir -p "$disk"
 mount -t tmpfs -o size=400m none "$disk" 2>/dev/null && small_disk=yes || small_disk=
-trap 'test_end_processes; [ -z "$small_disk" ] || umount --lazy "$disk"; test_cleanup' EXIT
+trap 'test_status=$?; test_end_processes; [ -z "$small_disk" ] || umount --lazy "$disk"; (exit $test_status); test_cleanup' EXIT
 
 # says STATUS PATTERN [OPTION...]: the disk of this machine may be as full as it likes.
 says() {
@@ -24,6 +24,7 @@ lead_all() { # NODE
 
 test_expect_success 'all is well; the line of ddb-up serves as ~/.ddbrc' '
 	ddb-keys -d keys authority && ddb-keys -d keys -t 100 member all 127.0.0.1 && ddb-keys -d keys operator anna &&
+	mkdir other && ddb-keys -d other authority && ddb-keys -d other operator eve &&
 	export DDB_CERTS="$PWD/keys/all" && cluster_up -a && DDB_CERTS=$PWD/keys/anna &&
 	ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY); INSERT INTO item VALUES (1), (200)" && ddb-split at item 100 && lead_all 1 &&
 	test_within 30 says 0 "^OK: 3 oracles, 3 nodes, 2 ranges, 1 gateway$" && test -z "$(ddb-status check --disk 100 --quiet)" &&
@@ -46,8 +47,7 @@ test_expect_success 'old backups, keys that end, gateways that are missing; keys
 	ddb-oracle put --yes backup/last "$(($(date +%s) - 30 * 3600)) incr 8400000000" && says 1 "^WARNING: the last backup is 30h00m old -- ddb-backup" &&
 	says 0 ^OK --backup-age 2d && { ddb-status summary; true; } | grep "^backup  *30h00m ago (incr, 8.4GB)" && ddb-oracle del --yes backup/last &&
 	says 1 "the key of .* ends in 99d, and 6 more within 200 days" --key-days 200 && says 1 "\"topic\":\"gateway\"" --gateways 2 --json &&
-	! grep refused "$cluster"/*/log &&
-	mkdir other && ddb-keys -d other authority && ddb-keys -d other operator eve && says 3 "^UNKNOWN: " --certs other/eve
+	! grep "takes the certificate of" "$cluster"/*/log && says 3 "^UNKNOWN: " --certs other/eve
 '
 
 test_expect_success 'a node is killed: a warning, and the others tell who leads now' '
