@@ -17,6 +17,7 @@
 #include "net/metrics.hpp"
 #include "replica/store.hpp"
 #include "server/snapshot_files.hpp"
+#include "server/story.hpp"
 #include "server/worker.hpp"
 
 namespace ddb::server {
@@ -41,6 +42,7 @@ struct StoreHostEvents {
   std::function<void(const std::string&)> warning = {};          // one line, for people
   /// A write or sync failed: the store has stopped for good (W4). The process must end.
   std::function<void(const Error&)> failed;
+  Story::Tell story = {};
 };
 
 class StoreHost {
@@ -102,6 +104,7 @@ class StoreHost {
   std::unique_ptr<lmdb::Engine> store_;
   SnapshotFiles files_;
   std::unique_ptr<replica::Store> core_;
+  std::optional<Story> story_;  // if somebody reads it
   net::Timer tick_timer_;
   BatchNumber synced_;
   Instant write_began_{};
