@@ -42,8 +42,11 @@ test_expect_success 'a file that is cut short, or none of SQLite but for its nam
 '
 
 test_expect_success 'again it finds everything there; a table that is another one is not touched' '
-	import shop.any >out 2>err && grep "table plain is there already, with as many rows" err &&
-	route -c "DELETE FROM plain WHERE a > 10" && test_expect_code 1 import shop.any >out 2>err && grep "there is a table or view plain already, which is another one: drop or rename it" err &&
+	import shop.any >out 2>err && grep "table plain is there already, with the same rows" err &&
+	route -c "UPDATE plain SET a = -a WHERE rowid = (SELECT max(rowid) FROM plain)" && test_expect_code 1 import shop.any plain 2>err && grep "table plain is there already, and its rows differ" err &&
+	import --existing skip shop.any plain 2>err && grep "plain is there already, and differs" err &&
+	import --existing replace shop.any plain && import shop.any plain 2>err && grep "with the same rows" err &&
+	route -c "DELETE FROM plain WHERE a > 10" && test_expect_code 1 import shop.any >out 2>err && grep "its rows differ" err &&
 	route -c "DROP TABLE plain" && import shop.any plain >out 2>err && printf "table\trows\nplain\t5000\n" >expected && test_cmp expected out &&
 	test_expect_code 1 import shop.any nothing 2>err && grep "the file has no table nothing" err
 '

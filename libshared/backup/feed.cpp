@@ -195,7 +195,8 @@ class Feed {
       const bool only_index = table.text && table.text->content != sql::Content::own;
       if (!is_wanted(table.name) || (only_index && options_.tables.empty())) continue;
       if (only_index)
-        return fail(Code::refused, "full-text table " + table.name + " has no documents of its own", "follow the table that has them");
+        return fail(Code::refused, "full-text table " + table.name + " has no documents of its own",
+                    "follow the table that has them");
       if (auto can = lines_->check(table); !can) return can;
       next_.followed.tables.push_back(table);
     }

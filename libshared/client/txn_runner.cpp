@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/patience.hpp"
+#include "client/unanswered.hpp"
 #include "env/span.hpp"
 
 namespace ddb::client {
@@ -74,7 +75,10 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   }
   void look(Instant now) override;
 
-  void start_clock() { deadline = net::Loop::now() + cluster.options().timeout + time_for(longest_request); }
+  void start_clock() {
+    deadline = net::Loop::now() + cluster.options().timeout + time_for(longest_request);
+    repeated.reset();
+  }
 
   // What the coordinator wants done.
   void pump();
@@ -116,6 +120,8 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   Instant kept{};                         // when its locks were last kept
   bool watched = false;
   bool may_lock = false;  // it has made a call that locks or waits
+  std::optional<Bytes> repeated;     // the key of the last request that was sent again, since the clock was started
+  std::optional<Bytes> given_up_at;  // while errors go out because nobody answered for this key
 };
 
 void Txn::Impl::pump() {
@@ -127,12 +133,14 @@ void Txn::Impl::pump() {
     for (auto& wanted : effects.sends) send(std::move(wanted));
     for (auto& read : effects.reads) {
       auto callback = reads.extract(read.id);
+      if (given_up_at && !read.reply) name_range(read.reply.error(), cluster.ranges().map(), *given_up_at);
       if (callback) callback.mapped()(std::move(read.reply));  // else it was dropped meanwhile
     }
     if (effects.outcome) {
       ended = true;
       renewal.reset();
       count(*effects.outcome);
+      if (given_up_at && !*effects.outcome) name_range(effects.outcome->error(), cluster.ranges().map(), *given_up_at);
       committed(std::move(*effects.outcome));
     }
   }
@@ -200,6 +208,7 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
 }
 
 void Txn::Impl::send(txn::Send wanted) {
+  if (wanted.repeats > 0) repeated = wanted.key;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply> reply) {
                           self->answered(token, std::move(reply));
@@ -207,6 +216,7 @@ void Txn::Impl::send(txn::Send wanted) {
 }
 
 void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
+  const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
   if (reply) {
     coordinator.reply(token, std::move(*reply));
   } else if (reply.error().code == Code::wrong_range || reply.error().code == Code::too_long) {
@@ -216,8 +226,12 @@ void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
   }
   // A large commit takes its time: what is limited is how long it does not get on.
   if (std::exchange(steps, coordinator.steps()) != coordinator.steps()) start_clock();
-  if (net::Loop::now() >= deadline) coordinator.give_up();
+  if (net::Loop::now() >= deadline) {
+    if (unanswered) given_up_at = repeated;
+    coordinator.give_up();
+  }
   pump();
+  given_up_at.reset();
 }
 
 uint64_t Txn::Impl::read(const Bytes& key, proto::ReadRequest request, ReadCallback callback) {

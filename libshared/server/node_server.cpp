@@ -250,7 +250,8 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .oracle = [this](replica::OracleCall call) { ask(std::move(call)); },
        .orphans = [this](std::vector<proto::Locked> orphans) { clear_away(std::move(orphans)); },
        .warning = events_.warning,
-       .failed = events_.failed});
+       .failed = events_.failed,
+       .story = events_.story});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   return {};

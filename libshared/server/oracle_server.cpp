@@ -65,7 +65,8 @@ Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const 
   host_options.machine.alone = options.alone;
   std::unique_ptr<OracleServer> server{new OracleServer{loop, options, std::move(events)}};
   auto host = OracleHost::open(loop, options.directory, options.listen, std::move(host_options),
-                               {.serving = [self = server.get()] { self->serving(); }, .failed = server->events_.failed, .refused = server->events_.warning});
+                               {.serving = [self = server.get()] { self->serving(); }, .failed = server->events_.failed, .refused = server->events_.warning,
+                                .story = server->events_.story});
   if (!host) return std::unexpected(host.error());
   server->host_ = std::move(*host);
   if (auto served = server->serve_metrics(); !served) return std::unexpected(served.error());

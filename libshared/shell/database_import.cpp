@@ -7,6 +7,7 @@
 
 #include "shell/many_rows.hpp"
 #include "shell/row_columns.hpp"
+#include "shell/same_rows.hpp"
 #include "shell/text_import.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
@@ -87,13 +88,24 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
   const auto rows = there != nullptr ? count_rows(session, *there) : Result<uint64_t>{0};
   if (!rows) return std::unexpected(rows.error());
   const bool same = there != nullptr && there->sql == table.from.sql;
-  if (same && *rows == table.from.rows) {
+  const bool as_many = same && *rows == table.from.rows;
+  const bool of_others =
+      as_many && there->text && there->text->content == sql::Content::external;  // whose table is compared itself
+  const auto equal = as_many && !of_others ? has_same_rows(session, file_, *there) : Result<bool>{as_many};
+  if (!equal) return std::unexpected(equal.error());
+  if (*equal || (options_.existing == Existing::skip && !(same && *rows == 0))) {
     table.there = table.done = true;
     table.rows = *rows;
-    options_.report(fmt::format("table {} is there already, with as many rows: it is left as it is", name));
+    options_.report(
+        fmt::format("table {} is there already, {}: it is left as it is", name, *equal ? "with the same rows" : "and differs"));
     return {};
   }
   if (same && *rows == 0) return run(session, "DROP TABLE main." + sql::quote_name(name));  // as an interrupted run leaves it
+  table.replaces = there != nullptr && options_.existing == Existing::replace;
+  if (table.replaces) return {};
+  if (same)
+    return fail(Code::exists, fmt::format("table {} is there already, and its rows differ from the file's", name),
+                "--existing replace puts the file's in its place, --existing skip leaves it");
   return fail(Code::exists, fmt::format("there is a table or view {} already, which is another one", name),
               "drop or rename it, or name the tables to import");
 }
@@ -113,6 +125,8 @@ Result<bool> DatabaseImport::import_next(sql::Session& session) {
 
 Result<void> DatabaseImport::fill(sql::Session& session, Table& table) {
   if (auto begun = run(session, "BEGIN"); !begun) return begun;
+  if (table.replaces)
+    if (auto dropped = run(session, "DROP TABLE main." + sql::quote_name(table.from.name)); !dropped) return dropped;
   if (auto made = run(session, table.from.sql); !made) return made;
   if (auto copied = copy_rows(session, table); !copied) return copied;
   if (table.from.last_id)

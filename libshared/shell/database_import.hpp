@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "shell/import.hpp"
 #include "shell/meter.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/virtual_tables.hpp"
@@ -17,6 +18,7 @@ struct DatabaseImportOptions {
   std::vector<std::string> tables;                         // only these, with their indexes and triggers; empty: everything
   std::function<void(std::string_view line)> report = {};  // what is left out, and why
   std::function<void(const Amount& done, const Amount& all)> progress = {};
+  Existing existing = Existing::bad;  // what becomes of a table that is there, and differs from the file's
 };
 
 /// plan(), then import_next() until it has nothing more, by as many sessions as are wanted, in turns or in fibers of one thread;
@@ -28,6 +30,7 @@ class DatabaseImport {
     bool there = false;  // it was before this run
     uint64_t rows = 0;   // that are in
     bool done = false;
+    bool replaces = false;  // one that is there
   };
 
   DatabaseImport(SqliteFile& file, DatabaseImportOptions options) : file_{file}, options_{std::move(options)} {}

@@ -31,6 +31,12 @@ SqlError Executor::in_words(Error error) const {
     if (auto named = unique_violation(*schema_, error.detail, may_tell)) error = *std::move(named);
   }
   if (error.code == Code::conflict || error.code == Code::deadlock || error.code == Code::busy) name_key(error);
+  if (error.code == Code::unavailable || error.code == Code::unknown_outcome) {
+    const size_t range = error.detail.empty() ? std::string::npos : error.message.find(" has no leader that answers");
+    const std::string table =
+        range == std::string::npos ? "" : name_of_key(schema_ ? *schema_ : *present_schema(), error.detail).table;
+    if (!table.empty()) error.message.insert(range, ", with rows of table " + table + ",");
+  }
   return to_sql_error(std::move(error));
 }
 

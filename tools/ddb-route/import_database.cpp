@@ -56,7 +56,10 @@ class DatabaseRun {
     shell::DatabaseImport import{**file,
                                  {.tables = arguments_.tables,
                                   .report = [this](std::string_view line) { tell(line); },
-                                  .progress = [this](const auto& done, const auto& all) { meter_.update(done, all); }}};
+                                  .progress = [this](const auto& done, const auto& all) { meter_.update(done, all); },
+                                  .existing = arguments_.existing == "replace" ? shell::Existing::replace
+                                              : arguments_.existing == "skip"  ? shell::Existing::skip
+                                                                               : shell::Existing::bad}};
     import_ = &import;
     const auto planned = import.plan(**first);
     auto done = planned ? fill(import, **first) : planned;

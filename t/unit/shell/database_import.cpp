@@ -106,7 +106,7 @@ TEST_CASE("what was interrupted goes on when it is run again") {
   CHECK(importer.standing == "2 of 4 tables are in, whole: the same command goes on with the others");
   CHECK(importer.run() == "");
   CHECK(importer.told ==
-        "table child is there already, with as many rows: it is left as it is\ntable item is there already, with as many rows: "
+        "table child is there already, with the same rows: it is left as it is\ntable item is there already, with the same rows: "
         "it is left as it is\n");
   const std::string whole = importer.dump();
   CHECK(importer.run() == "");

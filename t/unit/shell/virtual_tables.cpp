@@ -41,7 +41,6 @@ TEST_CASE("CREATE VIRTUAL TABLE is left out only where that is wanted") {
   VirtualTables strict;
   CHECK(told_of(strict, create) == "-");
   VirtualTables tables{true};
-  CHECK(told_of(tables, create) ==
-        "my places is left out, with what only it holds: it is a virtual table");
+  CHECK(told_of(tables, create) == "my places is left out, with what only it holds: it is a virtual table");
   CHECK(told_of(tables, "CREATE TABLE \"my places_node\"(nodeno INTEGER PRIMARY KEY,data);").empty());
 }
