@@ -10,6 +10,7 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range_type.hpp"
 #include "pg/type/types.hpp"
+#include "sql/tsearch/config.hpp"
 
 namespace ddb::pg {
 
@@ -154,7 +155,7 @@ bool is_by_value(int64_t size) { return size == 1 || size == 2 || size == 4 || s
 /// pg_dump compares a column's with its type's.
 std::string_view storage_of(uint32_t type) {
   if (type == oid::numeric || type == oid::inet || type == oid::cidr) return "m";
-  return type_of(type).size > 0 || type == oid::int2vector || type == oid::oidvector ? "p" : "x";
+  return type_of(type).size > 0 || type == oid::int2vector || type == oid::oidvector || type == oid::tsquery ? "p" : "x";
 }
 
 namespace {
@@ -167,6 +168,14 @@ Rows pg_enum(const Environment&, const Schema& schema, sqlite3*) {
       out.push_back({number(oid_of(id) * 1000 + static_cast<int64_t>(i)), number(type->type()),
                      number(static_cast<int64_t>(i) + 1), text(type->labels[i])});
   }
+  return out;
+}
+
+Rows pg_ts_config(const Environment&, const Schema&, sqlite3*) {
+  constexpr int64_t default_parser = 3722;
+  Rows out;
+  for (const sql::tsearch::Config& config : sql::tsearch::configs)
+    out.push_back({number(config.oid), text(config.name), number(catalog_namespace), number(owner), number(default_parser)});
   return out;
 }
 
@@ -244,6 +253,7 @@ std::span<const CatalogTable> type_catalogs() {
       CatalogTable{"pg_type", pg_type},
       CatalogTable{"pg_enum", pg_enum},
       CatalogTable{"pg_range", pg_range},
+      CatalogTable{"pg_ts_config", pg_ts_config},
   };
   return tables;
 }

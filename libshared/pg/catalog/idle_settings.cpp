@@ -27,7 +27,6 @@ constexpr std::array idle_settings{
     Idle{"debug_print_plan", "off"},
     Idle{"debug_print_rewritten", "off"},
     Idle{"default_statistics_target", "100"},
-    Idle{"default_text_search_config", "pg_catalog.english"},
     Idle{"effective_cache_size", "4GB"},
     Idle{"enable_async_append", "on"},
     Idle{"enable_bitmapscan", "on"},

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "pg/catalog/idle_settings.hpp"
+#include "pg/type/search.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -53,6 +54,7 @@ constexpr std::array known_settings{
     Known{"client_min_messages", "notice"},
     Known{"default_table_access_method", "heap"},
     Known{"default_tablespace", ""},
+    Known{"default_text_search_config", "pg_catalog.english"},
     Known{"default_transaction_deferrable", "off"},
     Known{"default_transaction_isolation", "serializable"},
     Known{"enable_seqscan", "on"},
@@ -66,6 +68,7 @@ constexpr std::array known_settings{
     Known{"lc_time", "C.UTF-8"},
     Known{"lock_timeout", "0"},
     Known{"maintenance_work_mem", "64MB"},
+    Known{"pg_trgm.similarity_threshold", "0.3"},
     Known{"quote_all_identifiers", "off"},
     Known{"row_security", "on"},
     Known{"search_path", "\"$user\", public"},
@@ -137,6 +140,15 @@ std::optional<std::string> normal(std::string_view name, std::string_view value,
   if (name == "transaction_isolation" || name == "default_transaction_isolation") {
     if (is_one_of({"serializable", "repeatable read", "read committed", "read uncommitted"})) return lower;
     return std::nullopt;
+  }
+  if (name == "default_text_search_config") {
+    const auto config = search_text(value, oid::regconfig);
+    return config ? std::optional{"pg_catalog." + *config} : std::nullopt;
+  }
+  if (name == "pg_trgm.similarity_threshold") {
+    double share = -1;
+    const bool whole = std::from_chars(value.data(), value.data() + value.size(), share).ptr == value.data() + value.size();
+    return whole && share >= 0 && share <= 1 ? std::optional{fmt::format("{}", share)} : std::nullopt;
   }
   if (name == "datestyle") return date_style(lower, current);
   if (name == "session_replication_role") return is_one_of({"origin", "replica", "local"}) ? std::optional{lower} : std::nullopt;

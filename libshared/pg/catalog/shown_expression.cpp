@@ -259,15 +259,23 @@ class ShownExpression {
     return out;
   }
   Shown call(const std::string& function) {
-    std::string arguments;
+    std::vector<Shown> given;
     while (ok_ && !s_.symbol(at_, ")")) {
-      Shown one = either();
+      Shown& one = given.emplace_back(either());
       if (one.type == oid::varchar) as_text(one);
-      arguments += (arguments.empty() ? "" : ", ") + closed(one);
       if (!accept_symbol(",")) break;
     }
     ok_ = accept_symbol(")") && ok_;
-    return {.text = function + "(" + arguments + ")", .type = type_of_function(function)};
+    const uint32_t type = type_of_function(function);
+    if (given.size() == 2 && function == "tsvector_concat")
+      return {.text = operand(given[0], Strength::sum) + " || " + closed(given[1]), .strength = Strength::sum, .type = type};
+    if (given.size() == 2 && function.starts_with("ts_match_")) return compared(given[0], "@@", given[1]);
+    if (given.size() == 2 && takes_search_config(function) && given[0].is_text) given[0].text += "::regconfig";
+    if (given.size() == 2 && function == "setweight" && given[1].text.starts_with('\''))
+      given[1].text = given[1].text.substr(0, given[1].text.rfind('\'') + 1) + "::\"char\"";
+    std::string arguments;
+    for (const Shown& one : given) arguments += (arguments.empty() ? "" : ", ") + closed(one);
+    return {.text = (function == "tsvector_length" ? "length" : function) + "(" + arguments + ")", .type = type};
   }
 
   const sql::ParsedStatement s_;

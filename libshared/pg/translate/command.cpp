@@ -60,6 +60,8 @@ class CommandParser : sql::TokenCursor {
     if (word("ALTER") && word(1, "INDEX")) return rename_index();
     if (word("CREATE") && word(1, "OR") && word(2, "REPLACE")) return replace_view();
     if (word("CREATE") && word(1, "EXTENSION") && provided()) return NoCommand{"CREATE EXTENSION"};
+    if ((word("CREATE") || word("ALTER")) && word(1, "TEXT") && word(2, "SEARCH"))
+      return unsupported(upper(0) + " TEXT SEARCH", "use the configuration simple or english");
     if ((word("CREATE") || word("ALTER")) && word(1, "SEQUENCE")) return sequence_command(s_);
     if (word("CREATE") && (word(1, "OR") || word(1, "FUNCTION") || word(1, "PROCEDURE") || word(1, "EXTENSION"))) {
       const bool function = word(1, "FUNCTION") || word(1, "PROCEDURE");
@@ -348,7 +350,7 @@ class CommandParser : sql::TokenCursor {
   /// CREATE EXTENSION [IF NOT EXISTS] name, of what is there anyway: that migrations ask for it for gen_random_uuid().
   bool provided() const {
     const size_t at = at_ + (word(2, "IF") ? 5 : 2);
-    return at < s_.tokens.size() && (s_.name(at) == "pgcrypto" || s_.name(at) == "uuid-ossp" || s_.name(at) == "plpgsql");
+    return at < s_.tokens.size() && (s_.name(at) == "pgcrypto" || s_.name(at) == "uuid-ossp" || s_.name(at) == "plpgsql" || s_.name(at) == "pg_trgm");
   }
 
   /// CREATE OR REPLACE VIEW: the new one's SELECT has to be good before the old one goes.

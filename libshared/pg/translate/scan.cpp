@@ -56,6 +56,8 @@ Token own(std::string_view text, const sql::Token& plain, const Tokens& before, 
   const std::string_view rest = text.substr(at);
   const auto token = [&](TokenKind kind, size_t size, Form form) { return Token{{kind, at, size}, form}; };
   if (rest.starts_with("::")) return token(TokenKind::symbol, 2, Form::cast);
+  // To SQLite the end of @@to_tsquery('a') is a parameter.
+  if (rest.starts_with('@') && !before.empty() && before.back().end() == at && text[at - 1] == '@') return token(TokenKind::illegal, 1, Form::plain);
   if (rest.starts_with('[') && opens_array(text, before, at, open_brackets > 0)) return token(TokenKind::symbol, 1, Form::bracket);
   if (rest.starts_with(']') && open_brackets > 0) return token(TokenKind::symbol, 1, Form::bracket);
   if (plain.kind == TokenKind::word && plain.size == 1 && (rest[0] | 32) == 'e' && rest.size() > 1 && rest[1] == '\'') {

@@ -33,6 +33,7 @@ Translator::Translator(std::string_view statement, const sql::Schema* schema)
   std::vector<size_t> open;
   for (size_t i = 0; i < last(); ++i) {
     if (first_from_ == SIZE_MAX && is(i, "FROM")) first_from_ = i;
+    if (is(i + 1, "TSVECTOR") && is_name(i)) search_columns_.insert(sql::unquote(at(i)));
     if (symbol(i, "(") || symbol(i, "[")) open.push_back(i);
     if ((symbol(i, ")") || symbol(i, "]")) && !open.empty()) {
       matches_[i] = open.back();
@@ -376,6 +377,7 @@ SqlResult<Translator::CastForm> Translator::cast_form(const TypeName& wanted, si
   }
   const DeclaredType type = declared_type(name);
   if (is_range(type.oid)) return CastForm{"pg_range(" + std::to_string(type.oid) + ", ", ")"};
+  if (is_search(type.oid)) return CastForm{name + "(", ")"};
   if (!is_type(name)) {
     SqlError error{{Code::failed, "type \"" + name + "\" does not exist", {}, {}}, "42704", sql::Position{.offset = token(at).offset}};
     return std::unexpected(std::move(error));
@@ -433,7 +435,7 @@ std::optional<std::string> Translator::stored_constant(size_t i, const TypeName&
   const uint32_t to = type_of_cast(type.name);
   const bool words = type.numbers.empty() && (to == oid::text || to == oid::varchar || (schema_ != nullptr && Enumeration::find(*schema_, type.name)));
   if (defines && !type.array && tokens_[i].kind == TokenKind::string && words) return sql::quote_text(literal(text_, tokens_[i]));
-  if (type.array || tokens_[i].kind != TokenKind::string || !(is_time(to) || to == oid::uuid)) return std::nullopt;
+  if (type.array || tokens_[i].kind != TokenKind::string || !(is_time(to) || to == oid::uuid || to == oid::regconfig)) return std::nullopt;
   const std::string written = literal(text_, tokens_[i]);
   const bool zoned = zoned_time_text(without_date(written), "").value_or("").find_first_of("+-") != std::string::npos;
   const bool wanted = to == oid::timestamp || ((to == oid::date || to == oid::time || to == oid::timetz) && zoned);
@@ -477,11 +479,11 @@ SqlResult<void> Translator::expressions(size_t first, size_t end) {
     lexeme(i);
     SqlResult<size_t> taken = 0;
     for (const auto step : {&Translator::cast, &Translator::cast_call, &Translator::typed_literal, &Translator::time_zone, &Translator::refusals,
-                            &Translator::set_default, &Translator::row_functions, &Translator::call}) {
+                            &Translator::set_default, &Translator::row_functions, &Translator::search_call, &Translator::call}) {
       if (*taken == 0) taken = (this->*step)(i);
       if (!taken) return std::unexpected(taken.error());
     }
-    for (const auto step : {&Translator::qualifier, &Translator::array, &Translator::operator_call, &Translator::pattern_operator, &Translator::set_operand, &Translator::json_order, &Translator::container_operator,
+    for (const auto step : {&Translator::qualifier, &Translator::array, &Translator::operator_call, &Translator::pattern_operator, &Translator::set_operand, &Translator::json_order, &Translator::search_operator, &Translator::container_operator,
                             &Translator::moment_operator, &Translator::json_operator, &Translator::fetch_first, &Translator::label, &Translator::statement, &Translator::clause}) {
       if (*taken == 0) *taken = (this->*step)(i);
     }

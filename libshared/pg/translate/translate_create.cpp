@@ -217,6 +217,9 @@ SqlResult<void> Translator::column(size_t first, size_t end, std::string_view so
     } else if (is(at, "CHECK") && symbol(at + 1, "(") && match(at + 1) < end) {
       if (auto done = expressions(at + 1, match(at + 1)); !done) return done;
       at = match(at + 1);
+    } else if (type.name == "tsvector" && is(at, "AS") && symbol(at + 1, "(") && match(at + 1) < end) {
+      if (auto done = expressions(at + 1, match(at + 1)); !done) return done;
+      at = match(at + 1);
     } else if (tokens_[at].form == Form::cast) {
       at = uncast(at);
     } else {

@@ -183,6 +183,9 @@ class Translator {
   size_t json_order(size_t i);
   size_t json_operator(size_t i);
   size_t container_operator(size_t i);
+  uint32_t search_type(size_t i) const;
+  size_t search_operator(size_t i);
+  SqlResult<size_t> search_call(size_t i);
   bool begins_query(size_t i) const;
   size_t set_operand(size_t i);
   SqlResult<size_t> call(size_t i);
@@ -243,6 +246,11 @@ class Translator {
     size_t at = SIZE_MAX;
     size_t start = 0;
   } joined_;  // the last || that was translated, and the start of its left operand
+  struct {
+    size_t start = 0;
+    size_t end = 0;
+  } searched_;  // the last operator of text search that was translated, with its operands
+  std::set<std::string> search_columns_;  // that the statement declares as tsvector
   size_t first_from_ = SIZE_MAX;  // the first FROM there is
   std::vector<size_t> matches_;
   std::map<size_t, size_t> casts_;  // a cast's last token: its operand's first

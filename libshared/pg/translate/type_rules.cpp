@@ -291,6 +291,36 @@ constexpr Returns returns[]{
     Returns{"has_sequence_privilege", oid::boolean},
     Returns{"has_any_column_privilege", oid::boolean},
     Returns{"has_function_privilege", oid::boolean},
+    Returns{"to_tsvector", oid::tsvector},
+    Returns{"setweight", oid::tsvector},
+    Returns{"strip", oid::tsvector},
+    Returns{"tsvector", oid::tsvector},
+    Returns{"tsvector_concat", oid::tsvector},
+    Returns{"array_to_tsvector", oid::tsvector},
+    Returns{"to_tsquery", oid::tsquery},
+    Returns{"plainto_tsquery", oid::tsquery},
+    Returns{"phraseto_tsquery", oid::tsquery},
+    Returns{"websearch_to_tsquery", oid::tsquery},
+    Returns{"tsquery", oid::tsquery},
+    Returns{"tsquery_and", oid::tsquery},
+    Returns{"tsquery_or", oid::tsquery},
+    Returns{"tsquery_not", oid::tsquery},
+    Returns{"tsquery_phrase", oid::tsquery},
+    Returns{"regconfig", oid::regconfig},
+    Returns{"get_current_ts_config", oid::regconfig},
+    Returns{"ts_match_vq", oid::boolean},
+    Returns{"ts_match_qv", oid::boolean},
+    Returns{"tsvector_length", oid::int4},
+    Returns{"numnode", oid::int4},
+    Returns{"ts_rank", oid::float4},
+    Returns{"ts_rank_cd", oid::float4},
+    Returns{"ts_headline", oid::text},
+    Returns{"tsvector_to_array", oid::text_array},
+    Returns{"similarity", oid::float4},
+    Returns{"similarity_dist", oid::float4},
+    Returns{"similarity_op", oid::boolean},
+    Returns{"show_limit", oid::float4},
+    Returns{"show_trgm", oid::text_array},
 };
 
 }  // namespace
@@ -307,6 +337,10 @@ Kind kind_of(std::string_view declared, bool nullable) {
 uint32_t type_of_function(std::string_view name) {
   const auto found = std::ranges::find(returns, name, &Returns::function);
   return found == std::end(returns) ? oid::unknown : found->type;
+}
+
+bool takes_search_config(std::string_view function) {
+  return function == "to_tsvector" || (function.ends_with("to_tsquery") && type_of_function(function) == oid::tsquery);
 }
 
 uint32_t type_of_word(std::string_view word) {
@@ -350,6 +384,7 @@ bool is_assignable(uint32_t from, uint32_t to) {
   const auto network = [](uint32_t type) { return type == oid::inet || type == oid::cidr; };
   const auto moment = [](uint32_t type) { return type == oid::timestamp || type == oid::timestamptz; };
   if (is_text(from) || from == oid::boolean || to == oid::boolean) return false;
+  if (is_search(from) || is_search(to)) return false;
   if (number(from) || number(to)) return number(from) && number(to);
   if (json(from) || json(to)) return json(from) && json(to);
   if (network(from) || network(to)) return network(from) && network(to);

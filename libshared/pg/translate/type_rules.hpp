@@ -31,6 +31,8 @@ struct NamedKind {
 Kind kind_of(std::string_view declared, bool nullable);
 /// Of a function or an aggregate that always returns it, or NULL; unknown: another, or it depends.
 uint32_t type_of_function(std::string_view name);
+/// to_tsvector(), to_tsquery() and their like, which take a text and, before it, perhaps a configuration.
+bool takes_search_config(std::string_view function);
 /// Of CURRENT_DATE and its like, which are called without parentheses; unknown: it is none of them.
 uint32_t type_of_word(std::string_view word);
 /// That x::name has: integer is int4 there, whatever it is in a definition of SQLite's. unknown: there is none of this name.

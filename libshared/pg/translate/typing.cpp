@@ -495,6 +495,7 @@ bool Typing::continues(const Scope& scope, Part& left, int level) {
   }
   Part right = expression(scope, strength + 1);
   if (!ok_) return false;
+  if (searches(left, at, tokens, op, right)) return true;
   if ((is_range(left.kind.type) || is_range(right.kind.type)) && ranges(left, at, tokens, op, right)) return true;
   if (strength >= sums && strength <= powers) return arithmetic(left, at, tokens, op, right), true;
   const bool nullable = left.kind.nullable || right.kind.nullable;
@@ -588,10 +589,6 @@ bool Typing::continues(const Scope& scope, Part& left, int level) {
   if (const Operator* const found = call_for(op)) {
     if (op == "#-" || op == "?|" || op == "?&") note(right, oid::text_array);
     if (op == "?") note(right, oid::text);
-    if (op == "@@" && is_text(left.kind.type) && !error_) {
-      error_ = refuse("0A000", "full text search is not supported", "use LIKE or ~").error();
-      error_->position = sql::Position{.offset = t_.tokens_[at].offset};
-    }
     Part all = left;
     all.last = right.last;
     change(at, at + tokens, ",");

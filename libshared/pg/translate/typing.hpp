@@ -201,6 +201,13 @@ class Typing {
   bool ranges(Part& left, size_t at, size_t tokens, std::string_view op, Part& right);  // typing_range.cpp
   bool range_call(Part& out, const std::string& function, std::vector<Part>& given, size_t name);
   void as_range(Part& part, uint32_t type);
+  // Text search (typing_search.cpp).
+  bool searches(Part& left, size_t at, size_t tokens, std::string_view op, Part& right);
+  std::string_view search_match(Part& left, Part& right);
+  Part negated_query(const Scope& scope);
+  bool search_call(Part& out, const std::string& function, std::vector<Part>& given, size_t name);
+  void search_operand(Part& part, uint32_t type);
+  void refuse_at(size_t token, const SqlError& error);  // unless there is an error already
 
   // What a part has to be for its surroundings.
   void settle(Part& part);   // a value of SQLite's, within its type

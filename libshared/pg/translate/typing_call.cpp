@@ -365,6 +365,7 @@ Typing::Part Typing::call_of(const std::string& function, size_t first, const Sc
     return out;
   }
   if (range_call(out, function, given, name) || bytes_call(out, function, given, name)) return out;
+  if (search_call(out, function, given, name)) return out;
   if (given.size() == 1 && is_one_of(function, {"sum", "avg", "min", "max"}))
     return aggregate(out, function, given.front(), name), out;
   if (!given.empty() && is_one_of(function, {"round", "trunc", "ceil", "ceiling", "floor", "abs", "sign", "sqrt"}))

@@ -40,12 +40,12 @@ void Typing::check_literal(const Part& part, uint32_t type) {
   if (day && part.form == Form::text && is_month(sql::unquote(t_.at(part.first)))) return;
   if (is_time(type)) return check_time(part, type);
   const bool told = is_integer(type) || is_real(type) || type == oid::numeric || type == oid::boolean || type == oid::uuid ||
-                    type == oid::inet || type == oid::cidr;
+                    type == oid::inet || type == oid::cidr || is_search(type);
   if (part.form != Form::text || !told || error_ || silent_ > 0) return;
   const Token& token = t_.tokens_[part.first];
   const auto value =
       take_value(token.form == pg::Form::plain ? sql::unquote(t_.at(part.first)) : content(t_.text_, token), type, Format::text);
-  if (value || !value.error().sqlstate.starts_with("22")) return;
+  if (value || (!value.error().sqlstate.starts_with("22") && !is_search(type))) return;
   error_ = value.error();
   error_->position = sql::Position{.offset = token.offset};
 }
@@ -61,8 +61,11 @@ void Typing::cast(Part& part, size_t type) {
   const bool text = !wanted.array && (to == oid::text || to == oid::varchar || to == oid::bpchar || to == oid::name);
   note(part, to);
   if (!wanted.array) check_time(part, to);
+  if (is_search(to)) check_literal(part, to);
   if (is_integer(to) && from == regproc) {
     call(part, "pg_function_number");
+  } else if (is_integer(to) && from == oid::regconfig) {
+    call(part, "pg_config_number");
   } else if (is_integer(to) && from == oid::numeric) {
     operand(part);
     call(part, "pg_numeric_round");

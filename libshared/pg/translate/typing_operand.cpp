@@ -57,6 +57,7 @@ Typing::Part Typing::prefix(const Scope& scope) {
     decides(part);
     return {.first = first, .last = part.last, .kind = {.type = oid::boolean, .nullable = part.kind.nullable}, .level = nots};
   }
+  if (t_.at(at_) == "!" && t_.at(at_ + 1) == "!") return negated_query(scope);
   if (symbol("|") || symbol("||") || t_.at(at_) == "@") return function_sign(scope);
   if (!symbol("-") && !symbol("+") && !symbol("~")) return postfix(primary(scope), scope);
   const bool minus = symbol("-");
@@ -401,7 +402,7 @@ Typing::Part Typing::elements(size_t first, const Scope& scope) {
                                       : common_type(element, one.kind.type);
     if (!accept_symbol(",")) break;
   }
-  for (Part& one : ones) as_moment(one, element);
+  for (Part& one : ones) is_search(element) ? as_stored(one, element) : as_moment(one, element);
   expect(at_ == close);
   at_ = close + 1;
   const uint32_t type = type_of(element).category == 'A' ? element : array_type_of(element).oid;  // of arrays it has their type

@@ -670,6 +670,8 @@ void Typing::order_by(const Scope& scope) {
     if (result != nullptr) ++at_, part.kind = result->kind;
     else part = expression(scope);
     if (is_composite(part.kind.type)) no_order(part);
+    if (part.kind.type == oid::tsvector || part.kind.type == oid::tsquery)
+      refuse_at(part.first, refuse("0A000", "sorting by a tsvector or a tsquery is not supported", "cast it to text").error());
     if (part.kind.type == oid::jsonb && t_.is_name(first)) wrap(part, "CAST(", " AS text)");  // 1 is stored as a number
     if (result != nullptr && part.kind.type == oid::jsonb) wrap(part, "", " COLLATE pg_json");
     if (in_aggregate_ && part.kind.exact) --silent_, wrap(part, "pg_numeric_order(", ")"), ++silent_;

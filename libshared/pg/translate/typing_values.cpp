@@ -81,7 +81,7 @@ void Typing::as_text(Part& part, bool word_of_truth) {
 
 /// A text that stands for a value of the type, in the form that values have.
 void Typing::as_stored(const Part& part, uint32_t type) {
-  const bool varies = type == oid::uuid || type == oid::date || type == oid::time || has_forms(type);
+  const bool varies = type == oid::uuid || type == oid::date || type == oid::time || is_search(type) || has_forms(type);
   const auto value = varies && part.form == Form::text ? take_value(sql::unquote(t_.at(part.first)), type, Format::text)
                                                        : SqlResult<codec::Value>{};
   if (const auto* const text = value ? std::get_if<std::string>(&*value) : nullptr)
@@ -256,7 +256,7 @@ void Typing::compare(Part& left, Part& right, bool equal) {
     if (part.form == Form::text && is_range(type) && !stored) return as_range(part, type);
     if (part.form == Form::text && type_of(type).element != oid::unknown) return as_stored(part, type);
     const bool address = type == oid::inet || type == oid::cidr || type == oid::macaddr;
-    if (part.form == Form::text && (address || (!stored && type == oid::uuid))) as_stored(part, type);
+    if (part.form == Form::text && (address || is_search(type) || (!stored && type == oid::uuid))) as_stored(part, type);
     const bool moment = type == oid::date || type == oid::timestamp || type == oid::timestamptz || type == oid::time;
     if (part.form == Form::text && !stored && moment) call(part, "pg_" + std::string{type_of(type).name});
     as_moment(part, other.kind.type);

@@ -11,6 +11,23 @@ std::string_view sqlstate_of(std::string_view message) {
     std::string_view state;
   };
   static constexpr std::array known{
+      Words{" in tsvector: \"", "42601"},
+      Words{" in tsquery: \"", "42601"},
+      Words{"text search configuration", "42704"},
+      Words{"invalid parameter list format", "42601"},
+      Words{"unrecognized headline parameter", "22023"},
+      Words{"unrecognized weight", "22023"},
+      Words{"MinWords should", "22023"},
+      Words{" should be >= 0", "22023"},
+      Words{"distance in phrase operator", "22023"},
+      Words{"weight out of range", "22023"},
+      Words{"array of weight is too short", "2202E"},
+      Words{"contain nulls", "22004"},
+      Words{"may not contain empty strings", "2200F"},
+      Words{"is too long for ts", "54000"},
+      Words{"word is too long", "54000"},
+      Words{"tsquery is too large", "54000"},
+      Words{"too complex for text search", "54001"},
       Words{"division by zero", "22012"},
       Words{"more than one row returned", "21000"},
       Words{"canceling statement due to lock timeout", "55P03"},

@@ -86,6 +86,12 @@ constexpr std::array type_table{
     Type{oid::cidr, "cidr", "cidr", -1, 'I'},
     Type{oid::macaddr, "macaddr", "macaddr", 6, 'U'},
     Type{oid::inet, "inet", "inet", -1, 'I'},
+    Type{oid::tsvector, "tsvector", "tsvector", -1, 'U'},
+    Type{3643, "_tsvector", "tsvector[]", -1, 'A', oid::tsvector},
+    Type{oid::tsquery, "tsquery", "tsquery", -1, 'U'},
+    Type{3645, "_tsquery", "tsquery[]", -1, 'A', oid::tsquery},
+    Type{oid::regconfig, "regconfig", "regconfig", 4, 'N'},
+    Type{3735, "_regconfig", "regconfig[]", -1, 'A', oid::regconfig},
 };
 
 /// Names in declarations that are not in the table, or mean something else in SQLite.

@@ -24,7 +24,8 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
                    timestamptz_array = 1185, numeric_array = 1231, uuid_array = 2951, bpchar = 1042, varchar = 1043, date = 1082,
                    time = 1083, timestamp = 1114, timestamptz = 1184, interval = 1186, timetz = 1266, numeric = 1700, uuid = 2950,
                    int4range = 3904, numrange = 3906, tsrange = 3908, tstzrange = 3910, daterange = 3912, int8range = 3926,
-                   jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869;
+                   jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869, tsvector = 3614, tsquery = 3615,
+                   regconfig = 3734;
 }  // namespace oid
 
 /// Those of CREATE TYPE ... AS RANGE (range_type.hpp) have numbers that tell what they are ranges of, by its place here: it never moves.
@@ -53,6 +54,8 @@ constexpr bool is_integer(uint32_t type) {
   return type == oid::int2 || type == oid::int4 || type == oid::int8 || type == oid::oid;
 }
 constexpr bool is_real(uint32_t type) { return type == oid::float4 || type == oid::float8; }
+/// Of text search (search.hpp).
+constexpr bool is_search(uint32_t type) { return type == oid::tsvector || type == oid::tsquery || type == oid::regconfig; }
 /// Those of CREATE TYPE ... AS ENUM (enumeration.hpp) have numbers of their own, which their names make.
 constexpr bool is_enumeration(uint32_t type) { return type >> 29 == 3; }
 /// Each has an array, whose number is its own but for this.

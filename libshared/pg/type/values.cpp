@@ -16,6 +16,7 @@
 #include "pg/type/json.hpp"
 #include "pg/type/numeric.hpp"
 #include "pg/type/range.hpp"
+#include "pg/type/search.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -137,6 +138,10 @@ SqlResult<Value> uuid_of_text(std::string_view text) {
   return uuid ? SqlResult<Value>{*uuid} : invalid(oid::uuid, text);
 }
 
+SqlResult<Value> value_of_text(SqlResult<std::string> text) {
+  return text ? SqlResult<Value>{*std::move(text)} : std::unexpected(text.error());
+}
+
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone);
 
 /// It begins as an array, and has no end, or more than one.
@@ -178,6 +183,7 @@ SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zo
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone) {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   if (range_of(type)) return integer_of(text, type);
+  if (is_search(type)) return value_of_text(search_text(text, type));
   switch (type) {
     case oid::float4:
     case oid::float8: return real_of(text, type);
@@ -226,6 +232,7 @@ SqlResult<Value> moment_of(std::optional<std::string> text) {
 
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_composite(type)) return refuse("0A000", "binary parameters of composite types are not supported", "send text");
+  if (is_search(type)) return value_of_text(search_text_of_bytes(bytes, type));
   const Type& known = type_of(type);
   const bool sized = range_of(type) || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
                      type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
@@ -426,6 +433,13 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
                        : type == oid::macaddr ? hardware_address_bytes(*text)
                                               : internet_address_bytes(*text, type == oid::cidr);
     if (!bytes) return no_binary(type, value);
+    out += *bytes;
+    return {};
+  }
+  if (is_search(type)) {
+    const auto* const text = std::get_if<std::string_view>(&value);
+    const auto bytes = text == nullptr ? no_binary(type, value) : search_bytes(*text, type);
+    if (!bytes) return std::unexpected(bytes.error());
     out += *bytes;
     return {};
   }

@@ -10,6 +10,7 @@
 
 #include "codec/decimal_order.hpp"
 #include "sql/row/regexp.hpp"
+#include "sql/tsearch/functions.hpp"
 
 namespace ddb::sql {
 
@@ -124,6 +125,7 @@ void add_functions(sqlite3* db) {
   add("regexp", 2, nullptr, regexp);
   add("regexpi", 2, &fold, regexp);
   add("unistr", 1, nullptr, unistr);
+  tsearch::add_functions(db);
   add("set_new", 2, nullptr, [](sqlite3_context*, int, sqlite3_value**) {});  // write/new_values.hpp
   // As if it told something new each time: SQLite calls others before it knows whether they are wanted.
   sqlite3_create_function_v2(

@@ -1,0 +1,150 @@
+// Text search and pg_trgm: the functions that depend on a session's settings or on arrays, and those that rank and show what was found.
+// Every connection has the others (sql/tsearch/functions.hpp).
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "pg/function/call.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/values.hpp"
+#include "sql/tsearch/headline.hpp"
+#include "sql/tsearch/rank.hpp"
+#include "sql/tsearch/trigrams.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+namespace ts = sql::tsearch;
+
+/// Makes the call fail if the result is an error.
+template <class Value>
+bool is_good(const Call& call, const Result<Value>& result) {
+  if (!result) call.fail(to_string(result.error()));
+  return result.has_value();
+}
+
+template <class Value>
+void give_as_text(const Call& call, const Result<Value>& result) {
+  if (is_good(call, result)) call.give(result->text());
+}
+
+Result<ts::Config> default_config(const Call& call) {
+  return ts::config_named(call.environment().settings->get("default_text_search_config").value_or(""));
+}
+
+void current_config(const Call& call) { give_as_text(call, default_config(call)); }
+
+void config_number(const Call& call) {
+  if (const auto config = ts::config_named(call.text(0)); is_good(call, config)) call.give(int64_t{config->oid});
+}
+
+template <auto make, auto... more>
+void with_default_config(const Call& call) {
+  if (const auto config = default_config(call); is_good(call, config)) give_as_text(call, make(*config, call.text(0), more...));
+}
+
+/// {0.1,0.2,0.4,1.0}, where a negative one leaves the default.
+Result<ts::Ranking> ranking_with(std::string_view weights) {
+  ts::Ranking out;
+  const Array given = array_of(weights);
+  if (given.size() < out.weights.size()) return ddb::fail(Code::failed, "array of weight is too short");
+  for (size_t i = 0; i < out.weights.size(); ++i) {
+    const std::optional<std::string>& text = given[i];
+    if (!text) return ddb::fail(Code::failed, "array of weight must not contain nulls");
+    const auto value = take_value(*text, oid::float4, Format::text);
+    if (!value) return std::unexpected(value.error().error);
+    const auto* const weight = std::get_if<double>(&*value);
+    if (weight != nullptr && *weight > 1) return ddb::fail(Code::failed, "weight out of range");
+    if (weight != nullptr && *weight >= 0) out.weights.at(i) = static_cast<float>(*weight);
+  }
+  return out;
+}
+
+/// ([weights,] vector, query [, normalization])
+template <auto rank>
+void search_rank(const Call& call) {
+  const int first = call.count() == 4 || (call.count() == 3 && call.type(2) != SQLITE_INTEGER) ? 1 : 0;
+  auto ranking = first == 1 ? ranking_with(call.text(0)) : ts::Ranking{};
+  const auto vector = ts::Vector::parse(call.text(first));
+  const auto query = ts::Query::parse(call.text(first + 1));
+  if (!is_good(call, ranking) || !is_good(call, vector) || !is_good(call, query)) return;
+  ranking->normalization = call.integer(first + 2);
+  if (const auto found = rank(*vector, *query, *ranking); is_good(call, found)) call.give_value(double{*found});
+}
+
+/// (config, document, query [, options]), or (document, query). Typing adds the configuration to (document, query, options).
+void search_headline(const Call& call) {
+  const int first = call.count() > 2 ? 1 : 0;
+  const auto config = first == 1 ? ts::config_named(call.text(0)) : default_config(call);
+  const auto query = ts::Query::parse(call.text(first + 1));
+  const auto options = ts::HeadlineOptions::parse(call.text(3));
+  if (!is_good(call, config) || !is_good(call, query) || !is_good(call, options)) return;
+  if (const auto text = ts::headline(*config, call.text(first), *query, *options); is_good(call, text)) call.give(*text);
+}
+
+void vector_to_array(const Call& call) {
+  const auto vector = ts::Vector::parse(call.text(0));
+  if (!is_good(call, vector)) return;
+  Array out;
+  for (const ts::Entry& one : vector->entries()) out.emplace_back(one.lexeme);
+  call.give(array_text(out));
+}
+
+void array_to_vector(const Call& call) {
+  std::vector<ts::Entry> entries;
+  for (const auto& lexeme : array_of(call.text(0))) {
+    if (!lexeme) return call.fail("lexeme array may not contain nulls");
+    if (lexeme->empty()) return call.fail("lexeme array may not contain empty strings");
+    entries.push_back({*lexeme});
+  }
+  give_as_text(call, ts::Vector::of(std::move(entries)));
+}
+
+void trigram_similarity(const Call& call) { call.give_value(double{ts::similarity(call.text(0), call.text(1))}); }
+void trigram_distance(const Call& call) { call.give_value(double{1 - ts::similarity(call.text(0), call.text(1))}); }
+
+double similarity_threshold(const Call& call) {
+  return std::strtod(call.environment().settings->get("pg_trgm.similarity_threshold").value_or("").c_str(), nullptr);
+}
+void is_similar_enough(const Call& call) {
+  call.give(int64_t{ts::similarity(call.text(0), call.text(1)) >= similarity_threshold(call)});
+}
+void show_threshold(const Call& call) { call.give_value(double{static_cast<float>(similarity_threshold(call))}); }
+
+void show_trigrams(const Call& call) {
+  const std::vector<std::string> trigrams = ts::shown_trigrams(call.text(0));
+  call.give(array_text({trigrams.begin(), trigrams.end()}));
+}
+
+constexpr std::array search_table{
+    Function{"get_current_ts_config", 0, entry<current_config>},
+    Function{"pg_config_number", 1, strict<config_number>},
+    Function{"to_tsvector", 1, strict<with_default_config<ts::Vector::of_document>>},
+    Function{"to_tsquery", 1, strict<with_default_config<ts::Query::of_operators>>},
+    Function{"plainto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::both>>},
+    Function{"phraseto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::phrase>>},
+    Function{"websearch_to_tsquery", 1, strict<with_default_config<ts::Query::of_web_search>>},
+    Function{"ts_rank", 2, strict<search_rank<ts::rank>>},
+    Function{"ts_rank", 3, strict<search_rank<ts::rank>>},
+    Function{"ts_rank", 4, strict<search_rank<ts::rank>>},
+    Function{"ts_rank_cd", 2, strict<search_rank<ts::cover_density>>},
+    Function{"ts_rank_cd", 3, strict<search_rank<ts::cover_density>>},
+    Function{"ts_rank_cd", 4, strict<search_rank<ts::cover_density>>},
+    Function{"ts_headline", 2, strict<search_headline>},
+    Function{"ts_headline", 3, strict<search_headline>},
+    Function{"ts_headline", 4, strict<search_headline>},
+    Function{"tsvector_to_array", 1, strict<vector_to_array>},
+    Function{"array_to_tsvector", 1, strict<array_to_vector>},
+    Function{"similarity", 2, strict<trigram_similarity>},
+    Function{"similarity_dist", 2, strict<trigram_distance>},
+    Function{"similarity_op", 2, strict<is_similar_enough>},
+    Function{"show_limit", 0, entry<show_threshold>},
+    Function{"show_trgm", 1, strict<show_trigrams>},
+};
+
+}  // namespace
+
+std::span<const Function> search_functions() { return search_table; }
+
+}  // namespace ddb::pg

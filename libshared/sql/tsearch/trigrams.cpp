@@ -1,0 +1,69 @@
+#include "sql/tsearch/trigrams.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <set>
+
+#include "sql/tsearch/letters.hpp"
+
+namespace ddb::sql::tsearch {
+
+namespace {
+
+using ThreeBytes = std::array<signed char, 3>;
+
+/// What PostgreSQL keeps of a trigram. If it has more bytes, that is a part of a checksum: the table of CRC-32, applied from the top bit.
+ThreeBytes kept_bytes(std::string_view trigram) {
+  const auto narrow = [](auto byte) { return static_cast<signed char>(byte); };
+  if (trigram.size() == 3) return {narrow(trigram[0]), narrow(trigram[1]), narrow(trigram[2])};
+  uint32_t sum = UINT32_MAX;
+  for (const char byte : trigram) {
+    uint32_t entry = (sum >> 24) ^ static_cast<uint8_t>(byte);
+    for (int bit = 0; bit < 8; ++bit) entry = (entry >> 1) ^ ((entry & 1) == 0 ? 0 : 0xedb8'8320);
+    sum = entry ^ (sum << 8);
+  }
+  return {narrow(~sum), narrow(~sum >> 8), narrow(~sum >> 16)};
+}
+
+}  // namespace
+
+std::vector<std::string> trigrams_of(std::string_view text) {
+  const auto separates_words = [](char32_t c) { return !is_alphanumeric(c); };
+  std::set<std::string> out;
+  for (size_t at = skip(text, 0, separates_words); at < text.size(); at = skip(text, at, separates_words)) {
+    const size_t end = skip(text, at, is_alphanumeric);
+    const std::string word = "  " + lower_case(text.substr(at, end - at)) + " ";
+    for (size_t first = 0, second = 1, third = 2; third < word.size();) {
+      const size_t behind = third + character_at(word, third).size;
+      out.insert(word.substr(first, behind - first));
+      first = second, second = third, third = behind;
+    }
+    at = end;
+  }
+  return {out.begin(), out.end()};
+}
+
+float similarity(std::string_view a, std::string_view b) {
+  const std::vector<std::string> left = trigrams_of(a), right = trigrams_of(b);
+  const auto shared =
+      static_cast<size_t>(std::ranges::count_if(left, [&](const auto& one) { return std::ranges::binary_search(right, one); }));
+  return shared == 0 ? 0 : static_cast<float>(shared) / static_cast<float>(left.size() + right.size() - shared);
+}
+
+std::vector<std::string> shown_trigrams(std::string_view text) {
+  std::set<ThreeBytes> kept;
+  for (const std::string& trigram : trigrams_of(text)) kept.insert(kept_bytes(trigram));
+  std::vector<std::string> out;
+  for (const ThreeBytes& bytes : kept) {
+    const auto byte = [&](size_t i) { return static_cast<uint8_t>(bytes.at(i)); };
+    const auto is_plain = [&](size_t i) { return byte(i) == ' ' || is_ascii_alnum(byte(i)); };
+    if (is_plain(0) && is_plain(1) && is_plain(2)) out.emplace_back(bytes.begin(), bytes.end());
+    else out.push_back(fmt::format("0x{:02x}{:02x}{:02x}", byte(0), byte(1), byte(2)));
+  }
+  return out;
+}
+
+}  // namespace ddb::sql::tsearch
