@@ -44,7 +44,17 @@ size_t Translator::container_operator(size_t i) {
   }
   if (symbol(i, "||")) joined_ = {i, start};
   if (start > 0 && symbol(start - 1, "->>")) return 0;
-  const auto is_json = [&](size_t operand) { return operand_type(operand).starts_with("json"); };
+  const auto is_json = [&](size_t operand) {
+    if (!operand_type(operand).starts_with("json")) return false;
+    // (data->>'a') and coalesce(data->>'a', '') begin with a column of JSON, and are texts.
+    const size_t open = is(operand, "COALESCE") ? operand + 1 : operand;
+    if (!symbol(open, "(") || operand_end(operand) != match(open) + 1) return true;
+    size_t first = open;
+    while (symbol(first + 1, "(") && symbol(match(first + 1) + 1, ",")) ++first;
+    for (size_t at = first + 1; at < match(first) && !symbol(at, ","); at = next_outside(at))
+      if (symbol(at, "->>") || (this->at(at) == "#" && symbol(at + 1, ">>"))) return false;
+    return true;
+  };
   const auto is_array = [&](size_t operand) { return operand_type(operand).starts_with('_'); };
   const bool json = is_json(start) || (!symbol(i, "-") && is_json(right));
   const bool array = !json && !symbol(i, "-") && (is_array(start) || is_array(right));
