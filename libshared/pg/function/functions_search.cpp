@@ -44,6 +44,13 @@ void with_default_config(const Call& call) {
   if (const auto config = default_config(call); is_good(call, config)) give_as_text(call, make(*config, call.text(0), more...));
 }
 
+/// The left side of @@ where its type is not known, as in a temporary table: a tsvector if it is written exactly as one, else a document.
+void searched_value(const Call& call) {
+  const std::string text = call.text(0);
+  const auto vector = ts::Vector::parse(text);
+  vector && vector->text() == text ? call.give(text) : with_default_config<ts::Vector::of_document>(call);
+}
+
 /// {0.1,0.2,0.4,1.0}, where a negative one leaves the default.
 Result<ts::Ranking> ranking_with(std::string_view weights) {
   ts::Ranking out;
@@ -120,6 +127,7 @@ void show_trigrams(const Call& call) {
 constexpr std::array search_table{
     Function{"get_current_ts_config", 0, entry<current_config>},
     Function{"pg_config_number", 1, strict<config_number>},
+    Function{"pg_searched", 1, strict<searched_value>},
     Function{"to_tsvector", 1, strict<with_default_config<ts::Vector::of_document>>},
     Function{"to_tsquery", 1, strict<with_default_config<ts::Query::of_operators>>},
     Function{"plainto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::both>>},

@@ -14,23 +14,22 @@ uint32_t Translator::search_type(size_t i) const {
   return type == oid::tsvector || type == oid::tsquery ? type : oid::unknown;
 }
 
-/// a || b and a @@ b.
+/// a @@ b, a || b and a && b.
 size_t Translator::search_operator(size_t i) {
-  const bool matches = at(i) == "@" && at(i + 1) == "@";
-  if (typed_ || i == 0 || (!matches && !symbol(i, "||")) || !ends_operand(i - 1)) return 0;
-  const size_t right = matches ? i + 2 : i + 1, end = operand_end(right);
-  size_t start = operand_start(i - 1);
-  const bool chained = searched_.end == i;
-  if (chained) start = searched_.start;
+  const auto is_doubled = [&](std::string_view sign) { return at(i) == sign && at(i + 1) == sign; };
+  const bool matches = is_doubled("@"), joins = symbol(i, "||");
+  if (typed_ || i == 0 || (!matches && !joins && !is_doubled("&")) || !ends_operand(i - 1)) return 0;
+  const size_t right = joins ? i + 1 : i + 2, end = operand_end(right);
+  size_t start = searched_.end == i ? searched_.start : operand_start(i - 1);
   const uint32_t a = search_type(start), b = search_type(right);
-  const bool joins_texts = !matches && (operand_type(start) == "text" || operand_type(right) == "text");
-  if ((a == oid::unknown && b == oid::unknown) || joins_texts) return 0;
-  const bool vector_first = a == oid::tsvector || (a == oid::unknown && b == (matches ? oid::tsquery : oid::tsvector));
-  if (matches && a == oid::unknown && (is_text(type_of_cast(operand_type(start))) || token(start).kind == sql::TokenKind::string))
-    surround(start, i, "to_tsvector(", ")");
-  const char* const function = matches        ? vector_first ? "ts_match_vq(" : "ts_match_qv("
-                               : vector_first ? "tsvector_concat("
-                                              : "tsquery_or(";
+  if (a == oid::unknown && b == oid::unknown) return 0;
+  if (joins && (operand_type(start) == "text" || operand_type(right) == "text")) return 0;
+  const char* function = !joins ? "tsquery_and(" : a == oid::tsvector || b == oid::tsvector ? "tsvector_concat(" : "tsquery_or(";
+  if (matches) {
+    function = a == oid::tsquery || b == oid::tsvector ? "ts_match_qv(" : "ts_match_vq(";
+    while (start > 1 && (symbol(start - 1, "||") || symbol(start - 1, "->>") || symbol(start - 1, "->"))) start = operand_start(start - 2);
+    if (a == oid::unknown && b == oid::tsquery) surround(start, i, "pg_searched(", ")");
+  }
   replace(i, right, ",");
   surround(start, end, function, ")");
   searched_ = {start, end};

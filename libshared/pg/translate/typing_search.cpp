@@ -76,6 +76,7 @@ void Typing::refuse_at(size_t token, const SqlError& error) {
 void Typing::search_operand(Part& part, uint32_t type) {
   note(part, type);
   check_literal(part, type);
+  if (type == oid::regconfig || type == oid::tsquery) as_stored(part, type);  // in the form that an index expects
   if (part.form == Form::text && is_integer(type)) call(part, "pg_int4");
   settle(part);
 }
@@ -96,7 +97,7 @@ std::string_view Typing::search_match(Part& left, Part& right) {
     return {};
   search_operand(left, document ? oid::text : oid::tsvector);
   search_operand(right, words ? oid::text : oid::tsquery);
-  if (document) call(left, "to_tsvector");
+  if (left.kind.type != oid::tsvector) call(left, document ? "to_tsvector" : "pg_searched");
   if (words) call(right, "plainto_tsquery");
   return "ts_match_vq";
 }
