@@ -28,7 +28,7 @@ endif
 UNIT ?= 12
 # A tenth more transactions than with the allocator of glibc. Sanitizers bring their own.
 ALLOCATOR := -ljemalloc
-LIBS := $(ALLOCATOR) -lsqlite3 -llmdb -lmd -lboost_context -lfmt -lisal -ledit -labsl_time -labsl_time_zone -labsl_strings -labsl_throw_delegate -labsl_raw_logging_internal -lssl -lcrypto -lpthread -Wl,--as-needed -licui18n -licuuc
+LIBS := $(ALLOCATOR) -lsqlite3 -llmdb -lmd -lboost_context -lfmt -lisal -ledit -labsl_time -labsl_time_zone -labsl_strings -labsl_throw_delegate -labsl_raw_logging_internal -lssl -lcrypto -lpthread -Wl,--as-needed -licui18n -licuuc -lstemmer
 
 ifeq ($(V),0)
 Q := @
@@ -37,7 +37,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/row sql/text sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell backup sqlite pg/wire pg/type pg/translate pg/catalog pg/function pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell backup sqlite pg/wire pg/type pg/translate pg/catalog pg/function pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base

@@ -57,6 +57,7 @@ Typing::Part Typing::prefix(const Scope& scope) {
     decides(part);
     return {.first = first, .last = part.last, .kind = {.type = oid::boolean, .nullable = part.kind.nullable}, .level = nots};
   }
+  if (t_.at(at_) == "!" && t_.at(at_ + 1) == "!") return negated_query(scope);
   if (symbol("|") || symbol("||") || t_.at(at_) == "@") return function_sign(scope);
   if (!symbol("-") && !symbol("+") && !symbol("~")) return postfix(primary(scope), scope);
   const bool minus = symbol("-");
@@ -401,7 +402,7 @@ Typing::Part Typing::elements(size_t first, const Scope& scope) {
                                       : common_type(element, one.kind.type);
     if (!accept_symbol(",")) break;
   }
-  for (Part& one : ones) as_moment(one, element);
+  for (Part& one : ones) is_search(element) ? as_stored(one, element) : as_moment(one, element);
   expect(at_ == close);
   at_ = close + 1;
   const uint32_t type = type_of(element).category == 'A' ? element : array_type_of(element).oid;  // of arrays it has their type
@@ -430,6 +431,8 @@ Typing::Part Typing::name_or_call(const Scope& scope) {
   }
   const bool star = names.size() == 1 && symbol(".") && t_.symbol(at_ + 1, "*");
   if (const Source* row = names.size() == 1 ? row_source(scope, names.front()) : nullptr; row != nullptr) {
+    // The name of a full-text table is also that of the hidden column by which it is searched.
+    if (const sql::Table* table = schema_.find_table(names.front()); table != nullptr && table->text && (word("MATCH") || symbol("="))) return out;
     if (star) at_ += 2;
     if (row->scalar && !star) {  // of a function that returns one value
       change(first, at_, sql::quote_name(row->name) + "." + sql::quote_name(row->columns.front().name));
