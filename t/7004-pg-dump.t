@@ -29,6 +29,11 @@ INSERT INTO kind (name, rate) VALUES ('lamp', 2.50), ('chair', NULL);
 INSERT INTO item (kind, "Odd name", made, size, tags, data, raw, is_on) VALUES
 	(1, E'a\tb', '2020-01-02 03:04:05+00', 7, '{x,"y z"}', '{"a": [1, null]}', '\x00ff', false), (2, E'line\nbreak \\ ', NULL, 20, NULL, NULL, NULL, NULL);
 SELECT nextval('ticket'), nextval('ticket');
+CREATE TABLE note (body text, words tsvector GENERATED ALWAYS AS (setweight(to_tsvector('english', body), 'A') || to_tsvector('simple', body)) STORED,
+	asked tsquery DEFAULT 'a&b', config regconfig);
+CREATE INDEX note_words ON note USING gin (words);
+CREATE INDEX note_body ON note USING gin (body gin_trgm_ops);
+INSERT INTO note (body, config) VALUES ('It''s raining cats', 'simple');
 CREATE SCHEMA shop;
 CREATE TABLE shop.sale (id serial PRIMARY KEY, item bigint REFERENCES item (id), feels mood);
 CREATE VIEW shop.sold AS SELECT s.id, i.size FROM shop.sale s JOIN item i ON i.id = s.item;
@@ -55,6 +60,13 @@ chair|1|
 lamp|1|2.50
 20
 2"
+'
+
+test_expect_success 'text search goes on in the copy, by its index' '
+	grep "note_words ON public.note USING gin (words);" first.sql && grep "^CREATE EXTENSION IF NOT EXISTS pg_trgm" first.sql &&
+	search="SELECT body FROM note WHERE words @@ to_tsquery(\$\$rains <-> cat:A\$\$)" &&
+	sql --dbname=copy -At --command="$search" | grep "raining cats" &&
+	sql --dbname=copy -At --command="EXPLAIN $search" | grep note_words
 '
 
 test_expect_success 'also by parts: the schema, the rows as INSERTs, one table, a custom archive' '

@@ -469,9 +469,17 @@ Rows pg_am(const Environment&, const Schema&, sqlite3*) {
           {number(3580), text("brin"), text("brinhandler"), text("i")}};
 }
 
-/// What every database of PostgreSQL's has, and its dumps ask for.
-Rows pg_extension(const Environment&, const Schema&, sqlite3*) {
-  return {{number(13'563), text("plpgsql"), number(owner), number(11), boolean(false), text("1.0"), null(), null()}};
+/// What every database of PostgreSQL's has, and its dumps ask for; and pg_trgm, if a dump has to create it for an index.
+Rows pg_extension(const Environment&, const Schema& schema, sqlite3*) {
+  constexpr int64_t first_dumped = 16'384;
+  Rows rows{{number(13'563), text("plpgsql"), number(owner), number(11), boolean(false), text("1.0"), null(), null()}};
+  const auto has_trigrams = [](const auto& entry) {
+    return std::ranges::any_of(entry.second.indexes, [](const sql::Index& index) { return index.sql.contains("_trgm_ops"); });
+  };
+  if (std::ranges::any_of(schema.tables, has_trigrams))
+    rows.push_back(
+        {number(first_dumped), text("pg_trgm"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
+  return rows;
 }
 
 Rows pg_database(const Environment& environment, const Schema&, sqlite3*) {

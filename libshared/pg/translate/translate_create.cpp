@@ -427,6 +427,9 @@ SqlResult<void> Translator::create_index() {
     }
     if (symbol(i, "(") && match(i) != last()) {
       index_columns(i, words);
+      // With this class it is a token index (sql/catalog/token_conditions.hpp).
+      if ((words.method == "gin" || words.method == "gist") && search_type(i + 1) == oid::tsvector)
+        words.columns.front().operator_class = "tsvector_ops";
       const size_t close = match(i);
       const size_t behind = behind_included(close + 1, words.included);
       const sql::Table* const table = schema_ == nullptr ? nullptr : schema_->find_table(table_of_index(i));
@@ -480,7 +483,9 @@ void Translator::index_columns(size_t open, sql::IndexWords& words) {
     if (symbol(i, ",")) words.columns.emplace_back();
     if (is_name(i) && i > open + 1 && !symbol(i - 1, ",") && sql::to_lower(at(i)).ends_with("_ops")) {
       words.columns.back().operator_class = sql::to_lower(sql::unquote(at(i)));
-      remove(symbol(i - 1, ".") ? i - 2 : i, i + 1);
+      const size_t end = symbol(i + 1, "(") ? std::min(match(i + 1) + 1, match(open)) : i + 1;  // (siglen = 32)
+      remove(symbol(i - 1, ".") ? i - 2 : i, end);
+      i = end - 1;
     }
     if (is(i, "NULLS") && (is(i + 1, "FIRST") || is(i + 1, "LAST"))) {
       words.columns.back().nulls_otherwise = is(i - 1, "DESC") != is(i + 1, "FIRST");

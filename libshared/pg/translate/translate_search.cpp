@@ -27,7 +27,8 @@ size_t Translator::search_operator(size_t i) {
   const char* function = !joins ? "tsquery_and(" : a == oid::tsvector || b == oid::tsvector ? "tsvector_concat(" : "tsquery_or(";
   if (matches) {
     function = a == oid::tsquery || b == oid::tsvector ? "ts_match_qv(" : "ts_match_vq(";
-    while (start > 1 && (symbol(start - 1, "||") || symbol(start - 1, "->>") || symbol(start - 1, "->"))) start = operand_start(start - 2);
+    while (start > 1 && (symbol(start - 1, "||") || symbol(start - 1, "->>") || symbol(start - 1, "->")))
+      start = operand_start(start - 2);
     if (a == oid::unknown && b == oid::tsquery) surround(start, i, "pg_searched(", ")");
   }
   replace(i, right, ",");

@@ -82,8 +82,9 @@ void Typing::as_text(Part& part, bool word_of_truth) {
 /// A text that stands for a value of the type, in the form that values have.
 void Typing::as_stored(const Part& part, uint32_t type) {
   const bool varies = type == oid::uuid || type == oid::date || type == oid::time || is_search(type) || has_forms(type);
-  const auto value = varies && part.form == Form::text ? take_value(sql::unquote(t_.at(part.first)), type, Format::text)
-                                                       : SqlResult<codec::Value>{};
+  const auto value = varies && part.form == Form::text
+                         ? take_value(pg::literal(t_.text_, t_.tokens_[part.first]), type, Format::text)
+                         : SqlResult<codec::Value>{};
   if (const auto* const text = value ? std::get_if<std::string>(&*value) : nullptr)
     change(part.first, part.last, sql::quote_text(*text));
 }
@@ -158,7 +159,7 @@ void Typing::adopt(Part& part, const Part& other) {
   if (part.form != Form::text || type == oid::unknown || is_text(type)) return;
   if (is_enumeration(type)) return label(part, type);
   if (is_time(type)) return call(part, "pg_" + std::string{type_of(type).name});
-  const auto value = take_value(sql::unquote(t_.at(part.first)), type, Format::text);
+  const auto value = take_value(pg::literal(t_.text_, t_.tokens_[part.first]), type, Format::text);
   if (!value) return;
   if (const auto* const bytes = std::get_if<codec::Blob>(&*value))
     return change(part.first, part.last, "x'" + to_hex(bytes->bytes) + "'");

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/catalog/index_expressions.hpp"
+#include "sql/catalog/indexed_text.hpp"
 #include "sql/parse/hidden_names.hpp"
 
 namespace ddb::sql {
@@ -17,6 +18,8 @@ struct FoundCondition {
   TokenCondition kind;
   TokenSpan whole;
   TokenSpan pattern;
+  std::string qualifier = {};  // of the value's columns
+  bool raised = false;         // the value is put in upper case first
 };
 
 bool is_one_of(const ParsedStatement& s, size_t token, std::initializer_list<std::string_view> words) {
@@ -52,14 +55,51 @@ std::optional<FoundCondition> operator_condition(const ParsedStatement& s, Token
   return FoundCondition{s.is(value.last, "LIKE") ? TokenCondition::like : TokenCondition::glob, {value.first, end}, pattern};
 }
 
-std::optional<FoundCondition> call_condition(const ParsedStatement& s, TokenSpan value) {
-  const size_t name = value.first - 2;
-  if (!s.symbol(name + 1, "(") || !s.symbol(value.last, ",") || !is_one_of(s, name, {"pg_ts_match", "pg_like", "pg_ilike"}))
-    return std::nullopt;
+/// What a token index is on.
+struct IndexedValue {
+  const Table& table;
+  const ParsedStatement& expression;
+  std::optional<IndexedText> text;
+};
+
+/// nullopt: the index does not have the tokens of this value.
+std::optional<IndexedText> as_indexed(const ParsedStatement& s, TokenSpan value, const IndexedValue& indexed,
+                                      TokenCondition kind) {
+  auto text = indexed_text(s, value, indexed.table);
+  if (text && indexed.text) {
+    const bool case_counts = kind == TokenCondition::tsquery && (text->changes_case || indexed.text->changes_case);
+    return text->spelling == indexed.text->spelling && !case_counts ? text : std::nullopt;
+  }
+  const ExpressionMatch same = match_expression(s, value.first, indexed.expression, indexed.table);
+  return same.end == value.last ? std::optional{IndexedText{.spelling = {}, .qualifier = same.qualifier}} : std::nullopt;
+}
+
+std::optional<FoundCondition> call_condition(const ParsedStatement& s, size_t name, const IndexedValue& indexed) {
   const size_t end = skip_parentheses(s, name + 1, s.tokens.size());
-  const std::vector<TokenSpan> arguments = split_row(s, {value.first, end - 1});
+  if (end < name + 4) return std::nullopt;
+  std::vector<TokenSpan> arguments = split_row(s, {name + 2, end - 1});
   if (arguments.size() != 2 && (arguments.size() != 3 || s.cut(arguments[2]) != "'\\'")) return std::nullopt;
-  return FoundCondition{s.is(name, "pg_ts_match") ? TokenCondition::tsquery : TokenCondition::like, {name, end}, arguments[1]};
+  if (s.is(name, "ts_match_qv")) std::swap(arguments[0], arguments[1]);
+  const TokenCondition kind = is_one_of(s, name, {"pg_like", "pg_ilike"}) ? TokenCondition::like : TokenCondition::tsquery;
+  const auto value = as_indexed(s, arguments[0], indexed, kind);
+  if (!value) return std::nullopt;
+  return FoundCondition{kind, {name, end}, arguments[1], value->qualifier, value->raised};
+}
+
+std::optional<FoundCondition> condition_at(const ParsedStatement& s, size_t at, const IndexedValue& indexed) {
+  if (s.symbol(at + 1, "(") && is_one_of(s, at, {"ts_match_vq", "ts_match_qv", "pg_like", "pg_ilike"}))
+    return call_condition(s, at, indexed);
+  const ExpressionMatch value = match_expression(s, at, indexed.expression, indexed.table);
+  auto found = value.end == 0 ? std::nullopt : operator_condition(s, {at, value.end});
+  if (found) found->qualifier = value.qualifier;
+  return found;
+}
+
+/// For upper(E) LIKE Q. These capitals are also those of letters that the index does not fold to them: the dotless i, and U+1C80 to U+1C87.
+std::string without_shared_capitals(std::string pattern) {
+  for (const char* const capital : {"I", "В", "Д", "О", "С", "Т", "Ъ", "Ѣ"})
+    pattern = fmt::format("replace({}, '{}', '_')", pattern, capital);
+  return pattern;
 }
 
 /// It is computed twice.
@@ -87,10 +127,9 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
       const std::string text =
           table->column(part.column) != nullptr ? quote_name(table->column(part.column)->name) : part.expression;
       const ParsedStatement expression = parse_statement(text);
+      const IndexedValue indexed{*table, expression, indexed_text(expression, {0, expression.tokens.size()}, *table)};
       for (size_t i = first; i < s.tokens.size(); ++i) {
-        const ExpressionMatch value = match_expression(s, i, expression, *table);
-        auto found = value.end == 0 ? std::nullopt : call_condition(s, {i, value.end});
-        if (value.end != 0 && !found) found = operator_condition(s, {i, value.end});
+        const auto found = condition_at(s, i, indexed);
         if (!found || !is_repeatable(s, found->pattern) ||
             (found->kind == TokenCondition::tsquery) != (index.tokens == Tokens::lexemes))
           continue;
@@ -99,8 +138,9 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
             numbered.apply(s.tokens[found->pattern.first].offset, s.tokens[found->pattern.last - 1].end());
         edits.insert(s.tokens[found->whole.first].offset, "(");
         edits.insert(s.tokens[found->whole.last - 1].end(),
-                     fmt::format(" AND {}({}{}, '{}' || ({})))", quote_name(internal::narrow_function), value.qualifier,
-                                 quote_name(hidden_name(hidden.column)), static_cast<char>(found->kind), pattern));
+                     fmt::format(" AND {}({}{}, '{}' || ({})))", quote_name(internal::narrow_function), found->qualifier,
+                                 quote_name(hidden_name(hidden.column)), static_cast<char>(found->kind),
+                                 found->raised ? without_shared_capitals(pattern) : pattern));
       }
     }
   }

@@ -15,7 +15,7 @@ namespace ddb::sql {
 /// The letter before the pattern.
 enum class TokenCondition : char { like = 'L', glob = 'G', tsquery = 'T' };
 
-/// Finds E LIKE Q, E GLOB Q, pg_like(E, Q), pg_ilike(E, Q) and pg_ts_match(E, Q), where E is what an index is on. The statement's
+/// Finds E LIKE Q, E GLOB Q, pg_like(E, Q), pg_ilike(E, Q), ts_match_vq(E, Q) and ts_match_qv(Q, E), where E is what an index is on. The statement's
 /// parameters are numbered then. False: there is nothing to add.
 bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits);
 
