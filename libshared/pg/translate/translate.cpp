@@ -438,7 +438,7 @@ std::optional<std::string> Translator::stored_constant(size_t i, const TypeName&
   if (type.array || tokens_[i].kind != TokenKind::string || !(is_time(to) || to == oid::uuid || to == oid::regconfig)) return std::nullopt;
   const std::string written = literal(text_, tokens_[i]);
   const bool zoned = zoned_time_text(without_date(written), "").value_or("").find_first_of("+-") != std::string::npos;
-  const bool wanted = to == oid::timestamp || ((to == oid::date || to == oid::time || to == oid::timetz) && zoned);
+  const bool wanted = to == oid::timestamp || to == oid::regconfig || ((to == oid::date || to == oid::time || to == oid::timetz) && zoned);
   if (to == oid::timetz ? !zoned : !defines && !(typed_ && wanted)) return std::nullopt;
   const auto value = take_value(written, to, Format::text);
   Zone day_first;

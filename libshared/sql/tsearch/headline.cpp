@@ -30,7 +30,8 @@ Result<std::vector<Slot>> slots_of(const Config& config, std::string_view docume
   constexpr size_t slots_max = 2'000'000;
   std::multimap<std::string_view, uint16_t> exact;
   std::vector<uint16_t> prefixes;
-  for (uint16_t i = 0; i < query.nodes.size(); ++i) {
+  const auto count = static_cast<uint16_t>(query.nodes.size());
+  for (uint16_t i = 0; i < count; ++i) {
     if (query.nodes[i].prefix) prefixes.push_back(i);
     else if (query.nodes[i].op == Op::lexeme) exact.emplace(query.nodes[i].lexeme, i);
   }

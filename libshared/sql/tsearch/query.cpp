@@ -41,11 +41,11 @@ std::unexpected<Error> bad_distance() {
 std::string Query::text() const {
   const std::vector<size_t> first = first_nodes(nodes);
   // By lexeme: what stands before it, in reverse, and what behind it.
-  std::vector<std::string> before(nodes.size()), behind(nodes.size());
+  std::vector<std::string> openers(nodes.size()), closers(nodes.size());
   std::vector<size_t> last(nodes.size());  // by node: the last lexeme of its operand
   const auto enclose = [&](size_t operand) {
-    before[first[operand]] += " (";
-    behind[last[operand]] += " )";
+    openers[first[operand]] += " (";
+    closers[last[operand]] += " )";
   };
   for (size_t i = 0; i < nodes.size(); ++i) {
     const Op op = nodes[i].op;
@@ -53,17 +53,17 @@ std::string Query::text() const {
     if (op == Op::lexeme) continue;
     if (nodes[i - 1].op < op || (op == Op::phrase && nodes[i - 1].op == op)) enclose(i - 1);
     if (op == Op::negation) {
-      before[first[i]] += '!';
+      openers[first[i]] += '!';
       continue;
     }
     const size_t left = first[i - 1] - 1;
     if (nodes[left].op < op) enclose(left);
-    behind[last[left]] += operator_text(nodes[i]);
+    closers[last[left]] += operator_text(nodes[i]);
   }
   std::string out;
   for (size_t i = 0; i < nodes.size(); ++i)
     if (nodes[i].op == Op::lexeme)
-      out.append(before[i].rbegin(), before[i].rend()).append(lexeme_text(nodes[i])).append(behind[i]);
+      out.append(openers[i].rbegin(), openers[i].rend()).append(lexeme_text(nodes[i])).append(closers[i]);
   return out;
 }
 

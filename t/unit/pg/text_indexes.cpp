@@ -65,7 +65,7 @@ TEST_CASE("gin: conditions use the index on their expression, however it is spel
       {"doc_words", "'cat&dog'::tsquery @@ d.words AND id > 0 IS TRUE"},
       {"doc_words", "(words) @@ 'cat|fat'"},
       {"doc_words", "words @@ (websearch_to_tsquery('simple', 'cat') && !! to_tsquery('dog'))"},
-      {"doc_both", "to_tsvector('english', title || ' ' || coalesce(body, '')) @@ plainto_tsquery('stars')"},
+      {"doc_both", "to_tsvector('english'::regconfig, title || ' ' || coalesce(body, '')) @@ plainto_tsquery('stars')"},
       {"doc_both",
        "(to_tsvector('pg_catalog.english', (\"d\".\"title\")::text || (' ' || COALESCE(\"d\".\"body\", '')))) @@ 'rat'"},
       {"doc_title", "title LIKE '%unnin%'"},
