@@ -14,8 +14,14 @@ bool sorts_decimals(const Table& table) {
          std::ranges::any_of(table.indexes, [&](const Index& index) { return std::ranges::any_of(index.columns, decimal); });
 }
 
+bool calls_text_search(const std::string& sql) {
+  constexpr std::string_view calls[] = {"to_tsvector(", "setweight(", "tsvector_concat(", "ts_match_vq(", "ts_match_qv("};
+  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+}
+
 bool has_tokens(const Table& table) {
-  return std::ranges::any_of(table.indexes, [](const Index& index) { return index.tokens != Tokens::none; });
+  const auto searches = [](const Index& index) { return index.tokens != Tokens::none || calls_text_search(index.sql); };
+  return calls_text_search(table.sql) || std::ranges::any_of(table.indexes, searches);
 }
 
 }  // namespace

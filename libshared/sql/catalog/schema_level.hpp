@@ -26,7 +26,8 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///   2  there are roles: whoever does not know them would let everybody do everything
 ///   3  a UNIQUE waits for the commit: whoever does not know it would keep two rows of one key
 ///   4  a column or a key sorts by COLLATE decimal: whoever does not know it would look in the wrong places
-///   6  there is a token index: whoever does not know it would write one entry for a row, and none for its tokens
+///   6  there is a token index: whoever does not know it would write one entry for a row, and none for its tokens. Or a definition
+///      computes a tsvector: whoever lacks the functions could change no schema
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "codec/row.hpp"
+#include "sql/tsearch/vector.hpp"
 
 namespace ddb::sql {
 
@@ -116,18 +117,6 @@ void each_listed_token(BytesView list, const Tokenizer::Take& take) {
   }
 }
 
-std::string take_lexeme(std::string_view& text) {
-  std::string lexeme;
-  size_t at = 1;
-  for (; at < text.size(); ++at) {
-    const bool doubled = (text[at] == '\'' || text[at] == '\\') && at + 1 < text.size() && text[at + 1] == text[at];
-    if (text[at] == '\'' && !doubled) break;
-    lexeme += text[doubled ? ++at : at];
-  }
-  text.remove_prefix(std::min(at + 1, text.size()));
-  return lexeme;
-}
-
 Result<std::unique_ptr<Tokenizer>> trigram_tokenizer() { return Tokenizer::open(std::array{std::string{"trigram"}}); }
 
 TokenMaker::TokenMaker(const Table& table, const Index& index)
@@ -148,10 +137,9 @@ Result<std::unique_ptr<TokenMaker>> TokenMaker::open(const Table& table, const I
 Result<void> TokenMaker::cut(std::string_view text, const Tokenizer::Take& take) {
   if (kind_ == Tokens::fts5) return tokenizer_->cut(text, take);
   if (kind_ == Tokens::trigrams) return tokenizer_->cut(without_dotted_i(text), take);
-  for (size_t quote = text.find('\''); quote != text.npos; quote = text.find('\'')) {
-    text.remove_prefix(quote);
-    take(take_lexeme(text));
-  }
+  // SQLite's clients may have stored any text. A search that reads such a row reports it.
+  if (const auto vector = tsearch::Vector::parse(text))
+    for (const tsearch::Entry& entry : vector->entries()) take(entry.lexeme);
   return {};
 }
 

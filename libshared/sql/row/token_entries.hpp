@@ -71,7 +71,5 @@ class TokenMaker {
 
 /// The tokenizer of Tokens::trigrams.
 Result<std::unique_ptr<Tokenizer>> trigram_tokenizer();
-/// Cuts off the 'lexeme' that a tsvector or tsquery begins with, and undoes its doubled quotes and backslashes.
-std::string take_lexeme(std::string_view& text);
 
 }  // namespace ddb::sql

@@ -5,8 +5,9 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "sql/row/token_entries.hpp"
+#include "sql/tsearch/query.hpp"
 
 namespace ddb::sql {
 
@@ -61,70 +62,21 @@ Candidates candidates_of_pattern(std::string_view pattern, std::string_view wild
   return all;
 }
 
-class TsqueryReader {
- public:
-  explicit TsqueryReader(std::string_view text) : text_{text} {}
-
-  Candidates read() {
-    Candidates all = alternatives(0);
-    return wrong_ || peek() != '\0' ? std::nullopt : std::move(all);
-  }
-
- private:
-  static constexpr int depth_max = 64;
-
-  char peek() {
-    while (text_.starts_with(' ')) text_.remove_prefix(1);
-    return text_.empty() || wrong_ ? '\0' : text_.front();
-  }
-  bool accept(char c) { return peek() == c && (text_.remove_prefix(1), true); }
-
-  Candidates alternatives(int depth) {
-    Candidates any = conjunction(depth);
-    while (accept('|')) {
-      Candidates other = conjunction(depth);
-      any = any && other ? Candidates{TextQuery::join(TextQuery::Kind::any, *std::move(any), *std::move(other))} : std::nullopt;
-    }
-    return any;
-  }
-
-  /// A phrase has all of its operands, too.
-  Candidates conjunction(int depth) {
-    Candidates all = operand(depth);
-    while (peek() == '&' || peek() == '<') {
-      text_.remove_prefix(peek() == '&' ? 1 : std::min(text_.find('>'), text_.size() - 1) + 1);
-      all = both_candidates(std::move(all), operand(depth));
-    }
-    return all;
-  }
-
-  Candidates operand(int depth) {
-    bool negated = false;
-    while (accept('!')) negated = true;
-    Candidates found;
-    if (depth < depth_max && accept('(')) {
-      found = alternatives(depth + 1);
-      wrong_ = !accept(')');
-    } else if (peek() == '\'' && ++terms_ <= query_terms_max) {
-      found = lexeme();
-    } else {
-      wrong_ = true;
-    }
-    return negated ? std::nullopt : std::move(found);
-  }
-
-  TextQuery lexeme() {
-    QueryTerm term{.token = take_lexeme(text_)};
-    const std::string_view marks = text_.substr(0, text_.find_first_not_of(":*ABCD"));
-    term.prefix = marks.contains('*');
-    text_.remove_prefix(marks.size());
-    return TextQuery::of(std::move(term));
-  }
-
-  std::string_view text_;
-  size_t terms_ = 0;
-  bool wrong_ = false;
+/// A part of a tsquery, and the depth of its tree, through which a search recurses.
+struct TsqueryPart {
+  Candidates candidates;
+  size_t depth = 0;
 };
+
+/// A phrase has all of its operands, too.
+TsqueryPart joined_parts(tsearch::Op op, TsqueryPart a, TsqueryPart b) {
+  constexpr size_t depth_max = 64;
+  const auto kind = op == tsearch::Op::either ? TextQuery::Kind::any : TextQuery::Kind::all;
+  if (!a.candidates || !b.candidates) return op == tsearch::Op::either ? TsqueryPart{} : std::move(a.candidates ? a : b);
+  const size_t depth = std::max(a.depth + (a.candidates->kind == kind ? 0 : 1), b.depth + 1);
+  if (depth > depth_max) return {};
+  return {TextQuery::join(kind, *std::move(a.candidates), *std::move(b.candidates)), depth};
+}
 
 }  // namespace
 
@@ -136,6 +88,21 @@ std::optional<TextQuery> candidates_of_glob(std::string_view pattern, Tokenizer&
   return candidates_of_pattern(pattern, "*?[", trigrams);
 }
 
-std::optional<TextQuery> candidates_of_tsquery(std::string_view query) { return TsqueryReader{query}.read(); }
+std::optional<TextQuery> candidates_of_tsquery(std::string_view query) {
+  const auto parsed = tsearch::Query::parse(query);
+  if (!parsed || parsed->nodes.empty() || parsed->nodes.size() > query_terms_max) return std::nullopt;
+  std::vector<TsqueryPart> operands;
+  for (const tsearch::Node& node : parsed->nodes) {
+    if (node.op == tsearch::Op::lexeme) {
+      operands.push_back({TextQuery::of({node.lexeme, node.prefix})});
+      continue;
+    }
+    TsqueryPart last = std::exchange(operands.back(), {});
+    if (node.op == tsearch::Op::negation) continue;
+    operands.pop_back();
+    operands.back() = joined_parts(node.op, std::move(operands.back()), std::move(last));
+  }
+  return std::move(operands.back().candidates);
+}
 
 }  // namespace ddb::sql

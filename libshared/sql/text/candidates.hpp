@@ -14,7 +14,6 @@ namespace ddb::sql {
 std::optional<TextQuery> candidates_of_like(std::string_view pattern, Tokenizer& trigrams);
 std::optional<TextQuery> candidates_of_glob(std::string_view pattern, Tokenizer& trigrams);
 
-/// `query`: as PostgreSQL prints one.
 std::optional<TextQuery> candidates_of_tsquery(std::string_view query);
 
 }  // namespace ddb::sql

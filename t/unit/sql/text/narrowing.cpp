@@ -66,7 +66,7 @@ TEST_CASE("a trigram index spares the rows that lack a pattern's trigrams") {
 
 TEST_CASE("what a tsquery needs of a row") {
   const auto needs = [](std::string_view query) { return described(sql::candidates_of_tsquery(query)); };
-  CHECK(needs("'a' & ( 'b':*AB | 'it''s' ) <2> 'c\\\\d'") == "all(a any(b* it's) c\\d)");
+  CHECK(needs("'a' & ( 'b':*AB | 'it''s' ) <2> 'c\\\\d'") == "all(a all(any(b* it's) c\\d))");
   CHECK(needs("'a' & !( 'b' | 'c' )") == "a");
   CHECK(needs("'a' | !'b'") == "anything");
   CHECK(needs("'a' | 'b' & 'c'") == "any(a all(b c))");
