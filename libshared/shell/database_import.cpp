@@ -89,9 +89,9 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
   if (!rows) return std::unexpected(rows.error());
   const bool same = there != nullptr && there->sql == table.from.sql;
   const bool as_many = same && *rows == table.from.rows;
-  const bool of_others =
-      as_many && there->text && there->text->content == sql::Content::external;  // whose table is compared itself
-  const auto equal = as_many && !of_others ? has_same_rows(session, file_, *there) : Result<bool>{as_many};
+  // A full-text table without documents has no rows to compare, only their number.
+  const bool only_index = as_many && there->text && there->text->content != sql::Content::own;
+  const auto equal = as_many && !only_index ? has_same_rows(session, file_, *there) : Result<bool>{as_many};
   if (!equal) return std::unexpected(equal.error());
   if (*equal || (options_.existing == Existing::skip && !(same && *rows == 0))) {
     table.there = table.done = true;

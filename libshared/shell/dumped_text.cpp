@@ -145,10 +145,10 @@ std::optional<DumpedText::Gathered> DumpedText::due_before(std::string_view stat
   if (tables_.empty()) return std::nullopt;
   const sql::StatementKind kind = head_of(statement).head.kind;
   // Between the parts and their row a dump only makes other tables, and fills them.
-  const bool goes_on =
+  const bool is_between =
       kind == sql::StatementKind::create || kind == sql::StatementKind::insert || kind == sql::StatementKind::pragma;
   const auto due = std::ranges::find_if(
-      tables_, [&](const auto& one) { return !goes_on || (!one.second.create.empty() && one.second.lacks().empty()); });
+      tables_, [&](const auto& one) { return !is_between || (!one.second.create.empty() && one.second.lacks().empty()); });
   return due == tables_.end() ? std::nullopt : std::optional{std::move(tables_.extract(due).mapped())};
 }
 

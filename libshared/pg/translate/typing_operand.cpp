@@ -432,9 +432,10 @@ Typing::Part Typing::name_or_call(const Scope& scope) {
   const bool star = names.size() == 1 && symbol(".") && t_.symbol(at_ + 1, "*");
   if (const Source* row = names.size() == 1 ? row_source(scope, names.front()) : nullptr; row != nullptr) {
     // The name of a full-text table is also that of the hidden column by which it is searched.
-    if (const sql::Table* table = schema_.find_table(names.front());
-        table != nullptr && table->text && (word("MATCH") || symbol("=")))
-      return out;
+    const bool is_argument = first >= 2 && t_.symbol(first - 1, "(") &&
+                             (word(first - 2, "highlight") || word(first - 2, "snippet") || word(first - 2, "bm25"));
+    const sql::Table* const table = is_argument || word("MATCH") || symbol("=") ? schema_.find_table(names.front()) : nullptr;
+    if (table != nullptr && table->text) return out;
     if (star) at_ += 2;
     if (row->scalar && !star) {  // of a function that returns one value
       change(first, at_, sql::quote_name(row->name) + "." + sql::quote_name(row->columns.front().name));

@@ -53,8 +53,9 @@ Result<void> ReadCursor::narrow(sqlite3_value* condition) {
   if (!query || !*query) return query ? Result<void>{} : std::unexpected(query.error());
   context_.one_query = false;
   auto keys = matches_within({reader(), index_prefix(table(), index)}, **query, row_prefix(table()), pieces_);
-  if (keys) pieces_ = *std::move(keys);
-  return keys || keys.error().code == Code::too_long ? Result<void>{} : std::unexpected(keys.error());
+  if (!keys) return keys.error().code == Code::too_long ? Result<void>{} : std::unexpected(keys.error());
+  pieces_ = *std::move(keys);
+  return {};
 }
 
 }  // namespace ddb::sql

@@ -142,7 +142,8 @@ class Matcher::Node {
       row_ = children_.front()->row_;
       bool excluded = false;
       for (size_t i = 1; i < children_.size() && !excluded; ++i) {
-        if (!(found = children_[i]->seek(row_))) return found;
+        found = children_[i]->seek(row_);
+        if (!found) return found;
         excluded = *found && children_[i]->row_ == row_;
       }
       if (!excluded) return true;

@@ -18,7 +18,8 @@ constexpr uint32_t entries_worth_a_request = 64;
 }  // namespace
 
 Result<void> SearchMemory::take(size_t bytes) {
-  if ((bytes_ += bytes) <= bytes_max) return {};
+  bytes_ += bytes;
+  if (bytes_ <= bytes_max) return {};
   return fail(Code::too_long, fmt::format("a search takes more than {} MB of memory", bytes_max >> 20),
               "use a longer prefix, or words that fewer rows have");
 }

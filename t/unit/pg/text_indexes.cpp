@@ -1,4 +1,5 @@
 // GIN indexes: they are used, and the answers are those of a table without them.
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long statements take several lines
 #include <doctest/doctest.h>
 
 #include "unit/pg/searches.hpp"
@@ -152,3 +153,4 @@ TEST_CASE("gin: a parameter uses the index, and the catalogs show what was decla
         "CREATE INDEX doc_title ON public.doc USING gin (title gin_trgm_ops)");
   CHECK(rows(talk, "SELECT extname FROM pg_extension ORDER BY 1") == "pg_trgm plpgsql");
 }
+// NOLINTEND(bugprone-suspicious-missing-comma)

@@ -1,4 +1,5 @@
 // Full-text tables beside stock FTS5: the same statements, the same answers.
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long statements take several lines
 #include <fmt/format.h>
 
 #include "sql/text/totals.hpp"
@@ -202,7 +203,7 @@ TEST_CASE("LIKE and GLOB on trigrams read the index") {
 TEST_CASE("FT1, FT3: open transactions insert the same words, and all commit") {
   TextTwin twin;
   twin.same("CREATE VIRTUAL TABLE t USING fts5(a); INSERT INTO t(rowid, a) VALUES (1, 'rare word')");
-  const auto other_gateway = gateway(twin.database);
+  const auto other_gateway = test::gateway(twin.database);
   const auto other = *sql::Session::open(twin.database.kv, *other_gateway, {});
   for (int rowid = 2; rowid < 8; rowid += 2) {
     const std::string first = fmt::format("INSERT INTO t(rowid, a) VALUES ({}, 'the same word')", rowid);
@@ -211,7 +212,8 @@ TEST_CASE("FT1, FT3: open transactions insert the same words, and all commit") {
     const uint64_t commits = twin.database.kv.counters().commits;
     CHECK(twin.ours("COMMIT") + run(*other, "COMMIT") == "");
     CHECK(twin.database.kv.counters().commits == commits + 2);
-    twin.stock.script(first + ";" + second);
+    twin.stock.run(first);
+    twin.stock.run(second);
   }
   twin.same("SELECT rowid, printf('%.9g', rank) FROM t('rare')");
 }
@@ -284,3 +286,4 @@ TEST_CASE("integrity_check finds an entry or totals that are wrong") {
     CHECK(twin.ours("INSERT INTO t(t) VALUES('rebuild'); PRAGMA integrity_check") == "ok\n");
   }
 }
+// NOLINTEND(bugprone-suspicious-missing-comma)
