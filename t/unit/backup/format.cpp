@@ -39,7 +39,7 @@ struct Contents {
 
 Result<Contents> contents_of(BytesView bytes) {
   SegmentReader reader{[&](size_t count) -> Result<Bytes> {
-                         const Bytes some{bytes.substr(0, count)};
+                         Bytes some{bytes.substr(0, count)};
                          bytes.remove_prefix(some.size());
                          return some;
                        },
