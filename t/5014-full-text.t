@@ -49,6 +49,13 @@ test_expect_success 'a dump loads: as it is, in batches, and of a vacuumed file,
 	test "$(ddb-route --data vacuumed --no-header -c "SELECT count(*) FROM sqlite_schema")" = 6
 '
 
+test_expect_success "so does a dump by Python, which has the rows twice" '
+	cp app.db python.db && sqlite3 python.db "DROP TABLE parts" &&
+	/usr/bin/python3 -c "import sqlite3; print(*sqlite3.connect(\"python.db\").iterdump(), sep=chr(10))" >python.sql &&
+	ddb-route --data python python.sql && grep -v parts ask.sql >some.sql && sqlite3 -bail python.db <some.sql >wanted &&
+	ddb-route --data python --list --no-header some.sql >actual && test_cmp wanted actual
+'
+
 test_expect_success 'so does what .schema prints; --skip-virtual leaves them out' '
 	sqlite3 app.db .schema | ddb-route --data schema && test "$(ddb-route --data schema --no-header -c "SELECT count(*) FROM sqlite_schema")" = 6 &&
 	ddb-route --data skipped --skip-virtual dump.sql 2>err && grep "bare is left out" err

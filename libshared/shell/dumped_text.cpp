@@ -94,7 +94,9 @@ const DumpedText::Gathered* DumpedText::owner_of(const std::string& part) const 
 }
 
 bool DumpedText::fills_part(std::string_view statement) const {
-  return !tables_.empty() && owner_of(head_of(statement).head.dml.table) != nullptr;
+  if (tables_.empty()) return false;
+  const std::string table = head_of(statement).head.dml.table;
+  return owner_of(table) != nullptr || tables_.contains(sql::to_lower(table));
 }
 
 Result<DumpedText::Gathered*> DumpedText::gathered(const std::string& name) {
@@ -114,6 +116,8 @@ Result<bool> DumpedText::take(std::string_view statement, sql::Session& session)
     const auto done = owner->spool->run(statement);
     return done ? Result<bool>{true} : std::unexpected(done.error());
   }
+  // Python's iterdump() has the rows of the table itself, too, before its parts and without their rowids.
+  if (const auto own = tables_.find(sql::to_lower(table)); own != tables_.end() && !own->second.lacks().empty()) return true;
   if (!sql::same_name(table, "sqlite_schema") && !sql::same_name(table, "sqlite_master")) return false;
   std::string create = written_definition(statement);
   const auto text = loadable_text(create);
