@@ -70,7 +70,10 @@ void Machine::apply(LogIndex index, Term, BytesView command, std::optional<uint6
   std::ranges::move(writes.ops, std::back_inserter(out.ops));
 
   if (!host_.leads()) return;
-  if (!outcome.events.empty()) watches_.changed(record_.revision, outcome.events);
+  if (!outcome.events.empty()) {
+    watches_.changed(record_.revision, outcome.events);
+    history_.weigh(record_.revision, outcome.events);
+  }
   if (cookie) settled(*cookie, outcome.reply);
 }
 

@@ -114,8 +114,10 @@ void Machine::end_leases() {
 void Machine::compact() {
   const uint64_t revision = record_.revision.value;
   history_.note(record_.revision, host_.now());
-  if (compaction_ != 0 || revision <= options_.history_revisions) return;
-  uint64_t target = std::min(history_.old(host_.now()).value, revision - options_.history_revisions);
+  if (compaction_ != 0) return;
+  uint64_t target = history_.outweighed().value;
+  if (revision > options_.history_revisions)
+    target = std::max(target, std::min(history_.old(host_.now()).value, revision - options_.history_revisions));
   if (revision > options_.history_revisions_max) target = std::max(target, revision - options_.history_revisions_max);
   if (target <= record_.compacted.value) return;
   target = std::min(target, record_.compacted.value + compaction_revisions_max);

@@ -32,7 +32,7 @@ Result<void> check_name(StoreId store, Incarnation incarnation, const std::strin
 }  // namespace
 
 Machine::Machine(replica::MachineHost& host, const Options& options)
-    : host_{host}, options_{options}, clock_{options.clock}, history_{options.history_age} {}
+    : host_{host}, options_{options}, clock_{options.clock}, history_{options.history_age, options.history_bytes_max} {}
 
 void Machine::loaded() {
   auto record = get_row<Record>(host_.state(), env::Table::range, record_key);

@@ -31,10 +31,11 @@ namespace ddb::oracle {
 struct Options {
   ClockOptions clock{};
   // History, for watches to resume from: the last `history_revisions` are kept, and what is younger than
-  // `history_age`, but never more than `history_revisions_max`.
+  // `history_age`, but never more than `history_revisions_max`, or much more than `history_bytes_max`.
   uint64_t history_revisions = 10'000;
   Duration history_age = std::chrono::minutes{10};
   uint64_t history_revisions_max = 200'000;
+  uint64_t history_bytes_max = 64 << 20;
   size_t waiting_max = 65'536;  // requests that wait for a quorum or for the mark; more get try_again
   size_t pending_max = 65'536;  // requests on their way through the log; more get try_again
   size_t watches_max = 65'536;

@@ -65,6 +65,12 @@ void History::note(Revision revision, Instant now) {
   if (notes_.empty() || now - notes_.back().first >= age_ / 16) notes_.emplace_back(now, revision);
 }
 
+void History::weigh(Revision revision, const std::vector<env::MetaEvent>& events) {
+  for (const env::MetaEvent& event : events) bytes_ += event.entry.key.size() + event.entry.value.size();
+  if (weights_.empty() || bytes_ - weights_.back().first >= bytes_max_ / 16) weights_.emplace_back(bytes_, revision);
+  for (; bytes_ - weights_.front().first > bytes_max_; weights_.pop_front()) outweighed_ = weights_.front().second;
+}
+
 Revision History::old(Instant now) {
   while (!notes_.empty() && now - notes_.front().first >= age_) {
     old_ = notes_.front().second;

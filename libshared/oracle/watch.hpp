@@ -47,20 +47,27 @@ class Watches {
   std::map<Key, Watch> watches_;
 };
 
-/// When revisions came to be, roughly, for compaction by age. The leader's memory: a new one starts afresh,
+/// When revisions came to be, roughly, and how large they are, for compaction. The leader's memory: a new one starts afresh,
 /// and so keeps history longer rather than shorter.
 class History {
  public:
-  explicit History(Duration age) : age_{age} {}
+  History(Duration age, uint64_t bytes_max) : age_{age}, bytes_max_{bytes_max} {}
   void note(Revision revision, Instant now);
+  void weigh(Revision revision, const std::vector<env::MetaEvent>& events);
+  /// The newest revision known to have more than `bytes_max` of keys and values after it; zero: none.
+  Revision outweighed() const { return outweighed_; }
   /// The newest revision known to be older than `age`; zero: none.
   Revision old(Instant now);
-  void clear() { notes_.clear(), old_ = {}; }
+  void clear() { notes_.clear(), weights_.clear(), old_ = outweighed_ = {}; }
 
  private:
   const Duration age_;
   std::deque<std::pair<Instant, Revision>> notes_;  // about age / 16 apart
   Revision old_;
+  const uint64_t bytes_max_;
+  uint64_t bytes_ = 0;                                 // of all that was weighed
+  std::deque<std::pair<uint64_t, Revision>> weights_;  // bytes_ at these revisions, about bytes_max / 16 apart
+  Revision outweighed_;
 };
 
 }  // namespace ddb::oracle

@@ -163,6 +163,13 @@ TEST_CASE("however fast revisions come, history is bounded") {
   CHECK(group.host().rows[env::Table::txn].size() == 50);
 }
 
+TEST_CASE("however large revisions are, history is bounded") {
+  FakeGroup group{{.history_bytes_max = 16'000}};
+  for (int i = 0; i < 300; ++i) group.put("a", Bytes(999, 'v'));
+  for (int i = 0; i < 3; ++i) group.run(100ms);
+  CHECK(group.host().rows[env::Table::txn].size() == 17);
+}
+
 TEST_CASE("a watch that hears nothing is told of the progress before its place is compacted") {
   FakeGroup group{{.history_revisions = 10, .history_age = 60s}};
   Watcher quiesced{group, "quiet", ""};
