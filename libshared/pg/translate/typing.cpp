@@ -524,12 +524,14 @@ bool Typing::continues(const Scope& scope, Part& left, int level) {
         is_json(*part) ? call(*part, part->kind.type == oid::jsonb ? "pg_jsonb" : "pg_json") : void();
       left.kind.type = right.kind.type = oid::text;
     }
-    if (left.kind.type == oid::bytea || right.kind.type == oid::bytea) {
+    const bool documents = left.kind.type == oid::jsonb && right.kind.type == oid::jsonb;
+    if (documents || left.kind.type == oid::bytea || right.kind.type == oid::bytea) {
       Part all = left;
       all.last = right.last;
       change(at, at + tokens, ",");
-      wrap(all, "pg_bytes(", ")");
-      left = {.first = left.first, .last = right.last, .kind = {.type = oid::bytea, .nullable = nullable}};
+      wrap(all, documents ? "pg_json_join(" : "pg_bytes(", ")");
+      left = {
+          .first = left.first, .last = right.last, .kind = {.type = documents ? oid::jsonb : oid::bytea, .nullable = nullable}};
       return true;
     }
     const auto is_array = [](const Part& part) { return type_of(part.kind.type).category == 'A'; };
