@@ -22,27 +22,6 @@ env::KeySpan rows_span(const Table& table) { return span_of_prefix(row_prefix(ta
 
 }  // namespace
 
-Result<uint64_t> count_keys(env::KvTxn& txn, const env::KeySpan& span) {
-  constexpr uint32_t ranges_at_once = 8;
-  codec::Selection selection;
-  selection.totals = {codec::SelectAggregate{}};
-  const Bytes select = codec::encode(selection);
-  uint64_t count = 0;
-  for (Rest rest = span; rest;) {
-    auto page = txn.scan({.span = *std::move(rest), .reverse = false, .ahead = ranges_at_once, .select = select});
-    if (!page) return std::unexpected(page.error());
-    for (const auto& answer : page->rows) {
-      codec::RowReader totals;
-      if (auto opened = totals.open(answer.value); !opened) return std::unexpected(opened.error());
-      const auto rows = totals.cell(0);
-      if (!rows) return std::unexpected(rows.error());
-      if (const auto* const number = std::get_if<int64_t>(&*rows)) count += static_cast<uint64_t>(*number);
-    }
-    rest = std::move(page->rest);
-  }
-  return count;
-}
-
 bool have_same_keys(const Table& one, const Table& other) {
   const auto same = [](const KeyColumn& a, const KeyColumn& b) { return a.column == b.column && a.order() == b.order(); };
   return one.clustering == other.clustering && std::ranges::equal(one.key_columns(), other.key_columns(), same);

@@ -22,9 +22,6 @@ struct WorkWatch {
   std::function<Result<void>(uint64_t rows)> went_on = [](uint64_t) { return Result<void>{}; };
 };
 
-/// How many keys of the span there are; the ranges count them.
-Result<uint64_t> count_keys(env::KvTxn& txn, const env::KeySpan& span);
-
 /// Any row; nullopt: there is none.
 Result<std::optional<Row>> sample_row(env::Kv& kv, const Table& table);
 

@@ -240,16 +240,12 @@ const IndexEntry* same_key(const std::vector<IndexEntry>& sorted, const Bytes& k
 
 }  // namespace
 
-namespace {
-
 Result<Bytes> value_that_fits(const Table& table, const RowView& row, BytesView previous) {
   Bytes value = row_value(table, row, previous);
   if (value.size() <= env::row_bytes_max) return value;
   return fail(Code::too_long, fmt::format("a row of table {} takes {} bytes, and the limit is {}", table.name, value.size(), env::row_bytes_max),
               "cut what is in it into several rows");
 }
-
-}  // namespace
 
 Result<void> RowWriter::insert(const RowView& row, WriteBuffer& buffer) {
   auto key = row_key(impl_->table, row);

@@ -42,6 +42,9 @@ struct EntryReader {
 /// The key of the row that an entry belongs to. bad_data names table and index.
 Result<Bytes> row_key_of_entry(const Table& table, const Index& index, BytesView entry_key, BytesView entry_value);
 
+/// As row_value(). too_long: it is above the limit of a row.
+Result<Bytes> value_that_fits(const Table& table, const RowView& row, BytesView previous);
+
 class OtherSide;
 
 /// What is stored of a row that changes. Empty: not known, or not there.

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "sql/row/spans.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -202,6 +204,11 @@ Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> k
   auto values = refers_ ? txn_.lock(keys, env::LockMode::key_share) : select.empty() ? txn_.get(keys) : txn_.get_columns(keys, select);
   if (values && values->size() != keys.size()) return fail(Code::internal, "a multi-get gave too few answers");
   return values;
+}
+
+Result<uint64_t> Reader::count_stored(const env::KeySpan& span) {
+  ++requests_;
+  return count_keys(txn_, span);
 }
 
 }  // namespace ddb::sql

@@ -51,6 +51,8 @@ class Reader {
   /// One page. Own writes count neither towards rows_max nor bytes_max. Where there are any, nothing is read ahead: a page's
   /// rest may begin before that of the snapshot's page.
   Result<env::ScanPage> scan(env::ScanRequest request);
+  /// The keys of the span in the snapshot, without own writes.
+  Result<uint64_t> count_stored(const env::KeySpan& span);
   /// As env::KvTxn::leave.
   void leave(const env::KeySpan& rest) { txn_.leave(rest); }
 

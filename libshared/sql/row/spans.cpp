@@ -1,7 +1,11 @@
 #include "sql/row/spans.hpp"
 
+#include <optional>
 #include <utility>
 
+#include "codec/archive.hpp"
+#include "codec/row.hpp"
+#include "codec/selection.hpp"
 #include "sql/row/index_entries.hpp"
 
 namespace ddb::sql {
@@ -19,5 +23,26 @@ env::KeySpan span_of_prefix(Bytes prefix) {
 }
 
 env::KeySpan index_span(const Table& table, const Index& index) { return span_of_prefix(index_prefix(table, index)); }
+
+Result<uint64_t> count_keys(env::KvTxn& txn, const env::KeySpan& span) {
+  constexpr uint32_t ranges_at_once = 8;
+  codec::Selection selection;
+  selection.totals = {codec::SelectAggregate{}};
+  const Bytes select = codec::encode(selection);
+  uint64_t count = 0;
+  for (std::optional<env::KeySpan> rest = span; rest;) {
+    auto page = txn.scan({.span = *std::move(rest), .reverse = false, .ahead = ranges_at_once, .select = select});
+    if (!page) return std::unexpected(page.error());
+    for (const auto& answer : page->rows) {
+      codec::RowReader totals;
+      if (auto opened = totals.open(answer.value); !opened) return std::unexpected(opened.error());
+      const auto rows = totals.cell(0);
+      if (!rows) return std::unexpected(rows.error());
+      if (const auto* const number = std::get_if<int64_t>(&*rows)) count += static_cast<uint64_t>(*number);
+    }
+    rest = std::move(page->rest);
+  }
+  return count;
+}
 
 }  // namespace ddb::sql

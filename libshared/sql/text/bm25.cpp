@@ -3,9 +3,6 @@
 #include <cmath>
 #include <utility>
 
-#include "codec/archive.hpp"
-#include "codec/row.hpp"
-#include "codec/selection.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/text/totals.hpp"
 
@@ -17,33 +14,13 @@ constexpr double bm25_k1 = 1.2;
 constexpr double bm25_b = 0.75;
 constexpr double idf_min = 1e-6;  // of a phrase that half of all rows have, or more
 
-/// The ranges count; they know nothing of the transaction's own writes.
-Result<int64_t> count_entries(Reader& reader, env::KeySpan span) {
-  codec::Selection selection;
-  selection.totals = {codec::SelectAggregate{}};
-  const Bytes select = codec::encode(selection);
-  int64_t count = 0;
-  for (std::optional<env::KeySpan> rest = std::move(span); rest;) {
-    auto page = reader.scan({.span = *std::move(rest), .reverse = false, .ahead = 4, .select = select});
-    if (!page) return std::unexpected(page.error());
-    for (const env::KeyValue& answer : page->rows) {
-      codec::RowReader cells;
-      const auto number = cells.open(answer.value) ? cells.cell(0) : ValueView{};
-      if (!number || !std::holds_alternative<int64_t>(*number)) return fail(Code::bad_data, "a range has answered with no count");
-      count += std::get<int64_t>(*number);
-    }
-    rest = std::move(page->rest);
-  }
-  return count;
-}
-
 Result<int64_t> rows_of_phrase(const TokenIndex& index, const TextQuery& query) {
   const QueryPhrase& phrase = query.phrases.front();
   if (phrase.terms.size() == 1 && !phrase.terms.front().prefix && !phrase.first && !query.columns) {
     const Bytes prefix = token_prefix(index.prefix, phrase.terms.front().token);
     const auto own = index.reader.own().lower_bound(prefix);
     if (own == index.reader.own().entries().end() || !own->first.starts_with(prefix))
-      return count_entries(index.reader, span_of_prefix(prefix));
+      return index.reader.count_stored(span_of_prefix(prefix));
   }
   SearchMemory memory;
   Matcher matcher{index, query, memory};

@@ -6,8 +6,8 @@
 #include <array>
 #include <utility>
 
-#include "env/limits.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/text/text_check.hpp"
 
@@ -95,14 +95,10 @@ Result<void> TextWriter::write_row(const Target& to, const RowView* before, cons
   if (before != nullptr && !stays) to.buffer.erase(key_of(before->rowid));
   if (after == nullptr) return {};
   const std::vector<ValueView> nulls(owns_content() ? 0 : table_.columns.size());
-  Bytes value = row_value(table_, {after->rowid, owns_content() ? after->values : nulls});
-  if (value.size() > env::row_bytes_max)
-    return fail(
-        Code::too_long,
-        fmt::format("a row of table {} takes {} bytes, and the limit is {}", table_.name, value.size(), env::row_bytes_max),
-        "cut what is in it into several rows");
-  if (owns_content() && !stays) to.buffer.insert(key_of(after->rowid), std::move(value));
-  else to.buffer.put(key_of(after->rowid), std::move(value));
+  auto value = value_that_fits(table_, {after->rowid, owns_content() ? after->values : nulls}, {});
+  if (!value) return std::unexpected(value.error());
+  if (owns_content() && !stays) to.buffer.insert(key_of(after->rowid), *std::move(value));
+  else to.buffer.put(key_of(after->rowid), *std::move(value));
   return {};
 }
 
