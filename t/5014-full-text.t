@@ -49,9 +49,21 @@ test_expect_success 'a dump loads: as it is, in batches, and of a vacuumed file,
 	test "$(ddb-route --data vacuumed --no-header -c "SELECT count(*) FROM sqlite_schema")" = 6
 '
 
+# As iterdump() of today's Pythons writes it. That of Debian 12 says CREATE VIRTUAL TABLE, and its dump does not load into SQLite either.
+python_dump() {
+	/usr/bin/python3 - "$1" <<'EOS'
+import sqlite3, sys
+db = sqlite3.connect(sys.argv[1])
+rows = dict(db.execute("""SELECT sql || ';', format('INSERT INTO sqlite_master(type,name,tbl_name,rootpage,sql)VALUES(%Q,%Q,%Q,0,%Q);', type, name, name, sql)
+                          FROM sqlite_schema WHERE sql LIKE 'CREATE VIRTUAL%'"""))
+for line in db.iterdump():
+    print("PRAGMA writable_schema=ON;\n" + rows[line] if line in rows else line)
+EOS
+}
+
 test_expect_success "so does a dump by Python, which has the rows twice" '
 	cp app.db python.db && sqlite3 python.db "DROP TABLE parts" &&
-	/usr/bin/python3 -c "import sqlite3; print(*sqlite3.connect(\"python.db\").iterdump(), sep=chr(10))" >python.sql &&
+	python_dump python.db >python.sql &&
 	ddb-route --data python python.sql && grep -v parts ask.sql >some.sql && sqlite3 -bail python.db <some.sql >wanted &&
 	ddb-route --data python --list --no-header some.sql >actual && test_cmp wanted actual
 '

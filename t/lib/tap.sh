@@ -103,6 +103,7 @@ test_cmp() {
 test_start() {
 	test_name=$1
 	shift
+	: >"$test_name.out" 2>"$test_name.err" # there when this returns, whenever the program gets its turn
 	"$@" >"$test_name.out" 2>"$test_name.err" </dev/null &
 	echo $! >"$test_name.pid"
 }
