@@ -151,6 +151,7 @@ SqlResult<std::optional<LockingQuery>> LockingQuery::of(std::string_view stateme
   size_t select = clause->first;
   while (select > 0 && !w.is(select, "SELECT")) {
     --select;
+    if (w.symbol(select, ")") && w.match(select) > select) return refuse("42601", "syntax error at or near \")\"");
     if (w.symbol(select, ")")) select = w.match(select);
     else if (w.symbol(select, "(")) return refuse("42601", "syntax error: FOR UPDATE belongs to a SELECT");
   }

@@ -96,6 +96,7 @@ TEST_CASE("locks that cannot be told are refused") {
   auto& [one, two] = workers;
   one.sql("CREATE TABLE queue (id int PRIMARY KEY); INSERT INTO queue VALUES (5)");
   CHECK(one.sql("SELECT * FROM job FOR SHARE SKIP LOCKED").contains("E 0A000 "));
+  CHECK(one.sql("SELECT * FROM job WHERE id = 1) FOR UPDATE SKIP LOCKED").contains("E 42601 "));
   CHECK(one.sql("SELECT * FROM job, queue FOR UPDATE SKIP LOCKED").contains("E 0A000 "));
   CHECK(one.sql("SELECT prio FROM job GROUP BY prio FOR UPDATE NOWAIT").contains("E 0A000 "));
   CHECK(one.sql("BEGIN; DECLARE c CURSOR FOR SELECT * FROM job FOR UPDATE SKIP LOCKED; FETCH c").contains("E 0A000 "));
