@@ -5,6 +5,7 @@
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <concepts>
 #include <cstdint>
@@ -29,6 +30,8 @@ template <class T>
 void unpack(Unpacker& u, T& value);
 
 namespace detail {
+
+constexpr uint32_t reserved_items_max = 1024;  // an item of one byte may stand for a large struct
 
 template <class>
 inline constexpr bool is_id = false;
@@ -140,6 +143,7 @@ void unpack(Unpacker& u, T& value) {
   } else if constexpr (detail::is_vector<T>) {
     const uint32_t items = u.array();
     value.clear();
+    value.reserve(std::min(items, detail::reserved_items_max));
     for (uint32_t i = 0; i < items && u.ok(); ++i) unpack(u, value.emplace_back());
     u.leave();
   } else if constexpr (detail::is_pair<T>) {
@@ -154,7 +158,7 @@ void unpack(Unpacker& u, T& value) {
   } else {
     static_assert(Fielded<T>, "a struct on the wire needs fields()");
     u.array();
-    T::fields().apply([&](auto... member) { ((u.peek() == Unpacker::Type::end ? void() : unpack(u, value.*member)), ...); });
+    T::fields().apply([&](auto... member) { ((u.at_end() ? void() : unpack(u, value.*member)), ...); });
     u.leave();
   }
 }

@@ -24,7 +24,10 @@ void seal_frame(Bytes& out, size_t start);
 /// A frame whose payload `write(out)` appends to `out`.
 template <class Write>
 Bytes make_frame(const Write& write) {
-  Bytes out(frame_header_bytes, '\0');
+  constexpr size_t usual_bytes = 255;
+  Bytes out;
+  out.reserve(usual_bytes);
+  out.append(frame_header_bytes, '\0');
   write(out);
   seal_frame(out, 0);
   return out;

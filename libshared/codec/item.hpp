@@ -6,6 +6,7 @@
 
 #include <bit>
 #include <cstdint>
+#include <cstring>
 
 #include "codec/pack.hpp"
 
@@ -30,7 +31,8 @@ class ItemReader {
   size_t at() const { return at_; }
   void fail() { ok_ = false; }
 
-  Item next() {
+  /// Inline, so that an item stays in registers, and callers lose the cases that they refuse.
+  [[gnu::always_inline]] Item next() {
     using Type = Unpacker::Type;
     ok_ = ok_ && at_ < bytes_.size();
     if (!ok_) return {Type::integer};
@@ -69,24 +71,26 @@ class ItemReader {
   }
 
  private:
-  uint64_t number(size_t size) {
+  [[gnu::always_inline]] uint64_t number(size_t size) {
+    const BytesView taken = take(size);
+    if (!ok_) return 0;
     uint64_t value = 0;
-    for (const char c : take(size)) value = value << 8 | static_cast<uint8_t>(c);
-    return value;
+    std::memcpy(&value, taken.data(), size);
+    return (std::endian::native == std::endian::little ? std::byteswap(value) : value) >> (64 - 8 * size);
   }
-  BytesView take(uint64_t size) {
+  [[gnu::always_inline]] BytesView take(uint64_t size) {
     if (!ok_ || size > bytes_.size() - at_) {
       ok_ = false;
       return {};
     }
-    const BytesView taken = bytes_.substr(at_, size);
+    const BytesView taken{bytes_.data() + at_, size};
     at_ += size;
     return taken;
   }
   static Item integer(int64_t value) { return {Unpacker::Type::integer, static_cast<uint64_t>(value), {}, value < 0}; }
 
   /// A type and its bytes: 0xc7 to 0xc9 are followed by how many, 0xd4 to 0xd8 stand for 1, 2, 4, 8 and 16. 0xc1 is nothing.
-  Item extension(uint8_t tag) {
+  [[gnu::always_inline]] Item extension(uint8_t tag) {
     if (tag == 0xc1) ok_ = false;
     const uint64_t size = tag >= 0xd4 ? uint64_t{1} << (tag - 0xd4) : number(size_t{1} << ((tag - 0xc7) & 3));
     take(1);

@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <msgpack.hpp>
+#include <optional>
 
 #include "base/assert.hpp"
 #include "codec/item.hpp"
@@ -12,19 +13,25 @@ namespace ddb::codec {
 
 namespace {
 
-constexpr uint32_t depth_max = 32;
-
 /// The stream that msgpack::packer writes to.
 struct Sink {
   Bytes& out;
-  void write(const char* data, size_t size) { out.append(data, size); }
+  void write(const char* data, size_t size) { size == 1 ? out.push_back(*data) : void(out.append(data, size)); }
 };
 
-/// Passes what is in an item, at most so deep.
-void pass_inside(ItemReader& reader, const Item& item, uint32_t depth_left) {
-  if (!item.holds_items()) return;
-  if (depth_left == 0) reader.fail();
-  for (uint64_t i = 0; i < item.number && reader.ok(); ++i) pass_inside(reader, reader.next(), depth_left - 1);
+/// Where so many items end, with what is in them at most so deep; nullopt: they are malformed.
+std::optional<size_t> pass_items(BytesView bytes, size_t at, uint64_t items, uint32_t depth_left) {
+  for (; items > 0; --items) {
+    ItemReader reader{bytes, at};
+    const Item item = reader.next();
+    if (!reader.ok()) return std::nullopt;
+    at = reader.at();
+    if (!item.holds_items()) continue;
+    const auto end = depth_left > 0 ? pass_items(bytes, at, item.number, depth_left - 1) : std::nullopt;
+    if (!end) return std::nullopt;
+    at = *end;
+  }
+  return at;
 }
 
 /// Room for a large string, and for what usually follows: else that would have it copied once more.
@@ -66,89 +73,65 @@ void Packer::bin(BytesView bytes) {
 void Packer::array(uint32_t items) { Sink s{out_}; msgpack::packer<Sink>{s}.pack_array(items); }
 void Packer::map(uint32_t pairs) { Sink s{out_}; msgpack::packer<Sink>{s}.pack_map(pairs); }
 
-struct Unpacker::Impl {
-  explicit Impl(BytesView bytes) : reader{bytes} {
-    left[0] = 1;
-    advance();
-  }
-
-  ItemReader reader;  // behind `here`, or its header
-  Item here;          // the next one; `end` after the last of its level
-  std::array<uint64_t, depth_max + 2> left{};  // items to come, `here` included, by level
-  uint32_t depth = 0;
-  bool ok = true;
-
-  void advance() { here = left[depth] > 0 ? reader.next() : Item{Type::end}; }
-
-  Item take(Type type) {
-    if (!ok || here.type != type) {
-      ok = false;
-      return {};
-    }
-    const Item item = here;
-    --left[depth];
-    if (!item.holds_items()) advance();
-    return item;
-  }
-  uint32_t enter(Type type) {
-    const Item item = take(type);
-    if (!ok) return 0;
-    left[++depth] = item.number;  // parse() has seen how deep it is
-    advance();
-    return static_cast<uint32_t>(item.number);
-  }
-  void skip() {
-    pass_inside(reader, here, depth_max);
-    --left[depth];
-    advance();
-  }
-};
-
-Unpacker::Unpacker(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
-Unpacker::Unpacker(Unpacker&&) noexcept = default;
-Unpacker& Unpacker::operator=(Unpacker&&) noexcept = default;
-Unpacker::~Unpacker() = default;
-
 Result<Unpacker> Unpacker::parse(BytesView bytes) {
-  ItemReader reader{bytes};
-  pass_inside(reader, reader.next(), depth_max);
-  if (!reader.ok()) return ddb::fail(Code::bad_data, "malformed MessagePack");
-  if (reader.at() != bytes.size()) return ddb::fail(Code::bad_data, "bytes follow the MessagePack value");
-  return Unpacker{std::make_unique<Impl>(bytes)};
+  const auto end = bytes.size() <= UINT32_MAX ? pass_items(bytes, 0, 1, depth_max) : std::nullopt;
+  if (!end) return ddb::fail(Code::bad_data, "malformed MessagePack");
+  if (*end != bytes.size()) return ddb::fail(Code::bad_data, "bytes follow the MessagePack value");
+  return Unpacker{bytes};
 }
 
-bool Unpacker::ok() const { return impl_->ok; }
-void Unpacker::fail() { impl_->ok = false; }
-Unpacker::Type Unpacker::peek() const { return impl_->ok ? impl_->here.type : Type::end; }
-void Unpacker::nil() { impl_->take(Type::nil); }
-bool Unpacker::boolean() { return impl_->take(Type::boolean).number != 0; }
+[[gnu::always_inline]] inline Item Unpacker::take(Type type, Type other) {
+  ok_ = !at_end();
+  if (!ok_) return {};
+  ItemReader reader{bytes_, at_};
+  const Item item = reader.next();
+  ok_ = item.type == type || item.type == other;
+  if (!ok_) return {};
+  at_ = reader.at();
+  --left_[depth_];
+  return item;
+}
+
+/// parse() has seen how deep it is, and that its items are there.
+uint32_t Unpacker::enter(Type type) {
+  const auto items = static_cast<uint32_t>(take(type, type).number);
+  if (ok_) left_[++depth_] = items;
+  return items;
+}
+
+Unpacker::Type Unpacker::peek() const { return at_end() ? Type::end : ItemReader{bytes_, at_}.next().type; }
+void Unpacker::nil() { take(Type::nil, Type::nil); }
+bool Unpacker::boolean() { return take(Type::boolean, Type::boolean).number != 0; }
 
 uint64_t Unpacker::u64() {
-  const Item item = impl_->take(Type::integer);
+  const Item item = take(Type::integer, Type::integer);
   if (item.negative) fail();
-  return ok() ? item.number : 0;
+  return ok_ ? item.number : 0;
 }
 
 int64_t Unpacker::i64() {
-  const Item item = impl_->take(Type::integer);
+  const Item item = take(Type::integer, Type::integer);
   if (!item.negative && item.number > static_cast<uint64_t>(INT64_MAX)) fail();
-  return ok() ? static_cast<int64_t>(item.number) : 0;
+  return ok_ ? static_cast<int64_t>(item.number) : 0;
 }
 
-double Unpacker::f64() { return std::bit_cast<double>(impl_->take(Type::real).number); }
-BytesView Unpacker::str() { return impl_->take(Type::str).bytes; }
-BytesView Unpacker::bin() { return peek() == Type::str ? str() : impl_->take(Type::bin).bytes; }
-uint32_t Unpacker::array() { return impl_->enter(Type::array); }
-uint32_t Unpacker::map() { return impl_->enter(Type::map) / 2; }
+double Unpacker::f64() { return std::bit_cast<double>(take(Type::real, Type::real).number); }
+BytesView Unpacker::str() { return take(Type::str, Type::str).bytes; }
+BytesView Unpacker::bin() { return take(Type::bin, Type::str).bytes; }
+uint32_t Unpacker::array() { return enter(Type::array); }
+uint32_t Unpacker::map() { return enter(Type::map) / 2; }
 
 void Unpacker::leave() {
-  if (!impl_->ok) return;
-  DDB_ASSERT(impl_->depth > 0);
-  while (impl_->left[impl_->depth] > 0) impl_->skip();
-  --impl_->depth;
-  impl_->advance();
+  if (!ok_) return;
+  DDB_ASSERT(depth_ > 0);
+  if (left_[depth_] > 0) at_ = pass_items(bytes_, at_, left_[depth_], depth_max).value();
+  --depth_;
 }
 
-void Unpacker::skip() { peek() == Type::end ? fail() : impl_->skip(); }
+void Unpacker::skip() {
+  if (at_end()) return fail();
+  at_ = pass_items(bytes_, at_, 1, depth_max).value();
+  --left_[depth_];
+}
 
 }  // namespace ddb::codec

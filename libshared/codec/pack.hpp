@@ -1,8 +1,8 @@
 // MessagePack, written value by value and read back by pull; the msgpack library stays behind it.
 #pragma once
 
+#include <array>
 #include <cstdint>
-#include <memory>
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
@@ -28,6 +28,8 @@ class Packer {
   Bytes& out_;
 };
 
+struct Item;
+
 /// Reads one MessagePack value of untrusted bytes, item by item. Strings refer to the input.
 /// The first mismatch makes ok() false for good; every read after it gives zero or empty.
 class Unpacker {
@@ -36,12 +38,12 @@ class Unpacker {
 
   /// bad_data: not exactly one value, or nested deeper than 32.
   static Result<Unpacker> parse(BytesView bytes);
-  Unpacker(Unpacker&&) noexcept;
-  Unpacker& operator=(Unpacker&&) noexcept;
-  ~Unpacker();
 
-  bool ok() const;
-  void fail();           // marks the input as bad
+  bool ok() const { return ok_; }
+  /// Marks the input as bad.
+  void fail() { ok_ = false; }
+  /// The entered array or map is used up.
+  bool at_end() const { return !ok_ || left_[depth_] == 0; }
   Type peek() const;     // of the next item; end: this array is used up
   void nil();
   bool boolean();
@@ -56,9 +58,17 @@ class Unpacker {
   void skip();           // one item, whatever it is
 
  private:
-  struct Impl;
-  explicit Unpacker(std::unique_ptr<Impl> impl);
-  std::unique_ptr<Impl> impl_;
+  static constexpr uint32_t depth_max = 32;
+
+  explicit Unpacker(BytesView bytes) : bytes_{bytes} {}
+  Item take(Type type, Type other);
+  uint32_t enter(Type type);
+
+  BytesView bytes_;
+  size_t at_ = 0;                                // of the next item
+  std::array<uint32_t, depth_max + 1> left_{1};  // items to come, by level
+  uint32_t depth_ = 0;
+  bool ok_ = true;
 };
 
 }  // namespace ddb::codec

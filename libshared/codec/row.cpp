@@ -20,7 +20,7 @@ struct PackValue {
 };
 
 /// A cell. Rows hold no other items than these.
-ValueView take_value(ItemReader& reader) {
+[[gnu::always_inline]] inline ValueView take_value(ItemReader& reader) {
   const Item item = reader.next();
   switch (item.type) {
     case Unpacker::Type::integer:
@@ -40,11 +40,15 @@ std::unexpected<Error> damaged() { return fail(Code::bad_data, "a stored row is 
 
 Bytes encode_row(uint64_t version, std::span<const ValueView> cells) {
   Bytes row;
-  Packer packer{row};
+  append_row(row, version, cells);
+  return row;
+}
+
+void append_row(Bytes& out, uint64_t version, std::span<const ValueView> cells) {
+  Packer packer{out};
   packer.array(static_cast<uint32_t>(cells.size() + 1));
   packer.u64(version);
   for (const auto& cell : cells) std::visit(PackValue{packer}, cell);
-  return row;
 }
 
 Result<void> RowReader::open(BytesView row) {

@@ -16,6 +16,7 @@ namespace ddb::codec {
 
 /// Cells 0, 1, 2... Trailing NULLs are kept: a cell that is there hides its column's default.
 Bytes encode_row(uint64_t version, std::span<const ValueView> cells);
+void append_row(Bytes& out, uint64_t version, std::span<const ValueView> cells);
 
 /// Reads single cells of an encoded row on demand, in any order. Borrows the bytes. Made to be opened again
 /// for the next row: the library's own parser would build a tree of every row of a scan.

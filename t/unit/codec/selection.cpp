@@ -154,7 +154,7 @@ TEST_CASE("totals by group, in order of first appearance") {
   add(Value{std::string{"b"}}, null);
   add(Value{std::string{"b"}}, Value{int64_t{-7}});
   add(Value{std::string{"a"}}, Value{std::string{"x"}});
-  const auto groups = selector->take_groups();
+  const auto groups = selector->take_gathered();
   REQUIRE(groups.size() == 2);
   const auto cells = [](BytesView bytes) {
     codec::RowReader reader;
@@ -170,7 +170,7 @@ TEST_CASE("totals by group, in order of first appearance") {
   // TEXT has no exact sum; equal under the collation: the first stays.
   CHECK(cells(groups[1].value) ==
         Values{Value{int64_t{2}}, Value{int64_t{2}}, Value{int64_t{2}}, Value{int64_t{0}}, null, Value{std::string{"X"}}, Value{std::string{"X"}}});
-  CHECK(selector->groups() == 0);
+  CHECK(selector->gathered() == 0);
 }
 
 TEST_CASE("sums that would depend on the order of adding are not exact") {
@@ -181,7 +181,7 @@ TEST_CASE("sums that would depend on the order of adding are not exact") {
     REQUIRE(selector);
     for (const Value& value : values) REQUIRE(selector->take(key(1), row({value})));
     codec::RowReader reader;
-    const auto groups = selector->take_groups();
+    const auto groups = selector->take_gathered();
     REQUIRE(reader.open(groups.front().value));
     return !codec::is_null(*reader.cell(2));
   };
