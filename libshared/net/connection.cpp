@@ -6,7 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <linux/sockios.h>
 #include <netinet/tcp.h>
@@ -95,6 +95,7 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   void received(size_t size);
   void flush();
   void flush_secured();
+  void flush_to_twin();
   void finished();
   void first_bytes(std::function<void(BytesView)> done, int looks);
   void secure(const Keys& keys, bool as_server, bool certificate_wanted, std::function<void(Result<void>)> done);
@@ -123,9 +124,16 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   Timer watch;
   std::unique_ptr<Secured> secured;  // null: not encrypted
   std::optional<proto::Party> party;
+  bool has_twin = false;      // in place of a socket
+  std::weak_ptr<Impl> twin;
 };
 
 void Connection::Impl::read() {
+  if (has_twin) {
+    reading = true;
+    if (const auto other = twin.lock(); other && (other->output.size() > 0 || other->finishing)) other->flush_soon();
+    return;
+  }
   if (!options.framed) piece.resize(stream_piece_max);
   const auto room = options.framed ? reader.prepare() : std::span<char>{piece};
   reading = true;
@@ -160,7 +168,7 @@ void Connection::Impl::received(size_t size) {
 
 void Connection::Impl::flush_soon() {
   if (std::exchange(flush_queued, true)) return;
-  boost::asio::post(loop.io(), [self = shared_from_this()] {
+  loop.post([self = shared_from_this()] {
     self->flush_queued = false;
     self->flush();
   });
@@ -168,6 +176,7 @@ void Connection::Impl::flush_soon() {
 
 void Connection::Impl::flush() {
   if (secured) return flush_secured();
+  if (has_twin) return flush_to_twin();
   while (open && output.size() > 0) {
     boost::system::error_code error;
     const BytesView next = output.next();
@@ -177,6 +186,18 @@ void Connection::Impl::flush() {
     watch_answers();
   }
   if (open && finishing) finished();
+}
+
+/// A piece at a time, so that a large message lets others have their turn. The twin's read() asks for the next one.
+void Connection::Impl::flush_to_twin() {
+  const auto other = twin.lock();
+  if (!open || !other || !other->open || !other->reading) return;
+  if (output.size() == 0) return finishing ? shut() : void();
+  const auto room = other->reader.prepare();
+  const size_t size = output.next().copy(room.data(), room.size());
+  output.drop(size);
+  other->reading = false;
+  other->received(size);
 }
 
 /// The peer's end of stream closes it then: see read().
@@ -279,19 +300,32 @@ void Connection::Impl::shut() {
   boost::system::error_code ignored;
   socket.close(ignored);
   output = {};
+  if (const auto other = twin.lock()) other->broken({Code::unavailable, other->peer + ": " + reason_of(boost::asio::error::eof), {}, {}});
 }
 
 /// Posted: never from within a call of the owner's.
 void Connection::Impl::broken(Error reason) {
   if (!open) return;
   shut();
-  boost::asio::post(loop.io(), [self = shared_from_this(), reason = std::move(reason)] {
+  loop.post([self = shared_from_this(), reason = std::move(reason)] {
     if (const auto listener = std::exchange(self->events, nullptr)) listener->closed(reason);
   });
 }
 
 ConnectionPtr make_connection(Loop& loop, Stream::socket socket, const ConnectionOptions& options) {
   return std::make_shared<Connection>(std::make_shared<Connection::Impl>(loop, std::move(socket), options));
+}
+
+std::pair<ConnectionPtr, ConnectionPtr> make_twins(Loop& loop, const ConnectionOptions& first, const ConnectionOptions& second) {
+  DDB_ASSERT(first.framed && second.framed);
+  const std::array ends{std::make_shared<Connection::Impl>(loop, Stream::socket{loop.io()}, first),
+                        std::make_shared<Connection::Impl>(loop, Stream::socket{loop.io()}, second)};
+  for (size_t i = 0; i < ends.size(); ++i) {
+    ends[i]->has_twin = true;
+    ends[i]->twin = ends[1 - i];
+    ends[i]->peer = to_string(address_of(boost::asio::local::stream_protocol::endpoint{}));
+  }
+  return {std::make_shared<Connection>(ends[0]), std::make_shared<Connection>(ends[1])};
 }
 
 Connection::Connection(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}

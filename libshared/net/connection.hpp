@@ -98,6 +98,7 @@ struct ListenOptions {
   ConnectionOptions connection{};
   Opening opening = Opening::straight;
   std::function<void(const std::string& line)> refused{};  // hears who was not let in, and why
+  bool in_process = false;  // of a local socket: dialers of the same loop get a connection that needs no system calls
 };
 
 /// Accepts until destroyed. With keys nobody is let in before he has proven himself, or is found to be on this machine (SE1); those who
@@ -111,8 +112,9 @@ class Listener {
   ~Listener();
   const Address& address() const;  // with the real port
 
- private:
   struct Impl;
+
+ private:
   explicit Listener(std::shared_ptr<Impl> impl);
   std::shared_ptr<Impl> impl_;
 };

@@ -3,7 +3,6 @@
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 
 #include "net/connection.hpp"
 #include "net/keys.hpp"
@@ -20,6 +19,8 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   void dial() {
     const auto& keys = keys_for(options);
     if (keys && !keys->loaded() && !address.is_local() && !keys->may_go_without(is_loopback(address))) return refuse();
+    connection = connect_in_process(loop, address, options);
+    if (connection) return loop.post([self = shared_from_this()] { self->finish(self->connection); });
     const auto literal = literal_endpoints(address);
     if (!literal.empty()) return connect(literal);
     resolver.async_resolve(address.host, std::to_string(address.port),
@@ -56,7 +57,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   }
 
   void refuse() {
-    boost::asio::post(loop.io(), [self = shared_from_this()] {
+    loop.post([self = shared_from_this()] {
       self->finish(fail(Code::refused, "will not speak to " + to_string(self->address) + " without TLS, and there are no keys in " + keys_for(self->options)->place(),
                         "ddb-keys makes them; for a cluster without keys, leave out --certs"));
     });
@@ -88,7 +89,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   Stream::socket socket;
   tcp::resolver resolver;
   Timer timeout;
-  ConnectionPtr connection;  // during its handshake
+  ConnectionPtr connection;  // during its handshake, or until `done` has its turn
   bool plain = false;        // the other side speaks no TLS
   bool doubted = false;      // as it seemed, once
 };

@@ -1,3 +1,4 @@
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -74,7 +75,7 @@ Result<void> bind(Acceptor& acceptor, const Stream::endpoint& endpoint, const Ad
 
 struct Listener::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& the_loop, const ListenOptions& the_options, std::function<void(ConnectionPtr)> on_accept)
-      : loop{the_loop}, options{the_options}, arrivals{loop, options, std::move(on_accept)}, acceptor{loop.io()}, retry{loop} {}
+      : loop{the_loop}, options{the_options}, accepted{std::move(on_accept)}, arrivals{loop, options, accepted}, acceptor{loop.io()}, retry{loop} {}
 
   void accept() {
     acceptor.async_accept([self = shared_from_this()](const boost::system::error_code& error, Stream::socket socket) {
@@ -90,6 +91,7 @@ struct Listener::Impl : std::enable_shared_from_this<Impl> {
 
   Loop& loop;
   const ListenOptions options;
+  const std::function<void(ConnectionPtr)> accepted;
   Arrivals arrivals;
   Acceptor acceptor;
   Address address;
@@ -97,6 +99,32 @@ struct Listener::Impl : std::enable_shared_from_this<Impl> {
   Timer retry;
   bool closed = false;
 };
+
+namespace {
+
+/// The listeners of a loop that take connections in its process, by the paths of their sockets.
+struct InProcess : asio::execution_context::service {
+  using key_type = InProcess;
+  static inline const asio::execution_context::id id{};
+
+  explicit InProcess(asio::execution_context& context) : service{context} {}
+  static auto& of(Loop& loop) { return asio::use_service<InProcess>(static_cast<asio::execution_context&>(loop.io())).listeners; }
+  void shutdown() override {}
+
+  std::map<std::string, Listener::Impl*> listeners;
+};
+
+}  // namespace
+
+ConnectionPtr connect_in_process(Loop& loop, const Address& address, const ConnectionOptions& options) {
+  const auto found = InProcess::of(loop).find(address.host);
+  if (found == InProcess::of(loop).end() || !options.framed) return nullptr;
+  auto [ours, theirs] = make_twins(loop, options, found->second->options.connection);
+  loop.post([listener = found->second->shared_from_this(), theirs = std::move(theirs)] {
+    if (!listener->closed) listener->accepted(theirs);
+  });
+  return ours;
+}
 
 Listener::Listener(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
 
@@ -106,6 +134,7 @@ Listener::~Listener() {
   impl_->arrivals.stop();
   impl_->retry.cancel();
   impl_->acceptor.close(ignored);
+  std::erase_if(InProcess::of(impl_->loop), [&](const auto& one) { return one.second == impl_.get(); });
   if (impl_->address.is_local()) remove_socket(impl_->address.host, impl_->file);
 }
 
@@ -118,6 +147,7 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   if (auto bound = bind(impl->acceptor, *endpoint, address); !bound) return std::unexpected(bound.error());
   impl->address = {.host = address.host, .port = address_of(impl->acceptor.local_endpoint()).port};
   if (address.is_local()) impl->file = socket_file(address.host);
+  if (address.is_local() && options.in_process) InProcess::of(loop)[address.host] = impl.get();
   impl->accept();
   return std::unique_ptr<Listener>{new Listener{std::move(impl)}};
 }

@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include <mutex>
 #include <utility>
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -15,13 +16,61 @@ namespace ddb::net {
 
 namespace asio = boost::asio;
 
+/// Asio would look for I/O, with a system call, before each task that a task posts. So tasks have their own queue, which takes turns with Asio's.
 struct Loop::Impl {
+  /// Tasks that tasks post run in the same turn until it has lasted so long.
+  static constexpr Duration turn_max = std::chrono::microseconds{200};
+
   asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};  // one thread does I/O; any may post
   asio::executor_work_guard<asio::io_context::executor_type> work = asio::make_work_guard(io);
   std::vector<std::unique_ptr<asio::signal_set>> signals;
   Duration spin{};
 
+  std::mutex mutex;  // for the next two
+  std::vector<Task> posted;
+  bool has_turn = false;  // or waits for it
+
+  std::vector<Task> due;
+  size_t next_due = 0;
+  bool in_turn = false;
+  Instant turn_ends{};
+
+  /// Tasks may own what posts as it goes.
+  ~Impl() {
+    due.clear();
+    while (!posted.empty()) std::exchange(posted, {});
+  }
+
+  void post(Task task) {
+    std::unique_lock lock{mutex};
+    posted.push_back(std::move(task));
+    if (std::exchange(has_turn, true)) return;
+    lock.unlock();
+    await_turn();
+  }
+
+  void await_turn() {
+    asio::post(io, [this] {
+      turn_ends = now() + turn_max;
+      take_posted(true);
+    });
+  }
+
+  void take_posted(bool has_time) {
+    due.clear();
+    next_due = 0;
+    std::unique_lock lock{mutex};
+    has_turn = !posted.empty();
+    in_turn = has_turn && has_time;
+    if (in_turn) due.swap(posted);
+    if (in_turn || !has_turn) return;
+    lock.unlock();
+    await_turn();
+  }
+
   void run_one() {
+    if (in_turn && next_due == due.size()) take_posted(now() < turn_ends);
+    if (in_turn) return std::exchange(due[next_due++], nullptr)();
     if (spin > Duration::zero()) {
       const Instant until = now() + spin;
       do {
@@ -54,7 +103,7 @@ bool Loop::stopped() const { return impl_->io.stopped(); }
 void Loop::set_spin(Duration spin) { impl_->spin = spin; }
 asio::io_context& Loop::io() { return impl_->io; }
 
-void Loop::post(Task task) { asio::post(impl_->io, std::move(task)); }
+void Loop::post(Task task) { impl_->post(std::move(task)); }
 
 namespace {
 

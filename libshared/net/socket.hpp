@@ -17,6 +17,12 @@ using Stream = boost::asio::generic::stream_protocol;  // TCP, or a local socket
 
 ConnectionPtr make_connection(Loop& loop, Stream::socket socket, const ConnectionOptions& options);
 
+/// Both ends of a framed connection without a socket: what one sends is copied to the other.
+std::pair<ConnectionPtr, ConnectionPtr> make_twins(Loop& loop, const ConnectionOptions& first, const ConnectionOptions& second);
+
+/// A connection to the listener of this very loop that has this local socket and takes such (ListenOptions::in_process); null: there is none.
+ConnectionPtr connect_in_process(Loop& loop, const Address& address, const ConnectionOptions& options);
+
 /// What may be done with a connection before its start(). Of each one call at a time; no callback comes once it is closed.
 class Beginning {
  public:

@@ -19,9 +19,10 @@ Result<std::unique_ptr<Incoming>> Incoming::open(net::Loop& loop, const net::Add
   std::unique_ptr<Incoming> incoming{new Incoming{loop, what, identity, std::move(events)}};
   net::ConnectionOptions options;
   options.output_bytes_max = 4 * size_t{proto::frame_bytes_max};  // several pages of the longest rows may be on their way
-  auto listener =
-      net::Listener::open(loop, address, {.insecure = insecure, .connection = options, .refused = incoming->events_.refused},
-                          [self = incoming.get()](net::ConnectionPtr connection) { self->accept(std::move(connection)); });
+  const net::ListenOptions listen{
+      .insecure = insecure, .connection = options, .refused = incoming->events_.refused, .in_process = true};
+  auto listener = net::Listener::open(
+      loop, address, listen, [self = incoming.get()](net::ConnectionPtr connection) { self->accept(std::move(connection)); });
   if (!listener) return std::unexpected(listener.error());
   incoming->listener_ = std::move(*listener);
   return incoming;

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 #include <linux/filter.h>
 #include <array>
+#include <filesystem>
 #include <optional>
 #include <vector>
 
@@ -285,4 +286,41 @@ TEST_CASE("a stream's bytes pass as they are, and wait while it is paused") {
   boost::asio::async_read(peer.socket, boost::asio::buffer(answer), [&](const boost::system::error_code& error, size_t) { read = !error; });
   run_until(loop, [&] { return read; });
   CHECK(BytesView{answer, 6} == "answer");
+}
+
+TEST_CASE("a connection within the process behaves as one with a socket") {
+  Loop loop;
+  const auto path = std::filesystem::temp_directory_path() / ("ddb-twins-" + std::to_string(::getpid()));
+  Pair pair{loop, {}, {.host = path, .port = 0}, true};
+  CHECK(pair.server->local_user().empty());  // there is no socket to ask
+  Log client, server;
+  std::vector<Bytes> sent;
+  for (const size_t size : {1, 3'000'000, 10, 65'528, 65'536, 200'000}) sent.emplace_back(size, static_cast<char>('a' + sent.size()));
+  for (const auto& payload : sent) pair.client->send(payload);
+  pair.client->start(client.events());
+  run_for(loop, std::chrono::milliseconds{2});
+  pair.server->start(server.events());
+  CHECK(server.frames.empty());
+
+  SUBCASE("a pause holds the sender back") {
+    pair.server->pause(true);
+    run_for(loop, std::chrono::milliseconds{2});
+    CHECK(pair.client->output_bytes() > 3'000'000);
+    pair.server->pause(false);
+    pair.server->send("back");
+    run_until(loop, [&] { return server.frames.size() == sent.size() && !client.frames.empty(); });
+    CHECK(server.frames == sent);
+  }
+  SUBCASE("what was sent before finish() arrives") {
+    pair.client->finish();
+    pair.client.reset();
+    run_until(loop, [&] { return server.closed.has_value(); });
+    CHECK(server.frames == sent);
+    CHECK(server.closed->code == Code::unavailable);
+  }
+  SUBCASE("the other side hears of the end") {
+    pair.server.reset();
+    run_until(loop, [&] { return client.closed.has_value(); });
+    CHECK(client.closed->message.ends_with("closed by the other side"));
+  }
 }

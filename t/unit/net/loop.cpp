@@ -80,3 +80,26 @@ TEST_CASE("spinning changes nothing but latency") {
   loop.run();
   CHECK(fired == 1);
 }
+
+TEST_CASE("tasks that keep posting tasks let timers and other threads have their turn") {
+  Loop loop;
+  std::function<void()> again = [&] { loop.post(again); };
+  again();
+  bool fired = false;
+  bool heard = false;
+  Timer timer{loop};
+  timer.after(std::chrono::milliseconds{2}, [&] { fired = true; });
+  const std::jthread other{[&] { loop.post([&] { heard = true; }); }};
+  run_until(loop, [&] { return fired && heard; });
+}
+
+TEST_CASE("run_until() stops between two tasks, and the rest keep their order") {
+  Loop loop;
+  std::string order;
+  for (const char name : {'a', 'b', 'c'}) loop.post([&order, name] { order += name; });
+  run_until(loop, [&] { return !order.empty(); });
+  CHECK(order == "a");
+  loop.post([&] { order += 'd'; });
+  run_until(loop, [&] { return order.size() == 4; });
+  CHECK(order == "abcd");
+}
