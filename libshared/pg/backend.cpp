@@ -239,7 +239,11 @@ bool Backend::converse() {
 
 bool Backend::flush() {
   if (leaves_ && !over_) return true;  // it goes with the goodbye
-  if (!out_.empty() && !gone_) gone_ = !surroundings_.send(std::exchange(out_, {}));
+  if (out_.empty() || gone_) return !gone_;
+  constexpr size_t usual_bytes = 255;
+  Bytes next;
+  next.reserve(usual_bytes);
+  gone_ = !surroundings_.send(std::exchange(out_, std::move(next)));
   return !gone_;
 }
 
@@ -301,7 +305,7 @@ void Backend::ready() {
   tell_heard();
   if (!leaves_) put_ready(out_, status());
   resting_ = !block_;
-  const int64_t patience = block_ ? settings_.milliseconds("idle_in_transaction_session_timeout") : 0;
+  const int64_t patience = block_ ? settings_.parsed().idle_timeout : 0;
   if (patience > 0) idle_ = true, surroundings_.alarm(patience);
   flush();
 }
@@ -324,7 +328,7 @@ void Backend::tell_columns(std::span<const Field> fields) {
 /// What is no text in the client's encoding stays, and is refused where text is looked at.
 void Backend::decode(Message& message) const {
   decode_text(message);
-  if (settings_.is_on("standard_conforming_strings")) return;
+  if (settings_.parsed().standard_strings) return;
   if (auto* const query = std::get_if<SimpleQuery>(&message)) query->sql = with_escapes(query->sql);
   if (auto* const parse = std::get_if<Parse>(&message)) parse->sql = with_escapes(parse->sql);
 }

@@ -55,7 +55,7 @@ Encoding encoding_of(const CopyCommand& command, const Settings& settings) {
 }  // namespace
 
 SqlResult<void> Backend::begin_copy_in(const Statement& statement, const CopyCommand& command) {
-  if (settings_.is_on("transaction_read_only")) return refuse("25006", "cannot execute COPY FROM in a read-only transaction");
+  if (settings_.parsed().read_only) return refuse("25006", "cannot execute COPY FROM in a read-only transaction");
   const auto schema = with_temporaries();
   const sql::Table* table = schema->find_table(command.table);
   if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");

@@ -172,7 +172,7 @@ SqlResult<void> Backend::continue_portal(Portal& portal, uint64_t rows_max) {
     if (out_.size() >= output_batch_bytes && !flush()) return {};
   }
   if (portal.later && sent < rows_max) {
-    const int64_t time = settings_.milliseconds("statement_timeout");
+    const int64_t time = settings_.parsed().statement_timeout;
     if (time > 0) surroundings_.alarm(time);
     running_ = true;
     const auto more = portal.later->go_on(rows_max - sent);

@@ -160,7 +160,7 @@ SqlResult<void> Backend::ready_to_run(const Statement& statement) {
   }
   const bool plans = statement.is_sql() || std::holds_alternative<ExecuteCommand>(statement.command) || std::holds_alternative<PrepareCommand>(statement.command);
   if (statement.translation.minds_locks() && !plans) return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
-  if (settings_.is_on("transaction_read_only") && writes(statement)) {
+  if (settings_.parsed().read_only && writes(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
   for (auto& [name, portal] : portals_)
@@ -260,7 +260,7 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
   // What a client has set may be refused: it can be set otherwise then.
   if (auto opened = is_setting(statement.command) ? open_session() : ready_session(); !opened) return std::unexpected(opened.error());
   begin_statement(statement);
-  const int64_t time = settings_.milliseconds("statement_timeout");
+  const int64_t time = settings_.parsed().statement_timeout;
   if (time > 0) surroundings_.alarm(time);
   running_ = true;
   session_->lock_timeout(settings_.lock_timeout());

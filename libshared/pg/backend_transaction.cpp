@@ -117,7 +117,7 @@ Backend::Tag Backend::end(const EndCommand& command) {
     if (!implicit_) return commit ? "COMMIT" : "ROLLBACK";
   }
   const bool was_block = block_;
-  const TransactionModes same{settings_.is_on("transaction_read_only"), *settings_.get("transaction_isolation")};
+  const TransactionModes same{settings_.parsed().read_only, *settings_.get("transaction_isolation")};
   auto committed = commit ? commit_session() : sql::SqlResult<sql::StatementResult>{};
   if (!commit || !committed) session_->rollback();  // a deferred constraint that fails ends the transaction
   forget_transaction(commit && committed);

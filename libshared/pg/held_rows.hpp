@@ -3,7 +3,7 @@
 
 #include <cstdint>
 #include <cstdio>
-#include <deque>
+#include <list>
 #include <memory>
 
 #include "base/bytes.hpp"
@@ -27,7 +27,7 @@ class HeldRows {
     void operator()(std::FILE* file) const { (void)std::fclose(file); }
   };
 
-  std::deque<Bytes> first_;
+  std::list<Bytes> first_;  // an empty one allocates nothing, and every portal has one
   size_t bytes_ = 0;
   std::unique_ptr<std::FILE, Close> file_;
   uint64_t in_file_ = 0;  // that were not taken out yet

@@ -209,13 +209,8 @@ SqlResult<void> Settings::begin_with(std::string_view name, std::string_view tex
   return {};
 }
 
-int64_t Settings::milliseconds(std::string_view name) const {
-  const auto found = state_->values.find(name);
-  return found == state_->values.end() || found->second.value == "0" ? 0 : time_of(found->second.value).value_or(0);
-}
-
 std::optional<Duration> Settings::lock_timeout() const {
-  const int64_t most = milliseconds("lock_timeout");
+  const int64_t most = parsed().lock_timeout;
   return most > 0 ? std::optional<Duration>{std::chrono::milliseconds{most}} : std::nullopt;
 }
 
@@ -290,20 +285,29 @@ std::optional<std::string> Settings::initial(std::string_view name) const {
   return found == state_->values.end() ? get(name) : std::optional{found->second.initial};
 }
 
-const Encoding& Settings::encoding() const {
-  const std::string_view name = state_->values.find("client_encoding")->second.value;
-  if (name != encoding_.name()) encoding_ = Encoding::named(name).value_or(Encoding{});
-  return encoding_;
-}
-
-const Zone& Settings::zone() const {
-  const std::string& name = state_->values.find("timezone")->second.value;
-  if (name != zone_name_) {
-    zone_ = Zone::find(name).value_or(Zone{});
-    zone_name_ = name;
+const Settings::Parsed& Settings::parse() const {
+  const auto value = [&](std::string_view name) -> std::string_view {
+    const auto found = state_->values.find(name);
+    return found == state_->values.end() ? std::string_view{} : found->second.value;
+  };
+  const auto time = [&](std::string_view name) { return value(name) == "0" ? 0 : time_of(value(name)).value_or(0); };
+  if (value("client_encoding") != parsed_.encoding.name()) parsed_.encoding = Encoding::named(value("client_encoding")).value_or(Encoding{});
+  if (value("timezone") != zone_name_) {
+    zone_name_ = value("timezone");
+    parsed_.zone = Zone::find(zone_name_).value_or(Zone{});
   }
-  zone_.set_day_first(state_->values.find("datestyle")->second.value.ends_with("DMY"));
-  return zone_;
+  parsed_.zone.set_day_first(value("datestyle").ends_with("DMY"));
+  const std::string_view level = value("transaction_isolation");
+  parsed_.isolation = level == "serializable"      ? env::Isolation::serializable
+                      : level == "repeatable read" ? env::Isolation::snapshot
+                                                   : env::Isolation::read_committed;
+  parsed_.read_only = value("transaction_read_only") == "on";
+  parsed_.standard_strings = value("standard_conforming_strings") == "on";
+  parsed_.statement_timeout = time("statement_timeout");
+  parsed_.lock_timeout = time("lock_timeout");
+  parsed_.idle_timeout = time("idle_in_transaction_session_timeout");
+  parsed_version_ = version_;
+  return parsed_;
 }
 
 std::vector<Settings::Shown> Settings::all() const {
@@ -370,12 +374,6 @@ void Settings::follow_defaults() {
   for (const std::string name : {"transaction_isolation", "transaction_read_only"}) {
     state_->values.at(name).value = state_->values.at("default_" + name).value;
   }
-}
-
-env::Isolation Settings::isolation() const {
-  const std::string& level = state_->values.find("transaction_isolation")->second.value;
-  if (level == "serializable") return env::Isolation::serializable;
-  return level == "repeatable read" ? env::Isolation::snapshot : env::Isolation::read_committed;
 }
 
 }  // namespace ddb::pg

@@ -43,8 +43,20 @@ class Settings {
   /// What RESET returns to; nullopt: there is none of this name.
   std::optional<std::string> initial(std::string_view name) const;
   bool is_on(std::string_view name) const { return get(name) == "on"; }
-  /// Of a setting that is a time; zero: none.
-  int64_t milliseconds(std::string_view name) const;
+
+  /// The settings that every statement asks for, parsed.
+  struct Parsed {
+    Encoding encoding;
+    Zone zone;
+    env::Isolation isolation = env::Isolation::read_committed;
+    bool read_only = false;  // transaction_read_only
+    bool standard_strings = true;
+    // Milliseconds; zero: none.
+    int64_t statement_timeout = 0;
+    int64_t lock_timeout = 0;
+    int64_t idle_timeout = 0;  // in a transaction
+  };
+  const Parsed& parsed() const { return parsed_version_ == version_ ? parsed_ : parse(); }
   /// Nullopt: as long as it takes.
   std::optional<Duration> lock_timeout() const;
   /// "off" and its like.
@@ -54,11 +66,11 @@ class Settings {
   uint64_t version() const { return version_; }
 
   /// client_encoding.
-  const Encoding& encoding() const;
+  const Encoding& encoding() const { return parsed().encoding; }
   /// TimeZone.
-  const Zone& zone() const;
+  const Zone& zone() const { return parsed().zone; }
   /// transaction_isolation.
-  env::Isolation isolation() const;
+  env::Isolation isolation() const { return parsed().isolation; }
 
   struct Shown {
     std::string name;
@@ -95,11 +107,12 @@ class Settings {
   /// Before any value changes: most transactions change none.
   void touch();
   void return_to(const State& state);
+  const Parsed& parse() const;
 
   std::shared_ptr<State> state_ = std::make_shared<State>();  // copied before it changes, if a transaction may return to it
-  mutable std::string zone_name_;  // of zone_
-  mutable Zone zone_;
-  mutable Encoding encoding_;
+  mutable Parsed parsed_;
+  mutable std::optional<uint64_t> parsed_version_;
+  mutable std::string zone_name_;  // of parsed_.zone
   uint64_t version_ = 0;
   bool touched_ = false;             // since take_changes()
   std::shared_ptr<const State> at_begin_;  // of the open transaction; nullptr: none is

@@ -1,5 +1,6 @@
 #include "pg/type/datetime.hpp"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -103,7 +104,7 @@ std::optional<int64_t> take_zone(Cutter& in) {
 std::optional<std::string> date_text(int32_t days_since) {
   if (days_since < day_min || days_since > day_max) return std::nullopt;
   const year_month_day date{sys_days{days{(epoch.time_since_epoch().count()) + int64_t{days_since}}}};
-  return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()), static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
+  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}"), static_cast<int>(date.year()), static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
 }
 
 std::optional<std::string> timestamp_text(int64_t since, bool zone) {
@@ -122,9 +123,9 @@ std::string wall_text(int64_t wall) {
 
 std::string time_text(int64_t microseconds) {
   const int64_t second = microseconds / 1'000'000;
-  std::string out = fmt::format("{:02}:{:02}:{:02}", second / 3600, second / 60 % 60, second % 60);
+  std::string out = fmt::format(FMT_COMPILE("{:02}:{:02}:{:02}"), second / 3600, second / 60 % 60, second % 60);
   if (const int64_t fraction = microseconds % 1'000'000; fraction != 0) {
-    out += fmt::format(".{:06}", fraction);
+    out += fmt::format(FMT_COMPILE(".{:06}"), fraction);
     out.resize(out.find_last_not_of('0') + 1);
   }
   return out;

@@ -109,7 +109,10 @@ Message execute(FieldReader& in) {
   return message;
 }
 
-std::optional<Message> body_of(char type, FieldReader& in) {
+constexpr std::string_view message_types = "QPBDCEHSXdcfFp";
+
+/// `type` is one of these.
+Message body_of(char type, FieldReader& in) {
   switch (type) {
     case 'Q': return SimpleQuery{in.text()};
     case 'P': return parse(in);
@@ -124,8 +127,7 @@ std::optional<Message> body_of(char type, FieldReader& in) {
     case 'c': return CopyDone{};
     case 'f': return CopyFail{in.text()};
     case 'F': in.bytes(in.rest().size()); return FunctionCall{};
-    case 'p': return PasswordMessage{Bytes{in.bytes(in.rest().size())}};
-    default: return std::nullopt;
+    default: return PasswordMessage{Bytes{in.bytes(in.rest().size())}};
   }
 }
 
@@ -178,12 +180,12 @@ Result<bool> MessageReader::decode_startup() {
 
 Result<bool> MessageReader::decode() {
   if (front_) return true;
+  if (waiting() == 0) return false;
   if (!started_) return decode_startup();
   FieldReader in{BytesView{buffer_}.substr(begin_)};
   const char type = static_cast<char>(in.u8());
   if (!in.ok()) return false;
-  FieldReader none{{}};
-  if (!body_of(type, none)) return fail(Code::bad_data, fmt::format("invalid frontend message type {}", static_cast<uint8_t>(type)));
+  if (!message_types.contains(type)) return fail(Code::bad_data, fmt::format("invalid frontend message type {}", static_cast<uint8_t>(type)));
   const uint32_t size = in.u32();
   if (!in.ok()) return false;
   if (size < 4) return fail(Code::bad_data, "invalid message length");
@@ -194,7 +196,7 @@ Result<bool> MessageReader::decode() {
   if (waiting() < size + 1) return false;
   FieldReader body{in.bytes(size - 4)};
   begin_ += size + 1;
-  front_ = *body_of(type, body);
+  front_ = body_of(type, body);
   if (!body.done() && !std::holds_alternative<Malformed>(*front_)) front_ = malformed(type, "invalid message format");
   return true;
 }
