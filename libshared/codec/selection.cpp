@@ -53,6 +53,9 @@ Result<void> Selector::prepare() {
     if (total.total < SelectTotal::rows || total.total > SelectTotal::max || total.collation > Collation::rtrim) return bad();
     if (total.total != SelectTotal::rows && !known(total.column)) return bad();
   }
+  if (s.first > Selection::first_max || s.order.size() > Selection::columns_max || (s.first > 0 && (s.order.empty() || !s.totals.empty()))) return bad();
+  for (const auto& term : s.order)
+    if (!known(term.column) || term.collation > Collation::rtrim) return bad();
   if (s.cells && !std::ranges::is_sorted(*s.cells)) return bad();
   for (const auto& column : s.columns) {
     if (column.part && *column.part >= s.key.size()) return bad();
@@ -86,11 +89,11 @@ Result<void> Selector::check_condition() const {
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
   if (auto opened = open_row(key, row); !opened) return std::unexpected(opened.error());
-  const auto wanted = condition();
+  const auto wanted = selection_.condition.empty() ? Truth::yes : condition();
   if (!wanted) return std::unexpected(wanted.error());
   if (*wanted != Truth::yes) return std::nullopt;
-  if (has_totals()) {
-    if (auto added = add(); !added) return std::unexpected(added.error());
+  if (gathers()) {
+    if (auto added = selection_.first > 0 ? rank(key, row) : add(); !added) return std::unexpected(added.error());
     return std::nullopt;
   }
   if (!selection_.cells) return row;
@@ -179,6 +182,30 @@ Result<Selector::Truth> Selector::compare(const SelectStep& step) {
   return step.unknown ? Truth::unknown : Truth::no;
 }
 
+Result<void> Selector::rank(BytesView key, BytesView row) {
+  const bool is_full = first_.size() == selection_.first;
+  part_.clear();
+  for (const SelectOrder& term : selection_.order) {
+    const auto value = this->value(term.column);
+    if (!value) return std::unexpected(value.error());
+    part_.push_back(is_null(*value) == term.nulls_last ? '1' : '0');
+    append_key_part(part_, *value, {.collation = term.collation, .descending = term.descending});
+    if (is_full && part_ >= first_.front().place) return {};  // later terms only make it longer
+  }
+  const auto wanted = selection_.cells ? project() : row;
+  if (!wanted) return std::unexpected(wanted.error());
+  is_full ? void(std::pop_heap(first_.begin(), first_.end())) : void(first_.emplace_back());
+  Ranked& last = first_.back();
+  gathered_bytes_ += part_.size() + key.size() + wanted->size();
+  gathered_bytes_ -= last.place.size() + last.row.key.size() + last.row.value.size();
+  last.place = part_;
+  last.number = ranked_++;
+  last.row.key = key;
+  last.row.value = *wanted;
+  std::push_heap(first_.begin(), first_.end());
+  return {};
+}
+
 /// A row as short as can be: cells up to the last one wanted, NULL for those that are not.
 Result<BytesView> Selector::project() {
   const std::vector<uint32_t>& cells = *selection_.cells;
@@ -213,21 +240,20 @@ Result<void> Selector::add() {
 
 Result<Selector::Group*> Selector::group() {
   if (selection_.group_by.empty() && !groups_.empty()) return &groups_.front();
-  std::vector<ValueView> values;
+  group_values_.clear();
   for (const uint32_t column : selection_.group_by) {
     auto value = this->value(column);
     if (!value) return std::unexpected(value.error());
-    values.push_back(*value);
+    group_values_.push_back(*value);
   }
-  Bytes key = encode_row(0, values);
-  if (latest_ < groups_.size() && groups_[latest_].key == key) return &groups_[latest_];
-  const auto [at, added] = by_key_.try_emplace(key, groups_.size());
-  latest_ = at->second;
+  scratch_.clear();
+  append_row(scratch_, 0, group_values_);
+  const auto [at, added] = by_key_.try_emplace(scratch_, groups_.size());
   if (added) {
-    group_bytes_ += key.size() + 16 * selection_.totals.size();
-    groups_.push_back({std::move(key), std::vector<Tally>(selection_.totals.size())});
+    gathered_bytes_ += scratch_.size() + 16 * selection_.totals.size();
+    groups_.push_back({scratch_, std::vector<Tally>(selection_.totals.size())});
   }
-  return &groups_[latest_];
+  return &groups_[at->second];
 }
 
 Result<void> Selector::add(const SelectAggregate& total, Tally& tally) {
@@ -250,11 +276,23 @@ Result<void> Selector::add(const SelectAggregate& total, Tally& tally) {
     append_key_part(part_, *value, {.collation = total.collation, .descending = false});
     const bool better = total.total == SelectTotal::min ? part_ < tally.part : part_ > tally.part;
     if (!tally.part.empty() && !better) return {};
-    group_bytes_ += part_.size();
+    gathered_bytes_ += part_.size();
     tally.part = part_;
     tally.value = to_owned(*value);
   }
   return {};
+}
+
+std::vector<env::KeyValue> Selector::take_gathered() {
+  gathered_bytes_ = 0;
+  return selection_.first > 0 ? take_first() : take_groups();
+}
+
+std::vector<env::KeyValue> Selector::take_first() {
+  std::ranges::sort(first_, {}, &Ranked::number);
+  std::vector<env::KeyValue> rows;
+  for (Ranked& one : std::exchange(first_, {})) rows.push_back(std::move(one.row));
+  return rows;
 }
 
 std::vector<env::KeyValue> Selector::take_groups() {
@@ -275,8 +313,6 @@ std::vector<env::KeyValue> Selector::take_groups() {
   }
   groups_.clear();
   by_key_.clear();
-  latest_ = 0;
-  group_bytes_ = 0;
   return rows;
 }
 

@@ -8,8 +8,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
+#include <tuple>
+#include <unordered_map>
 #include <vector>
 
 #include "base/field_list.hpp"
@@ -82,9 +83,23 @@ struct SelectAggregate {
   }
 };
 
+/// A term of an order.
+struct SelectOrder {
+  uint32_t column = 0;
+  Collation collation = Collation::binary;
+  bool descending = false;
+  bool nulls_last = false;
+
+  bool operator==(const SelectOrder&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&SelectOrder::column, &SelectOrder::collation, &SelectOrder::descending, &SelectOrder::nulls_last>{};
+  }
+};
+
 struct Selection {
   static constexpr size_t columns_max = 256;
   static constexpr size_t steps_max = 1024;
+  static constexpr size_t first_max = 4096;
 
   std::vector<SelectKeyPart> key;
   std::vector<SelectColumn> columns;   // that the rest speaks of
@@ -95,11 +110,15 @@ struct Selection {
   /// by encode_row(0, ...). No row, no group.
   std::vector<SelectAggregate> totals;
   std::vector<uint32_t> group_by;
+  /// Not zero: of each page only the first so many rows in `order` are given out, in the order of the scan, which also decides among equals.
+  /// Earlier releases give out all.
+  uint32_t first = 0;
+  std::vector<SelectOrder> order = {};
 
   bool operator==(const Selection&) const = default;
   static constexpr auto fields() {
     return FieldList<&Selection::key, &Selection::columns, &Selection::condition, &Selection::cells, &Selection::totals,
-                     &Selection::group_by>{};
+                     &Selection::group_by, &Selection::first, &Selection::order>{};
   }
 };
 
@@ -113,13 +132,14 @@ class Selector {
   /// What of a row is given out: nullopt: nothing. Until the next call. bad_data: the row is damaged.
   Result<std::optional<BytesView>> take(BytesView key, BytesView row);
 
-  bool has_totals() const { return !selection_.totals.empty(); }
+  /// take() gives out nothing, but take_gathered() does: groups, or the first rows.
+  bool gathers() const { return !selection_.totals.empty() || selection_.first > 0; }
   /// Every row is given out, with these cells.
-  bool only_projects() const { return selection_.cells && selection_.condition.empty() && !has_totals(); }
-  size_t groups() const { return groups_.size(); }
-  size_t group_bytes() const { return group_bytes_; }  // about what take_groups() gives out
+  bool only_projects() const { return selection_.cells && selection_.condition.empty() && !gathers(); }
+  size_t gathered() const { return groups_.size() + first_.size(); }
+  size_t gathered_bytes() const { return gathered_bytes_; }  // about what take_gathered() gives out
   /// What the rows so far come to; it starts anew then.
-  std::vector<env::KeyValue> take_groups();
+  std::vector<env::KeyValue> take_gathered();
 
  private:
   enum class Truth : uint8_t { no, yes, unknown };
@@ -135,6 +155,13 @@ class Selector {
     Bytes key;
     std::vector<Tally> tallies;
   };
+  struct Ranked {
+    Bytes place;  // in the order
+    uint64_t number = 0;  // in the scan
+    env::KeyValue row;
+
+    bool operator<(const Ranked& other) const { return std::tie(place, number) < std::tie(other.place, other.number); }
+  };
 
   explicit Selector(Selection selection) : selection_{std::move(selection)} {}
   Result<void> prepare();
@@ -144,6 +171,9 @@ class Selector {
   Result<const Value*> key_value(uint32_t part);
   Result<Truth> condition();
   Result<Truth> compare(const SelectStep& step);
+  Result<void> rank(BytesView key, BytesView row);
+  std::vector<env::KeyValue> take_first();
+  std::vector<env::KeyValue> take_groups();
   Result<BytesView> project();
   Result<void> add();
   Result<void> add(const SelectAggregate& total, Tally& tally);
@@ -161,9 +191,11 @@ class Selector {
   Bytes scratch_;
 
   std::vector<Group> groups_;            // in order of first appearance
-  std::map<Bytes, size_t> by_key_;
-  size_t latest_ = 0;
-  size_t group_bytes_ = 0;
+  std::unordered_map<Bytes, size_t> by_key_;  // never iterated
+  std::vector<ValueView> group_values_;
+  std::vector<Ranked> first_;  // a heap, with the last of them on top
+  uint64_t ranked_ = 0;
+  size_t gathered_bytes_ = 0;
 };
 
 }  // namespace ddb::codec

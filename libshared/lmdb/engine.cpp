@@ -184,7 +184,7 @@ void DiskEngine::apply(const env::WriteBatch& batch) {
   const View older{reader_, nullptr, flushing_.get()};
   for (const auto& op : batch.ops) {
     // Most locks come and go within a memtable. Their deletions would fill it.
-    const bool forgotten = !op.value && current_->may_hold(op.table, op.key) && !older.get(op.table, op.key);
+    const bool forgotten = !op.value && current_->holds(op.table, op.key) && !older.get(op.table, op.key);
     forgotten ? current_->forget(op.table, op.key) : current_->write(op.table, op.key, op.value);
   }
 }

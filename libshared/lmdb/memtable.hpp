@@ -73,6 +73,8 @@ class Memtable {
   /// False: no key here is equal to `key`, or differs from it in its last 8 bytes alone. True: perhaps.
   /// Most keys that are looked for are not here, and finding that out in the tree costs a microsecond or two.
   bool may_hold(env::Table table, BytesView key) const;
+  /// It has an entry for exactly this key.
+  bool holds(env::Table table, BytesView key) const { return may_hold(table, key) && this->table(table).contains(Probe{key}); }
   size_t bytes() const { return bytes_; }  // about what it takes in memory
   size_t size() const;                     // keys
   bool has_long_keys() const { return has_long_keys_; }  // lmdb/long_rows.hpp; or had some

@@ -1,5 +1,6 @@
 #include "lmdb/view.hpp"
 
+#include <bitset>
 #include <cstdlib>
 #include <utility>
 
@@ -134,42 +135,46 @@ class MergeCursor final : public env::Cursor {
   BytesView value() const override { return value_; }
 
  private:
-  bool ahead(BytesView a, BytesView b) const { return forward_ ? a < b : a > b; }
+  /// Notes a source that stands at the cursor's key, or ahead of it. True: ahead, so its key is the cursor's now.
+  bool offer(size_t source, BytesView key) {
+    const int order = at_key_.none() ? -1 : forward_ ? key.compare(key_) : key_.compare(key);
+    if (order < 0) at_key_.reset(), key_ = key;
+    if (order <= 0) at_key_[source] = true;
+    return order < 0;
+  }
 
   /// Finds the next key that is not deleted, below the end.
   bool settle() {
     for (;;) {
       bool erased = false;
-      valid_ = false;
-      for (const auto& source : generations_) {
-        if (!source.valid() || (valid_ && !ahead(source.key(), key_))) continue;
-        valid_ = true;
-        key_ = source.key();
+      at_key_.reset();
+      for (size_t i = 0; i < generations_.size(); ++i) {
+        const GenerationSource& source = generations_[i];
+        if (!source.valid() || !offer(i, source.key())) continue;
         erased = source.erased();
         if (!erased) value_ = source.value();
       }
-      if (snapshot_.valid() && (!valid_ || ahead(snapshot_.key(), key_))) {
-        valid_ = true;
-        key_ = snapshot_.key();
+      if (snapshot_.valid() && offer(generations_.size(), snapshot_.key())) {
         value_ = snapshot_.value();
         erased = false;
       }
-      if (forward_ && !end_.empty() && valid_ && key_ >= end_) valid_ = false;
+      valid_ = at_key_.any() && !(forward_ && !end_.empty() && key_ >= end_);
       if (!valid_ || !erased) return valid_;
       step();
     }
   }
 
-  /// Moves every source off the current key. key_ refers to the memory of a source, which stays as it is.
+  /// Moves every source off the current key.
   void step() {
-    for (auto& source : generations_)
-      if (source.valid() && source.key() == key_) forward_ ? source.next() : source.prev();
-    if (snapshot_.valid() && snapshot_.key() == key_) forward_ ? snapshot_.next() : snapshot_.prev();
+    for (size_t i = 0; i < generations_.size(); ++i)
+      if (at_key_[i]) forward_ ? generations_[i].next() : generations_[i].prev();
+    if (at_key_[generations_.size()]) forward_ ? snapshot_.next() : snapshot_.prev();
   }
 
   const Bytes end_;
   std::array<GenerationSource, 2> generations_;
   SnapshotSource snapshot_;
+  std::bitset<3> at_key_;  // which of these stand at key_
   bool forward_ = true;
   bool passed_over_ = false;
   bool valid_ = false;

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
+#include <cstring>
 
 #include "env/state.hpp"
 
@@ -50,7 +52,7 @@ std::unexpected<Error> damaged(BytesView encoded) {
 
 Bytes encode_key(BytesView user_key) {
   Bytes out;
-  out.reserve(user_key.size() + 2 + timestamp_bytes);
+  out.reserve(user_key.size() + 2);
   for (;;) {
     const size_t zero = user_key.find('\0');
     out.append(user_key.substr(0, zero));
@@ -67,22 +69,27 @@ Bytes encode_key(BytesView user_key) {
 
 Result<Bytes> decode_key(BytesView encoded) {
   Bytes out;
-  out.reserve(encoded.size());
-  for (BytesView left = encoded;;) {
-    const size_t zero = left.find('\0');
-    if (zero == BytesView::npos) return damaged(encoded);
-    out.append(left.substr(0, zero));
-    left.remove_prefix(zero + 1);
-    const Run run = take_run(left);
-    if (run.kind == Run::bad) return damaged(encoded);
-    out.append(run.zeros, '\0');
-    if (run.kind == Run::goes_on) {
-      if (left.starts_with('\0')) return damaged(encoded);  // one run written as two
+  if (!decode_key_into(out, encoded)) return damaged(encoded);
+  return out;
+}
+
+/// Byte by byte: keys are short, and have a zero every few bytes.
+bool decode_key_into(Bytes& user_key, BytesView encoded) {
+  user_key.clear();
+  while (!encoded.empty()) {
+    const char byte = encoded.front();
+    encoded.remove_prefix(1);
+    if (byte != 0) {
+      user_key.push_back(byte);
       continue;
     }
-    if (!left.empty()) return damaged(encoded);
-    return out;
+    const Run run = take_run(encoded);
+    if (run.kind == Run::bad) return false;
+    for (size_t i = 0; i < run.zeros; ++i) user_key.push_back(0);
+    if (run.kind == Run::ends) return encoded.empty();
+    if (encoded.starts_with('\0')) return false;  // one run written as two
   }
+  return false;
 }
 
 Result<void> check_key(BytesView user_key) {
@@ -106,7 +113,8 @@ std::optional<VersionKey> split_version_key(BytesView stored) {
   if (stored.size() < 2 + timestamp_bytes) return std::nullopt;
   const size_t split = stored.size() - timestamp_bytes;
   uint64_t inverted = 0;
-  for (const char c : stored.substr(split)) inverted = inverted << 8 | static_cast<uint8_t>(c);
+  std::memcpy(&inverted, stored.data() + split, timestamp_bytes);
+  if constexpr (std::endian::native == std::endian::little) inverted = std::byteswap(inverted);
   return VersionKey{stored.substr(0, split), Timestamp{~inverted}};
 }
 

@@ -25,6 +25,8 @@ Bytes encode_key(BytesView user_key);
 
 /// bad_data: not written by encode_key.
 Result<Bytes> decode_key(BytesView encoded);
+/// The same in place of `user_key`, whose memory a scan uses for row after row. False: not written by encode_key.
+bool decode_key_into(Bytes& user_key, BytesView encoded);
 
 /// too_long: the key is over the limit (env::user_key_bytes_max).
 Result<void> check_key(BytesView user_key);

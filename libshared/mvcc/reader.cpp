@@ -26,14 +26,14 @@ class Reader::PageWriter {
   PageWriter(const ScanBounds& bounds, codec::Selector* selector) : bounds_{bounds}, selector_{selector} {}
 
   bool full() const {
-    const bool totals = selector_ != nullptr && selector_->has_totals();
-    const size_t rows = totals ? selector_->groups() : page_.rows.size();
-    return rows >= bounds_.rows_max || (totals ? selector_->group_bytes() : bytes_) >= bounds_.bytes_max;
+    const bool gathers = selector_ != nullptr && selector_->gathers();
+    const size_t rows = gathers ? selector_->gathered() : page_.rows.size();
+    return rows >= bounds_.rows_max || (gathers ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
   }
   bool tired() const { return seen_ >= bounds_.versions_max; }
   void saw_version() { ++seen_; }
 
-  Result<void> add(Bytes key, BytesView row) {
+  Result<void> add(const Bytes& key, BytesView row) {
     if (selector_ != nullptr) {
       const auto wanted = selector_->take(key, row);
       if (!wanted) return std::unexpected(wanted.error());
@@ -41,11 +41,11 @@ class Reader::PageWriter {
       row = **wanted;
     }
     bytes_ += key.size() + row.size();
-    page_.rows.push_back({std::move(key), Bytes{row}});
+    page_.rows.emplace_back(key, Bytes{row});
     return {};
   }
   Page take(std::optional<env::KeySpan> rest = {}) {
-    if (selector_ != nullptr && selector_->has_totals()) page_.rows = selector_->take_groups();
+    if (selector_ != nullptr && selector_->gathers()) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
     return std::move(page_);
   }
@@ -93,23 +93,26 @@ Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, 
 
 Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestamp ts) {
   const env::KeySpan stored = stored_span(span);
-  bool valid = cursor_->seek(stored.start);
-  while (valid && contains(stored, cursor_->key())) {
-    const auto found = split_version_key(cursor_->key());
-    auto key = found ? decode_key(found->encoded) : decode_key({});
-    if (!key) return std::unexpected(key.error());
-    if (page.full() || page.tired()) return page.take(env::KeySpan{std::move(*key), span.end});
+  Bytes key;
+  Bytes encoded;
+  for (bool valid = cursor_->seek(stored.start); valid;) {
+    const BytesView newest = cursor_->key();
+    if (!stored.end.empty() && newest >= stored.end) break;
+    const auto found = split_version_key(newest);
+    if (!found || !decode_key_into(key, found->encoded)) return std::unexpected(decode_key(found ? found->encoded : "").error());
+    if (page.full() || page.tired()) return page.take(env::KeySpan{std::move(key), span.end});
 
-    const Bytes encoded{found->encoded};
+    encoded = found->encoded;
     page.saw_version();
-    if (passed_ != nullptr) passed_->note(*key);
-    if (found->ts > ts) valid = skip_to(version_key(encoded, ts));
-    if (!valid) break;
-    if (!is_of(cursor_->key(), encoded)) continue;
+    if (passed_ != nullptr) passed_->note(key);
+    if (found->ts > ts) {
+      valid = skip_to(version_key(encoded, ts));
+      if (!valid || !is_of(cursor_->key(), encoded)) continue;
+    }
     const auto version = here();
     if (!version) return std::unexpected(version.error());
     if (!version->tombstone) {
-      if (auto added = page.add(std::move(*key), version->row); !added) return std::unexpected(added.error());
+      if (auto added = page.add(key, version->row); !added) return std::unexpected(added.error());
     }
     valid = skip_key(encoded);
   }
@@ -136,7 +139,7 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
       const auto version = here();
       if (!version) return std::unexpected(version.error());
       if (!version->tombstone) {
-        if (auto added = page.add(std::move(*key), version->row); !added) return std::unexpected(added.error());
+        if (auto added = page.add(*key, version->row); !added) return std::unexpected(added.error());
       }
     }
     valid = cursor_->seek_before(encoded);

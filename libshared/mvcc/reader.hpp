@@ -32,6 +32,8 @@ class Reader {
  public:
   /// `passed`: gets the keys that scans come by; null: nobody wants them.
   explicit Reader(env::State& state, Passed* passed = nullptr) : state_{state}, passed_{passed} {}
+  /// Through this cursor of table `data`.
+  Reader(env::State& state, Passed* passed, std::unique_ptr<env::Cursor> cursor) : state_{state}, passed_{passed}, cursor_{std::move(cursor)} {}
 
   /// The newest version of the key at or below `ts`, tombstones included (R4). Until the next call.
   Result<std::optional<Version>> at(BytesView user_key, Timestamp ts);

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <bit>
+#include <cstring>
+
 #include "base/advice.hpp"
 #include "codec/crc.hpp"
 #include "mvcc/key.hpp"
@@ -25,8 +28,8 @@ void put_le(Bytes& out, Int value) {
 template <class Int>
 Int get_le(BytesView in) {
   Int value = 0;
-  for (size_t i = 0; i < sizeof value; ++i) value |= Int{static_cast<uint8_t>(in[i])} << (8 * i);
-  return value;
+  std::memcpy(&value, in.data(), sizeof value);
+  return std::endian::native == std::endian::little ? value : std::byteswap(value);
 }
 
 uint32_t checksum(BytesView stored_key, BytesView payload) {
@@ -37,7 +40,7 @@ std::unexpected<Error> damaged_row(BytesView stored_key) {
   const auto parts = split_version_key(stored_key);
   const auto user_key = parts ? decode_key(parts->encoded) : Result<Bytes>{Bytes{stored_key}};
   const Bytes named = user_key ? *user_key : Bytes{stored_key};
-  return fail(Code::bad_data, fmt::format("the row at key {} is damaged_row", to_hex(named)),
+  return fail(Code::bad_data, fmt::format("the row at key {} is damaged", to_hex(named)),
               damaged_row_advice, named);
 }
 

@@ -523,7 +523,9 @@ SqlResult<Outcome> Executor::query(const Bound& bound, RowSink& sink) {
     if (auto taken = sink.columns(plan.columns); !taken) return std::unexpected(to_sql_error(taken.error()));
   }
   const auto pausing = waiting_ && *totals == nullptr ? waiting_->rows.lock() : nullptr;
+  if (plan.first) read_tables_->read_first(first_read(bound));
   const auto ended = give_rows(rows, sink, outcome.result.rows, pausing.get());
+  if (plan.first) read_tables_->read_first(std::nullopt);
   if (ended && !*ended) {
     (void)guard.release();
     waiting_->plan = bound.plan;
@@ -549,6 +551,14 @@ SqlResult<bool> Executor::give_rows(const Query& query, RowSink& sink, uint64_t&
     ++given;
     if (pausing != nullptr && pausing->full()) return false;
   }
+}
+
+std::optional<FirstRead> Executor::first_read(const Bound& bound) {
+  const auto& [rows, constants] = *bound.plan->first;
+  const ResetGuard guard{constants};
+  bind_run(constants, bound, 0);
+  auto selection = constants.step() == SQLITE_ROW ? rows.selection(constants) : std::nullopt;
+  return selection ? std::optional{FirstRead{rows.table, *std::move(selection)}} : std::nullopt;
 }
 
 /// Has the ranges add up what a statement asks for; nullptr: it needs the rows themselves.

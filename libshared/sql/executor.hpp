@@ -264,6 +264,7 @@ class Executor {
   SqlResult<Outcome> query(const Bound& bound, RowSink& sink);
   SqlResult<bool> give_rows(const Query& query, RowSink& sink, uint64_t& given, PausingRows* pausing);
   void stop_waiting(const SqlError* error);
+  std::optional<FirstRead> first_read(const Bound& bound);
   SqlResult<const Query*> by_totals(const Bound& bound);
   SqlResult<void> note_unread(std::string_view sql, RouteLog& log);
   SqlResult<Outcome> change(const Bound& bound, bool check_unique);

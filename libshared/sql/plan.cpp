@@ -179,6 +179,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
     auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
     if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
     if (plan.totals) ++next_totals_;
+    auto first = first_rows_of(s, *schema_);
+    auto constants = first && !temporary_.owns({}, first->table->name) ? Query::prepare(db_, first->constants, true) : Query{};
+    if (constants && *constants) plan.first = std::make_unique<FirstQuery>(*std::move(first), *std::move(constants));
   }
   return keep(s, std::move(plan));
 }

@@ -29,6 +29,7 @@ struct Plan {
   std::vector<ColumnInfo> columns;      // of its rows; empty: it returns none
   Query main;
   std::unique_ptr<TotalsQuery> totals;  // the same by totals that the ranges add up, where they can
+  std::unique_ptr<FirstQuery> first;    // of a SELECT whose ranges can leave out all but its first rows
   Query load;                           // UPDATE, DELETE on a table: pages its rows in
   uint64_t table = 0;                   // that a change is of; zero: a view, or a temporary one
   bool in_pieces = false;               // its rows need not be in the stage all at once

@@ -13,10 +13,10 @@ void select(codec::Selector& selector, BytesView key, BytesView row) {
   const auto taken = selector.take(key, row);
   if (taken && *taken) {
     codec::RowReader reader;
-    DDB_ASSERT(!selector.has_totals());
+    DDB_ASSERT(!selector.gathers());
     (void)reader.open(**taken);
   }
-  for (const auto& group : selector.take_groups()) {
+  for (const auto& group : selector.take_gathered()) {
     codec::RowReader reader;
     DDB_ASSERT(reader.open(group.key).has_value());
     DDB_ASSERT(reader.open(group.value).has_value());

@@ -95,6 +95,7 @@ class PieceMaker {
 
   /// A list may name what a range has: in order, everything once.
   std::vector<KeyPiece> disjoint() {
+    if (pieces_.size() < 2) return std::move(pieces_);
     std::ranges::sort(pieces_, [](const KeyPiece& a, const KeyPiece& b) {
       return a.start != b.start ? a.start < b.start : a.end > b.end;
     });

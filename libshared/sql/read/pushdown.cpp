@@ -218,12 +218,64 @@ class Taker {
     if (!take_totals(names, clauses_.list) || !take_totals(names, clauses_.rest)) return std::nullopt;
     if (totals_.totals.empty() && clauses_.group_by.empty()) return std::nullopt;
     if (totals_.totals.empty()) (void)total(SelectTotal::rows, 0);
-    totals_.condition = std::move(condition.steps);
+    totals_.condition.steps = std::move(condition.steps);
     write(condition.constants);
     return std::move(totals_);
   }
 
+  std::optional<FirstRows> first_rows() {
+    if (!find_clauses() || !clauses_.group_by.empty() || !s_.is(clauses_.rest.first, "ORDER")) return std::nullopt;
+    const Names names{s_, *totals_.table, clauses_.alias};
+    ConditionParser condition{names, clauses_.where};
+    if (!lists_columns(names) || (!clauses_.where.empty() && !condition.run())) return std::nullopt;
+    FirstRows first{.table = totals_.table, .condition = {std::move(condition.steps)}, .order = {}, .constants = "SELECT "};
+    size_t at = clauses_.rest.first + 1;
+    do {
+      const auto term = take_order_term(names, ++at);
+      if (!term) return std::nullopt;
+      first.order.push_back(*term);
+    } while (s_.symbol(at, ","));
+    const size_t last = clauses_.rest.last;
+    const bool skips = at + 4 == last && s_.is(at + 2, "OFFSET") && is_amount(at + 3);
+    if (!s_.is(at, "LIMIT") || (!skips && at + 2 != last) || !is_amount(at + 1)) return std::nullopt;
+    number_parameters(s_, edits_);
+    for (const TokenSpan& constant : condition.constants) first.constants += text_of(constant) + ", ";
+    first.constants += text_of({at + 1, at + 2}) + ", " + (skips ? text_of({at + 3, last}) : "0");
+    return first;
+  }
+
  private:
+  bool is_amount(size_t at) const { return s_.tokens[at].kind == TokenKind::integer || s_.tokens[at].kind == TokenKind::parameter; }
+
+  /// Columns and nothing else, so one row gives one row. None has another's name, which ORDER BY would prefer.
+  bool lists_columns(const Names& names) const {
+    for (size_t at = clauses_.list.first; at < clauses_.list.last; ++at) {
+      if (s_.symbol(at + 1, ".") && s_.symbol(at + 2, "*")) at += 2;
+      if (s_.symbol(at, "*")) {
+        ++at;
+      } else {
+        const auto column = names.take_column(at, clauses_.list.last);
+        if (!column) return false;
+        const Column* const named = s_.is(at, "AS") ? totals_.table->find_column(s_.name(at + 1)) : nullptr;
+        if (named != nullptr && named->id != *column) return false;
+        if (s_.is(at, "AS")) at += 2;
+      }
+      if (at < clauses_.list.last && !s_.symbol(at, ",")) return false;
+    }
+    return true;
+  }
+
+  /// Not by NOCASE, by which a text with a zero byte sorts otherwise as a key.
+  std::optional<codec::SelectOrder> take_order_term(const Names& names, size_t& at) const {
+    const auto column = names.take_column(at, clauses_.rest.last);
+    if (!column || totals_.table->column(*column)->collation == Collation::nocase) return std::nullopt;
+    const bool descending = s_.is(at, "DESC");
+    if (descending || s_.is(at, "ASC")) ++at;
+    const bool nulls_last = s_.is(at, "NULLS") ? s_.is(at + 1, "LAST") : descending;
+    if (s_.is(at, "NULLS")) at += 2;
+    return codec::SelectOrder{*column, totals_.table->column(*column)->collation, descending, nulls_last};
+  }
+
   bool find_clauses() {
     const size_t last = s_.tokens.size();
     if (last < 4 || !s_.is(0, "SELECT")) return false;
@@ -404,13 +456,12 @@ class Taker {
 
 }  // namespace
 
-std::optional<codec::Selection> Totals::selection(const Query& values) const {
-  RowSelection rows{*table};
+bool Condition::add_to(RowSelection& rows, const Table& table, const Query& values) const {
   const auto constant = [&](const ConditionStep& step, size_t number) {
-    const Affinity affinity = affinity_of(*table, KeyColumn{.column = step.column, .collation = {}, .descending = {}, .expression = {}});
+    const Affinity affinity = affinity_of(table, KeyColumn{.column = step.column, .collation = {}, .descending = {}, .expression = {}});
     return constant_for(sqlite3_column_value(values.get(), static_cast<int>(step.constants[number])), affinity, Origin::literal, false);
   };
-  for (const ConditionStep& step : condition) {
+  for (const ConditionStep& step : steps) {
     if (step.op == SelectOp::is_null) {
       rows.is_null(step.column);
       continue;
@@ -423,17 +474,42 @@ std::optional<codec::Selection> Totals::selection(const Query& values) const {
     bool null = false;
     for (size_t i = 0; i < step.constants.size(); ++i) {
       auto value = constant(step, i);
-      if (!value || !sorts_as_key(*value, table->column(step.column)->collation)) return std::nullopt;
+      if (!value || !sorts_as_key(*value, table.column(step.column)->collation)) return false;
       null |= codec::is_null(*value);
       if (step.op != SelectOp::in || !codec::is_null(*value)) listed.push_back(*std::move(value));
     }
-    const Collation collation = table->column(step.column)->collation;
+    const Collation collation = table.column(step.column)->collation;
     if (step.op == SelectOp::in) {
       rows.in(step.column, collation, listed, null);
     } else {
       rows.compare(step.column, step.op, collation, listed.front());
     }
   }
+  return true;
+}
+
+std::optional<codec::Selection> FirstRows::selection(const Query& values) const {
+  int64_t wanted = 0;
+  for (const int from_end : {1, 2}) {
+    const ValueView value = values.column(values.columns() - from_end);
+    const auto* const amount = std::get_if<int64_t>(&value);
+    if (amount == nullptr || *amount < 0 || *amount > int64_t{codec::Selection::first_max} - wanted) return std::nullopt;
+    wanted += *amount;
+  }
+  RowSelection rows{*table};
+  if (wanted == 0 || order.size() > codec::Selection::columns_max || !condition.add_to(rows, *table, values)) return std::nullopt;
+  rows.selection().first = static_cast<uint32_t>(wanted);
+  for (codec::SelectOrder term : order) {
+    term.column = rows.column(term.column);
+    rows.selection().order.push_back(term);
+  }
+  if (!rows.fits(0)) return std::nullopt;
+  return std::move(rows.selection());
+}
+
+std::optional<codec::Selection> Totals::selection(const Query& values) const {
+  RowSelection rows{*table};
+  if (!condition.add_to(rows, *table, values)) return std::nullopt;
   for (const uint32_t id : group_by) rows.selection().group_by.push_back(rows.column(id));
   for (codec::SelectAggregate total : totals) {
     total.column = total.total == SelectTotal::rows ? 0 : rows.column(total.column);
@@ -446,5 +522,7 @@ std::optional<codec::Selection> Totals::selection(const Query& values) const {
 std::optional<Totals> take_apart(const ParsedStatement& s, const Schema& schema, const std::string& module) {
   return Taker{s, schema, module}.run();
 }
+
+std::optional<FirstRows> first_rows_of(const ParsedStatement& s, const Schema& schema) { return Taker{s, schema, {}}.first_rows(); }
 
 }  // namespace ddb::sql

@@ -8,6 +8,10 @@
 // Taken are only statements whose answer cannot depend on where it is computed: conditions that compare columns with
 // constants, and totals that come out the same in any order. Sums are so as long as they are of INTEGERs and do not
 // overflow: the ranges say so (codec/selection.hpp), and if they do not, the statement runs as if it had not been taken.
+//
+// A SELECT of the first rows in some order runs as it is, but its ranges leave out the rows that cannot be among them:
+//
+//   SELECT a, b FROM t WHERE c > 5 ORDER BY b DESC LIMIT 10
 #pragma once
 
 #include <memory>
@@ -22,11 +26,29 @@
 
 namespace ddb::sql {
 
-/// One step of a condition; its constants are places in the row of `Totals::constants`.
+/// One step of a condition; its constants are places in the row of a SELECT of constants.
 struct ConditionStep {
   codec::SelectOp op = codec::SelectOp::unknown;
   uint32_t column = 0;  // id
   std::vector<size_t> constants = {};
+};
+
+/// A WHERE that ranges evaluate exactly as SQLite does.
+struct Condition {
+  std::vector<ConditionStep> steps;  // postfix
+
+  /// With the values of its constants. False: the result depends on what a column holds.
+  bool add_to(RowSelection& rows, const Table& table, const Query& constants) const;
+};
+
+struct FirstRows {
+  const Table* table = nullptr;
+  Condition condition;
+  std::vector<codec::SelectOrder> order;  // `column`: id
+  std::string constants;                  // SELECT of the condition's constants, then of LIMIT and OFFSET
+
+  /// With the values of `constants`. nullopt: they are too many, or the condition cannot be told.
+  std::optional<codec::Selection> selection(const Query& constants) const;
 };
 
 struct Totals {
@@ -35,7 +57,7 @@ struct Totals {
   std::vector<uint32_t> group_by;  // columns, by id
   std::vector<codec::SelectAggregate> totals;  // `column`: id
   std::vector<uint64_t> magnitudes_max;  // of each total, if it is a sum: what may be added up in any order
-  std::vector<ConditionStep> condition;  // postfix
+  Condition condition;
   std::string declaration;  // of the module's columns: those of group_by, then "$0", "$1"... in order of the answers' cells
   std::string probe;
   std::string constants;  // SELECT of all constants of the condition; empty: there are none
@@ -47,5 +69,8 @@ struct Totals {
 
 /// nullopt: it is no such statement, or may not be one. `merge` has yet to be prepared: SQLite may refuse it.
 std::optional<Totals> take_apart(const ParsedStatement& s, const Schema& schema, const std::string& module);
+
+/// nullopt: it is no such statement.
+std::optional<FirstRows> first_rows_of(const ParsedStatement& s, const Schema& schema);
 
 }  // namespace ddb::sql

@@ -58,6 +58,11 @@ struct JoinGuess {
   std::vector<Bytes> values;  // of the last read
   bool loads_rows = false;    // rows were wanted, not only index entries
   size_t rows = 0;            // that the last read of several pages went through
+
+  // Of keys that follow no column.
+  uint32_t rising = 0;  // so many were each above the one before
+  uint32_t ahead = 0;   // rows that were last read beyond one of them
+  uint64_t hits = 0;    // of the reader, at that time
 };
 
 /// Caches live as long as the statement: a correlated sub-query opens its cursor anew for every outer row.
@@ -77,6 +82,7 @@ struct ReadContext {
   bool locks_several = false;        // of those: also such as are not read by their key
   RouteLog* log = nullptr;           // of EXPLAIN ROUTE
   TotalsRead* totals = nullptr;      // wanted of its table's rows, in place of them
+  std::optional<FirstRead> first;    // for the statement's only cursor, which takes it
   std::vector<ReadCursor*> cursors;  // open ones, in order of opening
   bool reopens = false;              // the statement has closed some, and goes on: a recursive one does at every step
   std::map<const Table*, TableCache> caches;            // by table, which the other side of a migration has once more

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "codec/archive.hpp"
 #include "env/span.hpp"
 #include "sql/catalog/index_expressions.hpp"
 #include "sql/read/as_of.hpp"
@@ -159,6 +160,7 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
 }
 
 Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
+  auto first = std::exchange(context_.first, std::nullopt);
   const RangeContext ranges{table(), plan, path_prefix(table(), plan.path), context_.columns_meet()};
   auto [pieces, ambiguous] = key_pieces(ranges, arguments);
   pieces_ = std::move(pieces);
@@ -182,8 +184,19 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
   select_ = spans ? selection_of(table(), plan, arguments, context_.columns_meet()) : Bytes{};
   selects_columns_ = spans && plan.columns;
   if (!select_.empty() && !plan.filter.empty() && !limited_) ahead_ = pages_ahead;  // few rows a page, if any
+  if (spans && first && first->table->id == table().id) select_first(std::move(first->selection));
   if (!plan.reverse) std::ranges::reverse(pieces_);
   return sorts_ ? read_sorted() : next_page();
+}
+
+/// A scan in the order that is wanted ends by itself. The rows that SQLite gets to see are those that it locks.
+void ReadCursor::select_first(codec::Selection selection) {
+  if (!plan_->order.empty() || locks_page() || for_update() || !can_be_added_up()) return;
+  if (plan_->columns) selection.cells = cells_of(table(), *plan_->columns);
+  select_ = codec::encode(selection);
+  static_assert(rows_max > codec::Selection::first_max);  // or a page would end as soon as it has them
+  page_rows_ = rows_max;
+  ahead_ = pages_ahead;
 }
 
 void ReadCursor::spent_since(uint64_t requests) {

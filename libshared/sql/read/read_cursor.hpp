@@ -74,6 +74,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   std::vector<KeyPiece> all_rows() const;
   /// The plan's path leads to no keys that could be read.
   bool goes_through_all() const { return lacks_entries_ || plan_->path.kind == KeyPath::Kind::column; }
+  void select_first(codec::Selection selection);
   bool can_be_added_up() const;
   Result<void> filter_totals();
   Result<void> add_page();
@@ -93,6 +94,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   std::vector<std::optional<Value>> peek(size_t i, const std::vector<uint32_t>& columns) const;
 
   // Join remedies: the keys that the outer cursor's page will ask for are read at once.
+  Result<void> read_ahead(JoinGuess& guess, const Bytes& key, bool rises);
   Result<void> prefetch_join(const Bytes& key);
   std::vector<std::vector<JoinGuess::Source>> sources_of(const std::vector<Bytes>& values) const;
   std::vector<Bytes> join_keys(const JoinGuess& guess) const;

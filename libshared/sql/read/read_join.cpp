@@ -1,5 +1,6 @@
 // The join remedy of read cursors: SQLite asks an inner table for one key per outer row. When each part of that key keeps
 // equalling a column of an open cursor, perhaps plus a constant (or keeps its value), the keys for the rest of that cursor's page go in one multi-get.
+// Keys that are computed in any other way are read ahead by a scan, while they keep rising.
 #include <algorithm>
 #include <utility>
 
@@ -10,6 +11,10 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t keys_max = 1024;  // of one prefetch
+constexpr uint32_t rising_min = 8;
+constexpr uint32_t ahead_min = 64;
+constexpr uint32_t ahead_max = 4096;
+constexpr uint32_t rows_per_hit_max = 32;  // a request costs about as much as so many rows of a scan
 
 /// The parts of a key, one by one.
 std::vector<Bytes> split(BytesView key, const std::vector<KeyColumn>& columns) {
@@ -103,6 +108,16 @@ std::vector<Bytes> ReadCursor::join_keys(const JoinGuess& guess) const {
   return keys;
 }
 
+/// Rows that are to be locked are read one by one, with their locks.
+Result<void> ReadCursor::read_ahead(JoinGuess& guess, const Bytes& key, bool rises) {
+  const bool has_paid = (reader().hits() - guess.hits) * rows_per_hit_max > guess.ahead;
+  if (!rises || (guess.ahead > 0 && !has_paid)) guess.rising = guess.ahead = 0;
+  if (++guess.rising < rising_min || index_ != nullptr || for_update() || context_.locks != env::LockMode::none) return {};
+  guess.ahead = std::clamp(guess.ahead * 4, ahead_min, ahead_max);
+  guess.hits = reader().hits();
+  return reader().prefetch({key, prefix_end(row_prefix(table()))}, guess.ahead);
+}
+
 Result<void> ReadCursor::prefetch_join(const Bytes& key) {
   JoinGuess& guess = context_.guesses[plan_];
   std::vector<Bytes> values = split(key, plan_->path.parts);
@@ -118,11 +133,12 @@ Result<void> ReadCursor::prefetch_join(const Bytes& key) {
       return source.cursor != 0 && !constant && std::ranges::find(guess.parts[part], source) == guess.parts[part].end();
     });
   }
+  const bool rises = values > guess.values;
   guess.parts = std::move(sources);
   guess.values = std::move(values);
   if (first) return {};
   auto keys = join_keys(guess);
-  if (keys.empty()) return {};
+  if (keys.empty()) return read_ahead(guess, key, rises);
   keys.push_back(key);
   if (auto done = reader().prefetch(keys); !done) return done;
   if (index_ == nullptr || !guess.loads_rows) return {};

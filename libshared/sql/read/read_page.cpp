@@ -7,7 +7,7 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t lookups_max = 256;  // a full memory starts anew, or has shown that it does not pay
+constexpr size_t lookups_max = 2048;  // a full memory starts anew, or has shown that it does not pay
 constexpr size_t lookups_bytes_max = 8u << 20;
 constexpr size_t rows_max_of_one = 64;
 constexpr size_t bytes_max_of_one = 32u << 10;

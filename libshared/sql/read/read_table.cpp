@@ -289,6 +289,8 @@ void ReadTables::end_statement() { impl_->context.forget(); }
 
 TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }
 
+void ReadTables::read_first(std::optional<FirstRead> read) { impl_->context.first = std::move(read); }
+
 void ReadTables::tell(RouteLog* log) { impl_->context.log = log; }
 
 std::optional<Error> ReadTables::take_error() { return std::exchange(impl_->context.error, std::nullopt); }

@@ -72,6 +72,8 @@ class ReadTables {
   /// The next statement asks the table that `read` names for what it wants of it, and finds no rows there; nullptr: reads
   /// are reads again. Returns the previous one.
   TotalsRead* read_totals(TotalsRead* read);
+  /// Of the statement that is about to run.
+  void read_first(std::optional<FirstRead> read);
 
   /// Cursors say there what they read; nullptr: nowhere. Between statements only.
   void tell(RouteLog* log);

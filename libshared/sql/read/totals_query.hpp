@@ -23,6 +23,17 @@ struct TotalsRead {
   static constexpr size_t bytes_max = 32u << 20;
 };
 
+/// What a read table's cursor may ask its ranges for, in place of all rows: the statement wants only the first ones.
+struct FirstRead {
+  const Table* table = nullptr;
+  codec::Selection selection;
+};
+
+struct FirstQuery {
+  FirstRows rows;
+  Query constants;  // rows.constants
+};
+
 class TotalsQuery {
  public:
   /// nullptr: SQLite would not take what it was taken apart to, or makes other columns of it. Borrows the connection.

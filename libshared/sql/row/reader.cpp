@@ -79,8 +79,9 @@ Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> key
     if (const auto* own = own_.find(keys[i])) {
       saw_own_ = true;
       if (own->kind != env::WriteKind::erase) values[i] = own->value;
-    } else if (const auto at = prefetched_.find(keys[i]); at != prefetched_.end()) {
-      values[i] = at->second;
+    } else if (const auto at = prefetched_.find(keys[i]); at != prefetched_.end() || is_scanned(keys[i])) {
+      ++hits_;
+      if (at != prefetched_.end()) values[i] = at->second;
     } else {
       unknown.push_back(keys[i]);
       where.push_back(i);
@@ -197,6 +198,28 @@ Result<void> Reader::prefetch(std::span<const Bytes> keys) {
     prefetched_.emplace(std::move(unknown[i]), std::move((*fetched)[i]));
   }
   return {};
+}
+
+Result<void> Reader::prefetch(env::KeySpan span, uint32_t rows) {
+  if (refers_) return {};  // such reads lock their rows
+  ++requests_;
+  const env::ScanRequest request{.span = std::move(span), .reverse = false, .rows_max = rows};
+  auto page = txn_.scan(request);
+  if (!page) return std::unexpected(page.error());
+  if (prefetched_bytes_ > prefetched_bytes_max) drop_prefetched();
+  scanned_ = covered(request, *page);
+  for (auto& [key, value] : page->rows) {
+    prefetched_bytes_ += key.size() + value.size();
+    prefetched_.emplace(std::move(key), std::move(value));
+  }
+  return {};
+}
+
+/// Not clear(), which would pass over all buckets of a large join at every later statement.
+void Reader::drop_prefetched() {
+  if (!prefetched_.empty()) decltype(prefetched_){}.swap(prefetched_);
+  prefetched_bytes_ = 0;
+  scanned_.reset();
 }
 
 Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> keys, const Bytes& select) {

@@ -5,11 +5,13 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "base/result.hpp"
 #include "env/kv.hpp"
+#include "env/span.hpp"
 #include "sql/row/write_buffer.hpp"
 
 namespace ddb::sql {
@@ -58,9 +60,13 @@ class Reader {
 
   /// Reads keys that will be wanted soon into memory, in one request. Bounded: a full cache starts anew.
   Result<void> prefetch(std::span<const Bytes> keys);
+  /// The same of the first so many rows of a span, and of the absence of others between them.
+  Result<void> prefetch(env::KeySpan span, uint32_t rows);
   /// get() would answer without a request.
-  bool knows(BytesView key) const { return own_.find(key) != nullptr || prefetched_.contains(key); }
-  void drop_prefetched() { prefetched_.clear(); prefetched_bytes_ = 0; }
+  bool knows(const Bytes& key) const { return own_.find(key) != nullptr || prefetched_.contains(key) || is_scanned(key); }
+  void drop_prefetched();
+  /// Keys that get() has answered from what was prefetched.
+  uint64_t hits() const { return hits_; }
 
   /// Zero before the first read.
   Timestamp read_ts() const { return txn_.read_ts(); }
@@ -70,10 +76,13 @@ class Reader {
 
  private:
   Result<std::vector<std::optional<Bytes>>> fetch(std::span<const Bytes> keys, const Bytes& select = {});
+  bool is_scanned(BytesView key) const { return scanned_ && env::contains(*scanned_, key); }
 
   env::KvTxn& txn_;
   const WriteBuffer& own_;
-  std::map<Bytes, std::optional<Bytes>, std::less<>> prefetched_;  // the snapshot's answers: true as long as it lasts
+  std::unordered_map<Bytes, std::optional<Bytes>> prefetched_;  // the snapshot's answers: true as long as it lasts. Never iterated
+  std::optional<env::KeySpan> scanned_;                         // has no rows but those
+  uint64_t hits_ = 0;
   size_t prefetched_bytes_ = 0;
   uint64_t requests_ = 0;
   void note_locked(const Bytes& key, env::LockMode mode);

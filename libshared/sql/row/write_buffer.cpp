@@ -15,7 +15,12 @@ constexpr size_t needless_log_max = 1 << 14;   // changes that are logged though
 
 bool WriteBuffer::holds(Map::iterator at, BytesView key) const { return at != entries_.end() && at->first == key; }
 
-void WriteBuffer::put(BytesView key, Bytes value) { put(entries_.lower_bound(key), key, std::move(value)); }
+/// Many rows mostly come in the order of their keys.
+WriteBuffer::Map::iterator WriteBuffer::place_of(BytesView key) {
+  return !entries_.empty() && entries_.rbegin()->first < key ? entries_.end() : entries_.lower_bound(key);
+}
+
+void WriteBuffer::put(BytesView key, Bytes value) { put(place_of(key), key, std::move(value)); }
 
 void WriteBuffer::put(Map::iterator at, BytesView key, Bytes value) {
   if (!holds(at, key)) return add(at, key, {WriteKind::put, false, std::move(value)});
@@ -24,14 +29,14 @@ void WriteBuffer::put(Map::iterator at, BytesView key, Bytes value) {
 }
 
 void WriteBuffer::insert(BytesView key, Bytes value) {
-  const auto at = entries_.lower_bound(key);
+  const auto at = place_of(key);
   if (!holds(at, key)) return add(at, key, {WriteKind::insert, true, std::move(value)});
   if (at->second.kind != WriteKind::erase && !clash_) clash_ = Bytes{key};
   put(at, key, std::move(value));
 }
 
 void WriteBuffer::erase(BytesView key) {
-  const auto at = entries_.lower_bound(key);
+  const auto at = place_of(key);
   if (!holds(at, key)) return add(at, key, {WriteKind::erase, false, {}});
   set(at, {WriteKind::erase, at->second.unchecked, {}});
 }

@@ -79,6 +79,7 @@ class WriteBuffer {
     Map::iterator at;
     std::optional<Entry> before;  // nullopt: there was no entry
   };
+  Map::iterator place_of(BytesView key);              // its lower_bound
   bool holds(Map::iterator at, BytesView key) const;  // `at`: lower_bound of the key
   void put(Map::iterator at, BytesView key, Bytes value);
   void set(Map::iterator at, Entry entry);

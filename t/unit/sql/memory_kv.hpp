@@ -296,9 +296,9 @@ class MemoryKv final : public env::Kv {
     env::ScanPage page = {};
     size_t bytes = 0;
 
-    bool totals() const { return selector && selector->has_totals(); }
+    bool totals() const { return selector && selector->gathers(); }
     bool full() const {
-      return (totals() ? selector->groups() : page.rows.size()) >= request.rows_max || bytes >= request.bytes_max;
+      return (totals() ? selector->gathered() : page.rows.size()) >= request.rows_max || bytes >= request.bytes_max;
     }
     void give(const Bytes& key, BytesView value) {
       if (selector) {
@@ -310,7 +310,7 @@ class MemoryKv final : public env::Kv {
       page.rows.push_back({key, Bytes{value}});
     }
     env::ScanPage take() {
-      if (totals()) page.rows = selector->take_groups();
+      if (totals()) page.rows = selector->take_gathered();
       return std::move(page);
     }
   };

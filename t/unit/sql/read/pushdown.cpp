@@ -102,6 +102,13 @@ class Generator {
     if (!by.empty() && one_in(3)) sql += " HAVING " + total() + pick({" > ", " = ", " IS NOT "}) + literal();
     return sql;
   }
+  std::string first_rows() {
+    const auto term = [&] { return column() + pick({"", " ASC", " DESC"}) + pick({"", "", " NULLS FIRST", " NULLS LAST"}); };
+    std::string sql = "SELECT " + pick({"*", "id, e", "t.*, a AS x", "id, b AS a", "id, t.d AS d"}) + " FROM t";
+    if (one_in(2)) sql += " WHERE " + condition();
+    sql += " ORDER BY " + term() + (one_in(2) ? ", " + term() : "") + ", id LIMIT " + pick({"0", "1", "3", "7", "50", "-1"});
+    return sql + pick({"", "", " OFFSET 2", ", 4"});
+  }
 
  private:
   Random random_;
@@ -126,6 +133,7 @@ void run_seed(uint64_t seed, int selects) {
   for (int i = 0; i < selects; ++i) {
     INFO("seed " << seed);
     pair.same(g.select());
+    pair.both(g.first_rows());
     pair.same("SELECT " + g.column() + ", " + g.column() + " FROM t WHERE " + g.condition());
   }
 }
@@ -156,6 +164,19 @@ TEST_CASE("totals come from the store, not rows") {
   CHECK(pair.moved("SELECT DISTINCT count(*) FROM t GROUP BY a") == 10);
   CHECK(pair.moved("SELECT count(*) FROM t WHERE a > 100") == 0);
   CHECK(pair.moved("SELECT a FROM t WHERE a IN (1, 2) GROUP BY a") == 2);
+}
+
+TEST_CASE("of an ORDER BY with a LIMIT, the store gives out only the first rows") {
+  Pair pair;
+  fill(pair);
+  CHECK(pair.moved("SELECT id, b FROM t ORDER BY c DESC LIMIT 3") == 3);
+  CHECK(pair.moved("SELECT * FROM t WHERE a > 3 OR b = 'text 1' ORDER BY b, d DESC NULLS FIRST LIMIT 5 OFFSET 2") == 7);
+  CHECK(pair.moved("SELECT id FROM t ORDER BY a LIMIT 4") == 4);  // of equal rows the first ones
+  for (const char* sql : {"SELECT DISTINCT a FROM t ORDER BY a LIMIT 2", "SELECT id, -a AS a FROM t ORDER BY a, id LIMIT 2",
+                          "SELECT id FROM t WHERE a + 1 > 5 ORDER BY a, id LIMIT 2", "SELECT max(c) FROM t ORDER BY a LIMIT 1",
+                          "SELECT id FROM t ORDER BY c DESC LIMIT 1 + 1", "SELECT id FROM t ORDER BY c DESC LIMIT 5000",
+                          "SELECT id, rank() OVER (ORDER BY c DESC) FROM t ORDER BY c LIMIT 1"})
+    pair.same(sql);
 }
 
 TEST_CASE("totals that depend on more than that stay with SQLite, and are right") {

@@ -125,6 +125,23 @@ TEST_CASE("a join costs requests by the page, not by the row") {
   }
 }
 
+TEST_CASE("a join reads ahead while its keys rise, however they are computed, and not beyond the need") {
+  Twin twin;
+  twin.ddl("CREATE TABLE t(id INTEGER PRIMARY KEY)");
+  twin.ddl("CREATE TABLE u(id INTEGER PRIMARY KEY, v)");
+  const std::string numbers = "WITH RECURSIVE g(n) AS (VALUES(1) UNION ALL SELECT n + 1 FROM g WHERE n < 20000) ";
+  twin.dml(numbers + "INSERT INTO t SELECT n FROM g WHERE n <= 200");
+  twin.dml(numbers + "INSERT INTO u SELECT n, n * n FROM g WHERE n % 7 <> 0");
+  twin.load();
+  const auto join = [](const std::string& key) { return "SELECT count(u.v), sum(u.v) FROM t LEFT JOIN u ON u.id = " + key; };
+  CHECK(twin.requests(join("t.id * 3")) <= 13);
+  CHECK(twin.kv().counters().rows < 2000);
+  for (const char* key : {"t.id * 3", "t.id * 101", "t.id * t.id", "20000 - t.id * 2", "t.id * 2 % 50", "19900 + t.id * 2"}) {
+    twin.begin();
+    twin.check_same(join(key));
+  }
+}
+
 TEST_CASE("a table that changed, and rows older than its columns") {
   Twin twin;
   twin.ddl("CREATE TABLE t(id INTEGER PRIMARY KEY, a, b)");
