@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/advice.hpp"
 #include "codec/archive.hpp"
 #include "codec/checked.hpp"
+#include "mvcc/ascending.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/lock_mark.hpp"
 
@@ -15,7 +18,7 @@ namespace {
 std::unexpected<Error> damaged_lock(BytesView encoded_key) {
   const auto key = decode_key(encoded_key);
   const Bytes named = key ? *key : Bytes{encoded_key};
-  return fail(Code::bad_data, fmt::format("the lock at key {} is damaged_lock", to_hex(named)),
+  return fail(Code::bad_data, fmt::format("the lock at key {} is damaged", to_hex(named)),
               damaged_row_advice, named);
 }
 
@@ -41,6 +44,21 @@ Result<std::optional<Lock>> LockReader::at(BytesView user_key) {
   auto lock = decode_lock(encoded, *value);
   if (!lock) return std::unexpected(lock.error());
   return *std::move(lock);
+}
+
+Result<std::vector<Bytes>> LockReader::held_by(const Writer& attempt, const std::vector<Bytes>& user_keys) {
+  std::vector<Bytes> held;
+  if (!any_ || user_keys.empty()) return held;
+  const size_t ascending = std::ranges::is_sorted(user_keys) ? user_keys.size() : 0;
+  Ascending locks{state_, env::Table::lock, ascending, encode_key(user_keys.back() + '\0')};
+  const LockMark mark{attempt};
+  for (const Bytes& user_key : user_keys) {
+    const Bytes key = encode_key(user_key);
+    const auto value = locks.get(key);
+    if (value && !codec::unseal(key, *value)) return damaged_lock(key);
+    if (value && mark.is_on(*value)) held.push_back(user_key);
+  }
+  return held;
 }
 
 Result<std::vector<LockAt>> LockReader::in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own,

@@ -35,6 +35,11 @@ Bytes encode_lock(BytesView encoded_key, const Lock& lock, uint32_t level);
 /// bad_data, naming the user key: the checksum does not fit; never to be served.
 Result<Lock> decode_lock(BytesView encoded_key, BytesView value);
 
+/// What the lock becomes when its attempt has committed at `ts` (V1). Refers to the lock.
+inline Version version_of(const Lock& lock, Timestamp ts) {
+  return {.ts = ts, .tombstone = !lock.row, .record = {}, .row = lock.row ? BytesView{*lock.row} : BytesView{}};
+}
+
 /// A lock and the user key that it is on.
 struct LockAt {
   Bytes key;
@@ -48,6 +53,8 @@ class LockReader {
   LockReader(env::State& state, bool any) : state_{state}, any_{any} {}
 
   Result<std::optional<Lock>> at(BytesView user_key);
+  /// Which of these keys the attempt has locked; in any order.
+  Result<std::vector<Bytes>> held_by(const Writer& attempt, const std::vector<Bytes>& user_keys);
   /// In key order, up to `locks_max`, those of the span that commit at `ts` or below, if they do (R2), but for
   /// those of attempt `own`.
   Result<std::vector<LockAt>> in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own, size_t locks_max);

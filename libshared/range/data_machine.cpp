@@ -507,7 +507,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::Passed* passed) {
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
-                   return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_);
+                   return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_, &verdicts_);
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
                  [&](const proto::SettleRequest& r) { return evaluate_settle(context, r); },

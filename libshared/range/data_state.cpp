@@ -6,6 +6,7 @@
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "base/rule.hpp"
+#include "mvcc/ascending.hpp"
 #include "mvcc/gc.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/lock.hpp"
@@ -128,9 +129,13 @@ void DataState::put_version(BytesView key, Timestamp ts, const std::optional<Byt
 
 void DataState::write(const PrepareCommand& command, env::State& state, env::WriteBatch& out) {
   const mvcc::Writer attempt{command.attempt.id, command.attempt.c0};
+  mvcc::Lock lock{attempt, command.anchor, command.min_commit_ts, {}, 0};
+  out.ops.reserve(out.ops.size() + command.writes.size() + 2);  // and both records
   for (const PrepareCommand::Write& write : command.writes) {
+    lock.row = write.row;
+    lock.rows = write.rows;
     Bytes key = mvcc::encode_key(write.key);
-    Bytes value = mvcc::encode_lock(key, {attempt, command.anchor, command.min_commit_ts, write.row, write.rows}, level_);
+    Bytes value = mvcc::encode_lock(key, lock, level_);
     record_.locks += 1;
     record_.hash += replica::row_hash(key, value);
     out.put(env::Table::lock, std::move(key), std::move(value));
@@ -164,19 +169,29 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
 
 void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
                         env::State& state, env::WriteBatch& out) {
+  if (keys.empty()) return;
   // `state` does not show what this command has written: a key that is named twice would count twice (H1).
-  for (const Bytes& user_key : std::set<Bytes>{keys.begin(), keys.end()}) {
+  std::vector<BytesView> sorted{keys.begin(), keys.end()};
+  if (!std::ranges::is_sorted(sorted)) std::ranges::sort(sorted);
+  sorted.erase(std::ranges::unique(sorted).begin(), sorted.end());
+  const Bytes end = mvcc::encode_key(Bytes{sorted.back()} + '\0');
+  mvcc::Ascending locks{state, env::Table::lock, sorted.size(), end};
+  mvcc::Ascending versions{state, env::Table::data, sorted.size(), end};
+  out.ops.reserve(out.ops.size() + 2 * sorted.size() + 1);  // and the range's record
+  for (const BytesView user_key : sorted) {
     const Bytes key = mvcc::encode_key(user_key);
-    const auto value = state.get(env::Table::lock, key);
+    const auto value = locks.get(key);
     if (!value) continue;
     const auto lock = mvcc::decode_lock(key, *value);
     if (!lock || (DDB_KEEPS("V1") && lock->attempt != mvcc::Writer{attempt.id, attempt.c0})) continue;
     erase(env::Table::lock, record_.locks, key, *value, out);
     if (!commit_ts) continue;
+    Bytes stored = mvcc::version_key(key, *commit_ts);
     // A prepare that was sent again and came late locks what was resolved before: the version is there, and counts once (H1).
-    if (state.get(env::Table::data, mvcc::version_key(key, *commit_ts))) continue;
+    if (versions.get(stored)) continue;
     change(record_.rows, lock->rows);
-    put_version(user_key, *commit_ts, lock->row, std::nullopt, out);
+    Bytes version = mvcc::encode_version(stored, mvcc::version_of(*lock, *commit_ts));
+    put(std::move(stored), std::move(version), out);
   }
 }
 

@@ -63,17 +63,23 @@ struct Written {
   bool exists = false;  // it must not, but does
 };
 
-/// Whether no key between the first and the last has ever been written: so it is where rows are loaded or added at the end of a table.
-bool are_on_new_ground(env::State& state, const std::vector<env::Write>& writes) {
+/// Whether the table has nothing from the first key to the last: so it is where rows are loaded or added at the end of a table.
+bool are_on_new_ground(env::State& state, env::Table table, const std::vector<env::Write>& writes) {
   constexpr size_t worth_a_look = 16;
   if (writes.size() < worth_a_look || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
   const env::KeySpan stored = mvcc::stored_span({writes.front().key, writes.back().key + '\0'});
-  return !state.cursor(env::Table::data, stored.end)->seek(stored.start);
+  return !state.cursor(table, stored.end)->seek(stored.start);
+}
+
+/// One look may spare one for each key.
+mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env::Write>& writes) {
+  return {context.state, context.record.locks > 0 && !are_on_new_ground(context.state, env::Table::lock, writes)};
 }
 
 /// P3 and P5 for one key. `is_new`: it has no version.
-Checked<Written> check_key(const CommitContext& context, mvcc::Reader& reader, const env::Write& write, Timestamp read_ts, bool is_new) {
-  const auto lock = context.locks().at(write.key);
+Checked<Written> check_key(const CommitContext& context, mvcc::Reader& reader, mvcc::LockReader& locks, const env::Write& write, Timestamp read_ts,
+                           bool is_new) {
+  const auto lock = locks.at(write.key);
   if (!lock) return std::unexpected(lock.error());
   if (DDB_KEEPS("P3.lock") && *lock) return std::unexpected(locked_by(**lock, {write.key}));
   const auto newest = is_new ? Newest{} : newest_of(reader, write.key);
@@ -91,9 +97,10 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
                                  Timestamp read_ts, Timestamp c0, const auto& each) {
   Timestamp min_commit_ts = c0;
   const Bytes* exists = nullptr;
-  const bool are_new = are_on_new_ground(context.state, writes);
+  const bool are_new = are_on_new_ground(context.state, env::Table::data, writes);
+  auto locks = locks_among(context, writes);
   for (const env::Write& write : writes) {
-    const auto written = check_key(context, reader, write, read_ts, are_new);
+    const auto written = check_key(context, reader, locks, write, read_ts, are_new);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
@@ -173,8 +180,9 @@ std::optional<Bytes> row_of(const env::Write& write) {
 Checked<std::optional<Timestamp>> prepared_before(const CommitContext& context, const proto::PrepareRequest& request) {
   Timestamp min_commit_ts;
   size_t held = 0;
+  auto locks = locks_among(context, request.writes);
   for (const env::Write& write : request.writes) {
-    const auto lock = context.locks().at(write.key);
+    const auto lock = locks.at(write.key);
     if (!lock) return std::unexpected(lock.error());
     if (!*lock || (*lock)->attempt != mvcc::Writer{request.attempt.id, request.attempt.c0}) continue;
     min_commit_ts = std::max(min_commit_ts, (*lock)->min_commit_ts);

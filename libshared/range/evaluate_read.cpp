@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "mvcc/committed_cursor.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
@@ -76,7 +77,7 @@ bool reads_newest(const proto::ReadRequest& request) {
 
 /// R2: the locks in the way of what was read, those of the first one's attempt.
 Result<std::optional<proto::Locked>> locked_below(env::State& state, const proto::ReadRequest& request,
-                                                  const std::optional<env::KeySpan>& rest) {
+                                                  const std::optional<env::KeySpan>& rest, const mvcc::Writer& but = {}) {
   mvcc::LockReader reader{state, true};
   const Timestamp highest = reads_newest(request) ? Timestamp{UINT64_MAX} : request.read_ts;
   std::optional<proto::Locked> locked;
@@ -91,7 +92,7 @@ Result<std::optional<proto::Locked>> locked_below(env::State& state, const proto
     if (*lock && (*lock)->min_commit_ts <= highest) meet(key, **lock);
   }
   if (!request.scan) return locked;
-  const auto found = reader.in_the_way(covered(*request.scan, request.reverse, rest), request.read_ts, {}, locks_met_max);
+  const auto found = reader.in_the_way(covered(*request.scan, request.reverse, rest), request.read_ts, but, locks_met_max);
   if (!found) return std::unexpected(found.error());
   for (const auto& at : *found) meet(at.key, at.lock);
   return locked;
@@ -153,6 +154,25 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
   return reply;
 }
 
+/// K14. Others wait: a descending scan, single keys, a read that locks, and a feed, whose place in time rests on resolved locks (J1).
+bool may_read_locks(const proto::ReadRequest& request) {
+  return request.scan && !request.reverse && request.keys.empty() && !request.update_id && !proto::changes_wanted(request.select);
+}
+
+proto::RangeReply scan_committed(env::State& state, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache& floor,
+                                 const mvcc::Committed& committed) {
+  auto selector = selector_of(request);
+  if (!selector) return selector.error();
+  mvcc::Reader reader{state, nullptr, mvcc::committed_cursor(state, committed, mvcc::stored_span(*request.scan).end)};
+  auto page = reader.scan(*request.scan, false, request.read_ts, bounds_of(request, limits), *selector ? &**selector : nullptr);
+  proto::ReadReply reply;
+  if (auto taken = take_page(std::move(page), request, &floor, reply); !taken) return taken.error();
+  auto locked = locked_below(state, request, reply.rest, committed.attempt);
+  if (!locked) return locked.error();
+  if (*locked) return **std::move(locked);
+  return reply;
+}
+
 /// One key as it is now: as a read at the highest timestamp that the oracle has given by this moment, without asking which that
 /// is (call it t). It is a read at t because
 ///
@@ -181,10 +201,14 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 }  // namespace
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
+                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent, const Verdicts* verdicts) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
   if (auto error = too_old(request, record)) return *std::move(error);
   proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
+  const auto* const locked = std::get_if<proto::Locked>(&reply);
+  const auto* const known = locked != nullptr && verdicts != nullptr && DDB_KEEPS("K14") ? verdicts->find(locked->attempt) : nullptr;
+  if (known != nullptr && known->commit_ts && may_read_locks(request))
+    reply = scan_committed(state, request, limits, floor, {{known->attempt.id, known->attempt.c0}, *known->commit_ts});
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if (!reads_newest(request) || read == nullptr) return reply;

@@ -118,14 +118,10 @@ proto::RangeReply evaluate_find_locks(const CommitContext& context, const proto:
 }
 
 Verdict evaluate_resolve(const CommitContext& context, const proto::ResolveRequest& request) {
-  ResolveCommand command{request.attempt, request.commit_ts, {}};
-  for (const Bytes& key : request.keys) {
-    const auto lock = context.locks().at(key);
-    if (!lock) return lock.error();
-    if (!DDB_KEEPS("V1") || is_held(*lock, request.attempt)) command.keys.push_back(key);
-  }
-  if (command.keys.empty()) return proto::Done{};
-  return CommandBody{std::move(command)};
+  auto held = DDB_KEEPS("V1") ? context.locks().held_by({request.attempt.id, request.attempt.c0}, request.keys) : request.keys;
+  if (!held) return held.error();
+  if (held->empty()) return proto::Done{};
+  return CommandBody{ResolveCommand{request.attempt, request.commit_ts, *std::move(held)}};
 }
 
 }  // namespace ddb::range

@@ -41,8 +41,9 @@ const std::vector<env::KeySpan>& SpanSet::spans() {
 
 void SpanSet::normalize() {
   if (normal_) return;
-  std::ranges::sort(spans_, {}, &env::KeySpan::start);
+  if (!std::ranges::is_sorted(spans_, {}, &env::KeySpan::start)) std::ranges::sort(spans_, {}, &env::KeySpan::start);
   std::vector<env::KeySpan> united;
+  united.reserve(spans_.size());
   for (auto& span : spans_) {
     if (!united.empty() && reaches(united.back(), span.start)) {
       extend(united.back(), span.end);
