@@ -140,6 +140,7 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
   bool timestamps_in_flight = false;
   Timestamp highest;  // of those given
   Instant highest_asked{};
+  Instant highest_heard{};
 
   std::map<WatchId, Watch> watches;
   WatchId last_watch = 0;
@@ -336,7 +337,7 @@ void OracleClient::Impl::give_up(Call& call) {
 void OracleClient::Impl::send_waiters() {
   if (timestamps_in_flight || waiters.empty()) return;
   timestamps_in_flight = true;
-  const auto count = static_cast<uint32_t>(std::min<size_t>(waiters.size(), timestamps_max));
+  const auto count = static_cast<uint32_t>(std::min<size_t>(waiters.size(), timestamps_max - 1));
   std::vector<Done<Timestamp>> served;
   for (uint32_t i = 0; i < count; ++i) {
     served.push_back(std::move(waiters.front()));
@@ -347,13 +348,15 @@ void OracleClient::Impl::send_waiters() {
     options.figures->timestamps += count;
   }
   auto call = std::make_shared<Call>();
-  call->body = codec::encode(OracleRequest{proto::TimestampRequest{count}});
+  // One more, above all of these: a short transaction commits at it, and needs no second trip to the oracle (P2).
+  call->body = codec::encode(OracleRequest{proto::TimestampRequest{count + 1}});
   call->deadline = net::Loop::now() + options.timeout;
   call->done = expecting<proto::TimestampReply>([this, served = std::move(served), asked = net::Loop::now()](Result<proto::TimestampReply> reply) mutable {
     timestamps_in_flight = false;
     if (reply) {
-      highest = Timestamp{reply->first.value + served.size() - 1};
+      highest = Timestamp{reply->first.value + served.size()};
       highest_asked = asked;
+      highest_heard = net::Loop::now();
     }
     send_waiters();
     for (uint64_t i = 0; i < served.size(); ++i)
@@ -449,7 +452,8 @@ void OracleClient::timestamp(Done<Timestamp> done) {
 }
 
 Timestamp OracleClient::recent_timestamp() const {
-  const bool recent = net::Loop::now() - impl_->highest_asked < recent_max;
+  // Far from the oracle there is more to gain.
+  const bool recent = net::Loop::now() - impl_->highest_heard < std::max(recent_max, (impl_->highest_heard - impl_->highest_asked) / 2);
   return recent ? impl_->highest : Timestamp{};
 }
 

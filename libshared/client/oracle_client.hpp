@@ -36,7 +36,7 @@ class OracleClient {
 
   /// A fresh timestamp, given out after this call (O1). One request in flight carries all who wait.
   void timestamp(Done<Timestamp> done);
-  /// The highest that it has given here, if that was asked for just now; else zero.
+  /// The highest that it has given here, if that came just now; else zero. It is above all that timestamp() has passed on.
   Timestamp recent_timestamp() const;
   /// As env::Kv.
   env::Kv::Lately lately() const;

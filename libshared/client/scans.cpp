@@ -123,7 +123,7 @@ void Scans::keep(const ScanPtr& scan) {
   kept_.push_back(scan);
   if (kept_.size() <= kept_max) return;
   stop(*kept_.front());
-  kept_.pop_front();
+  kept_.erase(kept_.begin());
 }
 
 void Scans::stop(Scan& scan) {

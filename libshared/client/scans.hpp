@@ -8,7 +8,6 @@
 // transaction's read_ts (R6).
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <list>
 #include <memory>
@@ -64,7 +63,7 @@ class Scans {
 
   const txn::RangeMap& map_;
   const Reads reads_;
-  std::deque<ScanPtr> kept_;  // nobody waits for their next page; oldest first
+  std::vector<ScanPtr> kept_;  // nobody waits for their next page; oldest first
 };
 
 }  // namespace ddb::client

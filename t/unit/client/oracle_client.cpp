@@ -95,7 +95,7 @@ struct OracleFixture {
 TEST_CASE_FIXTURE(OracleFixture, "the leader is found through redirects, and remembered") {
   group.leader = 2;
   CHECK(timestamp() == Timestamp{100});
-  CHECK(timestamp() == Timestamp{101});
+  CHECK(timestamp() == Timestamp{102});
   CHECK(group.members[0]->calls.size() == 1);
   CHECK(group.members[1]->calls.empty());
   CHECK(group.members[2]->calls.size() == 2);
@@ -118,11 +118,23 @@ TEST_CASE_FIXTURE(OracleFixture, "one request carries all who ask in a turn, and
   client.timestamp(keep);
   group.silent = false;
   const auto call = group.members[0]->calls[0];
-  CHECK(std::get<proto::TimestampRequest>(call.request).count == 3);
+  CHECK(std::get<proto::TimestampRequest>(call.request).count == 4);  // and one to commit at
   FakeOracle::reply(call, proto::TimestampReply{Timestamp{10}});
   run_until(loop, [&] { return got.size() == 5; });
   CHECK(got == std::vector<Timestamp>{Timestamp{10}, Timestamp{11}, Timestamp{12}, Timestamp{100}, Timestamp{101}});
-  CHECK(std::get<proto::TimestampRequest>(group.members[0]->calls[1].request).count == 2);
+  CHECK(std::get<proto::TimestampRequest>(group.members[0]->calls[1].request).count == 3);
+}
+
+TEST_CASE_FIXTURE(OracleFixture, "P2: with a timestamp comes a higher one, which serves for a short time") {
+  Timestamp read_ts;
+  Timestamp recent;
+  for (int tries = 0; tries < 20 && !recent; ++tries) {
+    read_ts = timestamp().value();
+    recent = client.recent_timestamp();
+  }
+  CHECK(recent == read_ts.next());
+  while (client.recent_timestamp()) run_for(loop, std::chrono::milliseconds{5});
+  CHECK(timestamp().value() > recent);
 }
 
 TEST_CASE_FIXTURE(OracleFixture, "a killed leader is replaced without the caller noticing") {
