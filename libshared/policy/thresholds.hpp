@@ -10,7 +10,7 @@
 namespace ddb::policy {
 
 struct Thresholds {
-  uint64_t split_bytes = uint64_t{64} << 20;         // U5
+  uint64_t split_bytes = uint64_t{256} << 20;        // U5
   uint64_t split_requests = 10'000;                  // a second (U6)
   uint64_t split_cpu = 80;                           // percent of a core (U6)
   uint64_t split_network = 1'000'000'000;            // bytes a second, in and out (U6)

@@ -306,7 +306,7 @@ struct ModelCluster {
   std::vector<Range> ranges;
   std::vector<Key> keys;  // by name
   std::set<NodeId> down, drained, full;
-  Thresholds limits;
+  Thresholds limits{.split_bytes = 64 << 20};
   Timestamp now = Timestamp::of(1'000'000'000, 0);
   double noise = 1;  // figures are wrong by this factor, up or down
   uint64_t seed = 1;
