@@ -121,6 +121,9 @@ $(BIN)/$(1): $$(call objects,tools/$(1)) $$(BUILD)/libddb.a $$(BUILD)/libddbcore
 endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 
+# The client with which ddb and PostgreSQL are measured alike.
+$(BIN)/ddb-bench: LIBS += -lpq
+
 # What `ddb-sqlite run` preloads into programs. They keep their own allocator.
 LIBRARIES := $(BUILD)/lib/ddb-sqlite.so $(BUILD)/lib/ddb-sqlite-engine.so
 all: $(LIBRARIES)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "base/bytes.hpp"
@@ -19,6 +20,25 @@ enum class Distribution : uint8_t {
 /// usage: none of the names above.
 Result<Distribution> parse_distribution(const std::string& name);
 
+/// Ranks from 0, each 1 / (rank + 1)^theta times as frequent as the first.
+/// After Gray et al., Quickly Generating Billion-Record Synthetic Databases (1994).
+class Zipf {
+ public:
+  /// `ranks` at least 1; `theta` in (0, 1).
+  Zipf(uint64_t ranks, double theta);
+
+  /// There are `ranks` from now on, no fewer than before. Takes time for each new one.
+  void grow(uint64_t ranks);
+  /// In [0, ranks).
+  uint64_t next(Random& random) const;
+
+ private:
+  uint64_t ranks_ = 0;
+  double theta_;
+  double zeta_ = 0;
+  double eta_ = 0;
+};
+
 class KeyChooser {
  public:
   /// `keys` at least 1; `theta` in (0, 1): how uneven zipf is (YCSB: 0.99).
@@ -28,16 +48,10 @@ class KeyChooser {
   uint64_t next(Random& random);
 
  private:
-  uint64_t zipf_rank(Random& random) const;
-
   Distribution distribution_;
   uint64_t keys_;
   uint64_t sequence_ = 0;
-  // Of Gray et al., Quickly Generating Billion-Record Synthetic Databases (1994).
-  double theta_;
-  double zeta_ = 0;
-  double alpha_ = 0;
-  double eta_ = 0;
+  std::optional<Zipf> zipf_;
 };
 
 /// "bench/" and ten digits: above every key that SQL writes, so that the two never meet.

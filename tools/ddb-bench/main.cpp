@@ -4,7 +4,9 @@
 #include "kv.hpp"
 #include "slt.hpp"
 #include "sql.hpp"
+#include "tpcc.hpp"
 #include "tso.hpp"
+#include "ycsb.hpp"
 
 namespace {
 
@@ -18,6 +20,12 @@ void add_load(ddb::cli::Command& command, ddb::bench::LoadOptions& load, ddb::Du
       .option("--events", load.plot.events, "file with events to mark there: lines with a time in UTC, as written by ddb-split auto")
       .option("--spin", load.spin, "poll this long before sleeping, such as 50us; uses a CPU core to reduce latency")
       .option("--timeout", timeout, "timeout of an operation over all its attempts, such as 10s");
+}
+
+void add_pg(ddb::cli::Command& command, ddb::bench::PgOptions& pg) {
+  add_load(command, pg.load, pg.timeout);
+  command.option("--pg", pg.servers, "server, as postgresql://USER@HOST:PORT/DATABASE; repeat it for several; default: $DDB_PG")
+      .option("--seed", pg.seed, "seed of rows and operations");
 }
 
 }  // namespace
@@ -58,6 +66,23 @@ int main(int argc, char** argv) {
       .option("-k,--keys", sql.keys, "upper limit of :random").between(1, 1e18)
       .option("--seed", sql.seed, "seed of :random")
       .action([&](cli::Context& context) { return bench::run_sql(context, sql); });
+
+  bench::TpccOptions tpcc;
+  auto& tpcc_command = tool.command("tpcc", "load, run or check TPC-C, on ddb or PostgreSQL");
+  add_pg(tpcc_command, tpcc.pg);
+  tpcc_command.option("step", tpcc.step, "replace the tables, run transactions, or check consistency").required().one_of({"load", "run", "check"})
+      .option("-w,--warehouses", tpcc.warehouses, "number of warehouses to load").between(1, 100'000)
+      .option("--shrink", tpcc.shrink, "load this many times fewer items, customers and orders").between(1, 100)
+      .option("--isolation", tpcc.isolation, "isolation level of transactions").one_of({"serializable", "snapshot", "read-committed"})
+      .action([&](cli::Context& context) { return bench::run_tpcc(context, tpcc); });
+
+  bench::YcsbOptions ycsb;
+  auto& ycsb_command = tool.command("ycsb", "load or run YCSB, on ddb or PostgreSQL");
+  add_pg(ycsb_command, ycsb.pg);
+  ycsb_command.option("step", ycsb.step, "replace the table, or run this workload").required().one_of({"load", "a", "b", "c", "d", "e", "f"})
+      .option("-k,--keys", ycsb.records, "number of records to load").between(1, 1e9)
+      .option("--distribution", ycsb.distribution, "distribution of records, instead of the workload's").one_of({"uniform", "zipf", "latest"})
+      .action([&](cli::Context& context) { return bench::run_ycsb(context, ycsb); });
 
   bench::CheckOptions check;
   auto& check_command = tool.command("check", "run workloads and check that the answers are consistent");

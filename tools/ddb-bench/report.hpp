@@ -1,6 +1,8 @@
 // The result: one row per kind of operation.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +16,7 @@ struct Reported {
   std::string operation;
   const Measure* measure;
   bool part = false;  // of another operation, which tells whether anything succeeded
+  std::optional<uint64_t> retries = std::nullopt;  // a last column; for all operations of a run, or for none
 };
 
 /// Of the drawing of a run: "ddb-bench kv, 16 clients".
