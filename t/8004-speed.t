@@ -1,6 +1,7 @@
 #!/bin/sh
-# The speed gauge: its arguments, its table, and a short run against ddb alone.
+# The speed gauge: its arguments, its table, and short runs.
 . t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
 
 speed=$top/scripts/speed
 mkdir "$trash/tmp"
@@ -8,23 +9,23 @@ TMPDIR=$trash/tmp
 export TMPDIR
 
 test_expect_success 'bad arguments are refused in one line' '
-	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast"; do
+	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
 '
 
 test_expect_success 'ratios say how many times as fast ddb is, with their spread' '
-	printf "%s\n" "select 8 per_second ddb 1 100 0.0" "select 8 per_second postgresql 1 200 0.0" \
-		"select 8 per_second postgresql 2 100 1.0" "select 8 per_second ddb 2 300 0.0" \
-		"select 8 per_second ddb 3 100 0.0" "select 8 per_second postgresql 3 100 0.5" \
-		"load 1 ms ddb 1 50 -" "load 1 ms postgresql 1 25 -" "load 1 ms ddb 2 50 -" "load 1 ms postgresql 2 50 -" \
-		"load 1 ms ddb 3 50 -" "load 1 ms postgresql 3 100 -" |
+	printf "%s\n" "select 8 per_second ddb 1 100 0.0 900" "select 8 per_second postgresql 1 200 0.0 50" \
+		"select 8 per_second postgresql 2 100 1.0 70" "select 8 per_second ddb 2 300 0.0 1000" \
+		"select 8 per_second ddb 3 100 0.0 80" "select 8 per_second postgresql 3 100 0.5 60" \
+		"load 1 ms ddb 1 50 - -" "load 1 ms postgresql 1 25 - -" "load 1 ms ddb 2 50 - -" "load 1 ms postgresql 2 50 - -" \
+		"load 1 ms ddb 3 50 - -" "load 1 ms postgresql 3 100 - -" |
 		awk -f "$top/scripts/speed.d/table.awk" -v tsv=yes | tr "\t" " " >table &&
 	cat >expected <<-\END &&
-	workload clients unit ddb other ratio lowest highest failed other_failed
-	select 8 per_second 100 100 1.00 0.50 3.00 0.0 0.5
-	load 1 ms 50 50 1.00 0.50 2.00 - -
+	workload clients unit ddb other ratio lowest highest failed other_failed p99_us other_p99_us
+	select 8 per_second 100 100 1.00 0.50 3.00 0.0 0.5 900 60
+	load 1 ms 50 50 1.00 0.50 2.00 - - - -
 	END
 	test_cmp expected table
 '
@@ -40,6 +41,13 @@ test_expect_success 'a short run against ddb alone measures every workload, and 
 	awk -F "\t" "NR > 1 && \$4 > 0 { print \$1 }" table | sort | uniq -c | tr -s " " | tr "\n" "," >measured &&
 	test "$(cat measured)" = " 3 select, 1 shop, 3 tpcb, 3 update," &&
 	test -z "$(ls "$TMPDIR")"
+'
+
+test_expect_success 'replicated, YCSB runs on both sides, and nothing is left' '
+	DDB_BASEPORT=$(cluster_free_base) "$speed" --replicated --ycsb --only ycsb-a:8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
+	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 && \$11 > 0 && \$12 > 0 { print \$1, \$2 }" table >measured &&
+	echo "ycsb-a 8" | test_cmp - measured &&
+	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '
 
 test_expect_success 'a run that is ended ends what it started' '

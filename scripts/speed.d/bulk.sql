@@ -1,7 +1,8 @@
--- Work on many rows: each statement after its name, timed by psql. The standard input has the rows: id, kind, number, text.
+-- Work on many rows: each statement after its name, timed by psql. The standard input has the rows: id, kind, number, text; :rows is their number.
 DROP TABLE IF EXISTS bulk;
 DROP TABLE IF EXISTS bulk_copy;
 DROP TABLE IF EXISTS bulk_kind;
+DROP TABLE IF EXISTS bulk_quarter;
 CREATE TABLE bulk (id int PRIMARY KEY, kind int NOT NULL, number int NOT NULL, text text NOT NULL);
 CREATE TABLE bulk_copy (id int PRIMARY KEY, kind int NOT NULL, number int NOT NULL, text text NOT NULL);
 CREATE TABLE bulk_kind (id int PRIMARY KEY, name text NOT NULL);
@@ -10,6 +11,20 @@ INSERT INTO bulk_kind SELECT n, 'kind ' || n FROM generate_series(0, 999) n;
 \timing on
 \echo load
 \copy bulk FROM pstdin
+\echo count-first
+SELECT count(*) FROM bulk;
+\echo count-again
+SELECT count(*) FROM bulk;
+\echo sum
+SELECT sum(number) FROM bulk;
+\echo top-three
+SELECT id, text FROM bulk ORDER BY number DESC LIMIT 3;
+\echo join-next
+SELECT sum(b.kind) FROM bulk a JOIN bulk b ON b.id = a.id + 1 WHERE a.id <= :rows / 5;
+\echo join-key
+SELECT sum(b.kind) FROM bulk a JOIN bulk b ON b.id = a.id WHERE a.id <= :rows / 5;
+\echo create-as
+CREATE TABLE bulk_quarter AS SELECT * FROM bulk WHERE id <= :rows / 4;
 \echo insert-select
 INSERT INTO bulk_copy SELECT * FROM bulk;
 \echo index
@@ -18,6 +33,8 @@ CREATE INDEX bulk_number ON bulk (number);
 CREATE INDEX bulk_text ON bulk (text);
 \echo scan-count
 SELECT count(*) FROM bulk WHERE text LIKE '%99';
+\echo count-indexed
+SELECT count(*), sum(kind) FROM bulk;
 \echo scan-rows
 SELECT * FROM bulk;
 \echo group
@@ -32,5 +49,7 @@ SELECT count(*) FROM bulk JOIN bulk_copy USING (id) WHERE bulk.number < bulk_cop
 SELECT sum(kind) FROM bulk WHERE number BETWEEN 1000 AND 3000;
 \echo update-all
 UPDATE bulk_copy SET number = number + 1;
+\echo delete-some
+DELETE FROM bulk_copy WHERE id <= :rows / 20;
 \echo delete-half
 DELETE FROM bulk_copy WHERE id % 2 = 0;

@@ -14,10 +14,39 @@ log_port() { # LOG
 
 # start_ddb SIDE PROGRAMS: oracle, node and gateway in one process, as PostgreSQL is one server.
 start_ddb() {
+	eval "programs_$1=\$2"
+	[ -z "$replicated" ] || {
+		start_cluster "$1" "$2"
+		return
+	}
 	"$2/ddb-route" --data "$work/$1" --pg 127.0.0.1:0 --log "$work/$1.log" </dev/null >&2 &
 	pids="$pids $!"
 	await "$work/$1.log" 'serves PostgreSQL clients'
-	eval "port_$1=$(log_port "$work/$1.log") programs_$1=\$2"
+	eval "port_$1=$(log_port "$work/$1.log") oracle_$1=unix:\$work/$1/oracle-1/socket"
+}
+
+# start_cluster SIDE PROGRAMS: ddb-up takes the programs that stand beside it.
+start_cluster() {
+	mkdir "$work/$1.bin"
+	for program in $needed; do ln -s "$2/$program" "$work/$1.bin"; done
+	ln -s "$top/scripts/ddb-up" "$work/$1.bin"
+	exports=$("$work/$1.bin/ddb-up" -A "$work/$1.cluster")
+	eval "$(eval "$exports" && pg=${DDB_PG%/*} && echo "port_$1=${pg##*:} oracle_$1=$DDB_ORACLE")"
+}
+
+# cut_accounts SIDE: as after a while under ddb-split auto.
+cut_accounts() {
+	eval "split=\$programs_$1/ddb-split oracle=\$oracle_$1"
+	"$split" even -o "$oracle" pgbench_accounts 4 >/dev/null
+	[ -n "$replicated" ] || return 0
+	"$split" list -o "$oracle" --tsv --no-header >"$work/ranges"
+	node=0
+	while read -r range _; do
+		node=$((node % 3 + 1))
+		"$split" lead -o "$oracle" "$range" "$node" >/dev/null
+	done <"$work/ranges"
+	# The release 0.1 has no upkeep.
+	! "$split" auto --help >/dev/null 2>&1 || "$work/$1.bin/ddb-up" -a "$work/$1.cluster" >/dev/null
 }
 
 # start_counted SIDE: one more gateway to the same data, in which callgrind counts; gateway_SIDE is its process.
@@ -30,22 +59,37 @@ start_counted() {
 	eval "port_$1=$(log_port "$work/$1-counted.log") gateway_$1=$!"
 }
 
+# serve_postgresql NAME OPTION...: on "$port", the next free one.
+serve_postgresql() {
+	name=$1
+	shift
+	port=$((port + 1))
+	while grep -qi "$(printf ':%04X ' "$port")" /proc/net/tcp; do port=$((port + 1)); done
+	# shellcheck disable=SC2086  # words on purpose
+	$as postgres -D "$work/postgresql/$name" -h 127.0.0.1 -p "$port" -k '' "$@" </dev/null >"$work/$name.log" 2>&1 &
+	postgresql_pids="$postgresql_pids $!"
+	await "$work/$name.log" 'ready to accept .*connections'
+}
+
 # With its default settings.
 start_postgresql() {
 	mkdir "$work/postgresql"
-	as=''
+	as='' port=$((20000 + $$ % 10000))
 	if [ "$(id -u)" -eq 0 ]; then
 		chown postgres "$work/postgresql"
 		as='setpriv --reuid=postgres --regid=postgres --init-groups'
 	fi
-	port_postgresql=$((20000 + $$ % 10000))
-	while grep -qi "$(printf ':%04X ' "$port_postgresql")" /proc/net/tcp; do port_postgresql=$((port_postgresql + 1)); done
-	# shellcheck disable=SC2086  # words on purpose
-	$as initdb --pgdata="$work/postgresql/data" --username=postgres --auth=trust --encoding=UTF8 --locale=C >/dev/null
 	# shellcheck disable=SC2086
-	$as postgres -D "$work/postgresql/data" -h 127.0.0.1 -p "$port_postgresql" -k '' </dev/null >"$work/postgresql.log" 2>&1 &
-	pids="$pids $!"
-	await "$work/postgresql.log" 'ready to accept connections'
+	$as initdb --pgdata="$work/postgresql/primary" --username=postgres --auth=trust --encoding=UTF8 --locale=C >/dev/null
+	serve_postgresql primary -c "synchronous_standby_names=${replicated:+ANY 1 (*)}"
+	port_postgresql=$port
+	for standby in ${replicated:+standby1 standby2}; do
+		# shellcheck disable=SC2086
+		$as pg_basebackup --pgdata="$work/postgresql/$standby" --host=127.0.0.1 --port="$port_postgresql" --username=postgres \
+			--checkpoint=fast --write-recovery-conf --create-slot --slot="$standby"
+		serve_postgresql "$standby" -c "cluster_name=$standby"
+		await "$work/primary.log" "\"$standby\" is now a candidate for quorum"
+	done
 }
 
 # release_programs COMMIT-OR-DIRECTORY: "$programs" of it, built once and kept in build-speed.
@@ -56,9 +100,11 @@ release_programs() {
 	fi
 	commit=$(git -C "$top" rev-parse --verify --quiet "$1^{commit}") || fail 64 "--release: $1 is no commit, and no directory with ddb-route"
 	programs=$top/build-speed/$commit/bin
-	[ ! -x "$programs/ddb-route" ] || return 0
+	targets=$(for program in $needed; do [ -x "$programs/$program" ] || echo "bin/$program"; done)
+	[ -n "$targets" ] || return 0
 	echo "speed: building $1 in build-speed/$commit" >&2
 	mkdir -p "$top/build-speed/$commit"
 	git -C "$top" archive "$commit" | tar -x -C "$top/build-speed/$commit"
-	make -C "$top/build-speed/$commit" --jobs="$(nproc)" bin/ddb-route >"$work/make" 2>&1 || fail 69 "$1 does not build: $(grep -m 1 -i error "$work/make")"
+	# shellcheck disable=SC2086  # words on purpose
+	make -C "$top/build-speed/$commit" --jobs="$(nproc)" $targets >"$work/make" 2>&1 || fail 69 "$1 does not build: $(grep -m 1 -i error "$work/make")"
 }

@@ -10,9 +10,14 @@ function median(list, n,    sorted, i, j, held) {
 	highest = sorted[n]
 	return n % 2 ? sorted[(n + 1) / 2] : (sorted[n / 2] + sorted[n / 2 + 1]) / 2
 }
-function line(a, b, c, d, e, f, g, h, i, j) {
-	if (tsv != "") print a, b, c, d, e, f, g, h, i, j
-	else printf "%-14s %7s %-12s %11s %11s %7s %7s %7s %7s %12s\n", a, b, c, d, e, f, g, h, i, j
+function line(a, b, c, d, e, f, g, h, i, j, k, l) {
+	if (tsv != "") print a, b, c, d, e, f, g, h, i, j, k, l
+	else printf "%-14s %7s %-12s %11s %11s %7s %7s %7s %7s %12s %9s %12s\n", a, b, c, d, e, f, g, h, i, j, k, l
+}
+function p99(cell, side,    round, list) {
+	if (!((cell, side, 1) in slow)) return "-"
+	for (round = 1; round <= rounds; round++) list[round] = slow[cell, side, round]
+	return sprintf("%.0f", median(list, rounds))
 }
 
 BEGIN { OFS = "\t" }
@@ -24,10 +29,11 @@ BEGIN { OFS = "\t" }
 	figure[cell, side, $5] = $6
 	failed[cell, side] += $7
 	fails[cell] = $7 != "-"
+	if ($8 != "-") slow[cell, side, $5] = $8
 	if ($5 > rounds) rounds = $5
 }
 END {
-	line("workload", "clients", "unit", "ddb", "other", "ratio", "lowest", "highest", "failed", "other_failed")
+	line("workload", "clients", "unit", "ddb", "other", "ratio", "lowest", "highest", "failed", "other_failed", "p99_us", "other_p99_us")
 	for (i = 1; i <= count; i++) {
 		cell = cells[i]
 		split(cell, name, " ")
@@ -44,6 +50,7 @@ END {
 		high = highest
 		line(name[1], name[2], name[3], sprintf("%.0f", median(ddb, rounds)), both ? sprintf("%.0f", median(other, rounds)) : "-",
 			both ? sprintf("%.2f", middle) : "-", both ? sprintf("%.2f", low) : "-", both ? sprintf("%.2f", high) : "-",
-			fails[cell] ? sprintf("%.1f", failed[cell, "ddb"] / rounds) : "-", both && fails[cell] ? sprintf("%.1f", failed[cell, "other"] / rounds) : "-")
+			fails[cell] ? sprintf("%.1f", failed[cell, "ddb"] / rounds) : "-", both && fails[cell] ? sprintf("%.1f", failed[cell, "other"] / rounds) : "-",
+			p99(cell, "ddb"), p99(cell, "other"))
 	}
 }

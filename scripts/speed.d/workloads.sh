@@ -1,4 +1,4 @@
-# What scripts/speed asks of each server. A result is a line: workload, clients, unit, side, round, figure, percent failed.
+# What scripts/speed asks of each server. A result is a line: workload, clients, unit, side, round, figure, percent failed, 99th percentile.
 # shellcheck shell=sh disable=SC2154  # variables of scripts/speed
 
 # client SIDE PROGRAM ARGUMENT...: a client of that side; its output is in "$work/said". In the background, so that ^C ends it, too.
@@ -12,24 +12,28 @@ client() {
 	"$@" <"${input:-/dev/null}" >"$work/said" 2>"$work/error" &
 	client=$!
 	pids="$client $pids"
-	wait "$client" || fail 69 "$1 failed at $side_of_client: $(grep -m 1 -iE 'error|fatal' "$work/error" || tail -n 1 "$work/error")"
+	wait "$client" || fail 69 "${1##*/} failed at $side_of_client: $(grep -m 1 -iE 'error|fatal' "$work/error" || tail -n 1 "$work/error")"
 	pids=${pids#"$client "}
 }
-result() { # WORKLOAD CLIENTS UNIT SIDE FIGURE [FAILED]
-	echo "$1 $2 $3 $4 $round $5 ${6:--}" >>"$work/results"
+result() { # WORKLOAD CLIENTS UNIT SIDE FIGURE [FAILED [P99]]
+	! wanted "$1:$2" || echo "$1 $2 $3 $4 $round $5 ${6:--} ${7:--}" >>"$work/results"
+}
+wanted() { # WORKLOAD:CLIENTS
+	echo "$1" | grep -qE -- "$only"
 }
 # Each round begins with the other side.
 sides() {
 	if [ $((round % 2)) -eq 1 ]; then echo "ddb $other"; else echo "$other ddb"; fi
 }
 psql_file() { # SIDE FILE
-	client "$1" psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --file="$2"
+	client "$1" psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --set=rows="${rows:-0}" --file="$2"
 }
 
 # pgbench's tables and the shop's.
 prepare_pgbench() {
 	client "$1" pgbench --initialize --scale="$scale" --quiet
 	psql_file "$1" "$here/shop-tables.sql"
+	[ -z "$cut" ] || [ "$1" = postgresql ] || cut_accounts "$1"
 }
 script() { # WORKLOAD
 	case $1 in
@@ -41,19 +45,59 @@ script() { # WORKLOAD
 }
 measure_pgbench() {
 	for run in select:1 select:8 select:64 update:1 update:8 update:64 tpcb:1 tpcb:8 tpcb:64 shop:8; do
+		wanted "$run" || continue
 		workload=${run%:*} clients=${run#*:}
 		for side in $(sides); do
-			client "$side" pgbench --no-vacuum --protocol=prepared --client="$clients" --jobs=$((clients < 2 ? 1 : 2)) --time="$seconds" "$(script "$workload")"
+			client "$side" pgbench --no-vacuum --protocol=prepared --client="$clients" --jobs=$((clients < 2 ? 1 : 2)) --time="$seconds" \
+				--log --log-prefix="$work/latency" "$(script "$workload")"
 			result "$workload" "$clients" per_second "$side" \
-				"$(awk '/^tps/ { print $3 }' "$work/said")" "$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$work/said")"
+				"$(awk '/^tps/ { print $3 }' "$work/said")" "$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$work/said")" \
+				"$(awk '$3 ~ /^[0-9]/ { print $3 }' "$work"/latency.* | sort -n | awk '{ us[NR] = $1 } END { print us[NR - int(NR / 100)] }')"
+			rm "$work"/latency.*
 		done
+	done
+}
+
+# TPC-C and YCSB: this build's ddb-bench is the client of both sides. It names what failed, which is passed on.
+bench() { # SIDE ARGUMENT...
+	side_of_bench=$1
+	shift
+	client "$side_of_bench" "$top/bin/ddb-bench" "$@" --pg host=127.0.0.1 --tsv
+	sed "s/^ddb-bench/speed: at $side_of_bench/" "$work/error" >&2
+}
+bench_in_turns() { # WORKLOAD CLIENTS ARGUMENT...
+	workload=$1 clients=$2
+	shift 2
+	wanted "$workload:$clients" || return 0
+	for side in $(sides); do
+		bench "$side" "$@" --clients "$clients" --duration "${seconds}s" --seed "$round$clients"
+		# shellcheck disable=SC2046  # three figures
+		result "$workload" "$clients" per_second "$side" $(awk -F '\t' '
+			NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i }
+			$2 == "all" { print $at["operations"] / $at["seconds"], 100 * $at["errors"] / ($at["errors"] + $at["operations"]), $at["p99_us"] }' "$work/said")
+	done
+}
+prepare_tpcc() {
+	bench "$1" tpcc load --warehouses "$scale"
+}
+measure_tpcc() {
+	for isolation in serializable read-committed; do
+		for count in 1 8 64; do bench_in_turns "$isolation" "$count" tpcc run --isolation "$isolation"; done
+	done
+}
+prepare_ycsb() {
+	bench "$1" ycsb load --keys $((scale * 10000))
+}
+measure_ycsb() {
+	for letter in a b c d e f; do
+		for count in 8 64; do bench_in_turns "ycsb-$letter" "$count" ycsb "$letter"; done
 	done
 }
 
 # The statements of bulk.sql, each after its name.
 prepare_bulk() {
-	input=$work/rows
-	awk -v rows=$((scale * 20000)) 'BEGIN { for (i = 1; i <= rows; i++) print i "\t" i * 7919 % 1000 "\t" i * 104729 % rows "\tline " i }' >"$input"
+	input=$work/rows rows=$((scale * 20000))
+	awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) print i "\t" i * 7919 % 1000 "\t" i * 104729 % rows "\tline " i }' >"$input"
 }
 measure_bulk() {
 	for side in $(sides); do
@@ -74,6 +118,7 @@ prepare_instructions() {
 	client "$1" pgbench --no-vacuum --transactions=20 "$(script select)"
 }
 counted() { # WORKLOAD PROTOCOL STATEMENTS-PER-TRANSACTION TRANSACTIONS
+	wanted "$1:1" || return 0
 	for side in $(sides); do
 		eval "gateway=\$gateway_$side"
 		callgrind_control --zero "$gateway" >/dev/null 2>&1
