@@ -5,6 +5,7 @@
 
 speed=$top/scripts/speed
 mkdir "$trash/tmp"
+chmod a+x "$trash" # for PostgreSQL, which does not run as root
 TMPDIR=$trash/tmp
 export TMPDIR
 
