@@ -28,7 +28,19 @@ endif
 UNIT ?= 12
 # A tenth more transactions than with the allocator of glibc. Sanitizers bring their own.
 ALLOCATOR := -ljemalloc
-LIBS := $(ALLOCATOR) -lsqlite3 -llmdb -lmd -lboost_context -lfmt -lisal -ledit -labsl_time -labsl_time_zone -labsl_strings -labsl_throw_delegate -labsl_raw_logging_internal -lssl -lcrypto -lpthread -Wl,--as-needed -licui18n -licuuc -lstemmer
+# These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
+SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
+SMALL_LIBS  := -llmdb -lboost_context -ledit -ltinfo -lbsd -lmd \
+  $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
+LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
+# Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++.
+ifeq ($(findstring -fsanitize,$(CXXFLAGS)),)
+PROGRAM_LIBS := -Wl,--as-needed,-Bstatic $(ALLOCATOR:=_pic) $(SMALL_LIBS) -Wl,-Bdynamic $(SHARED_LIBS) -static-libstdc++ -static-libgcc
+# ICU brings a libstdc++ of its own, which must share no variables with this one.
+PROGRAM_LIBS += -Wl,--exclude-libs,libstdc++.a
+else
+PROGRAM_LIBS := $(LIBS)
+endif
 
 ifeq ($(V),0)
 Q := @
@@ -115,14 +127,14 @@ $(BUILD)/libddb.a: $(call layers,$(SHELL_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
 
 define tool_rule
-$(BIN)/$(1): $$(call objects,tools/$(1)) $$(BUILD)/libddb.a $$(BUILD)/libddbcore.a
+$(BIN)/$(1): $$(call objects,tools/$(1) tools/fmt) $$(BUILD)/libddb.a $$(BUILD)/libddbcore.a
 	@mkdir -p $$(@D)
-	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(LIBS)
+	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(PROGRAM_LIBS)
 endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 
 # The client with which ddb and PostgreSQL are measured alike.
-$(BIN)/ddb-bench: LIBS += -lpq
+$(BIN)/ddb-bench: PROGRAM_LIBS += -lpq
 
 # What `ddb-sqlite run` preloads into programs. They keep their own allocator.
 LIBRARIES := $(BUILD)/lib/ddb-sqlite.so $(BUILD)/lib/ddb-sqlite-engine.so

@@ -36,6 +36,13 @@ test_expect_success 'a data directory that cannot be made' '
 	must_not_start 73 ddb-node serve --data file/data --listen "127.0.0.1:$free" | grep file/data
 '
 
+# Sanitizers need more.
+readelf --dynamic "$(command -v ddb-route)" | grep -q 'lib[a-z]*san[.]so' ||
+	test_expect_success 'a start loads few libraries, and OpenSSL and SQLite are among them' '
+		readelf --dynamic "$(command -v ddb-route)" | sed -n "s/.*NEEDED.*\[lib\([^.]*\).*/\1/p" | sort | paste -sd " " >needed &&
+		echo "c crypto isal m sqlite3 ssl" | test_cmp - needed
+	'
+
 first_oracle=$DDB_ORACLE
 test_expect_success 'a port of another kind of server is named for what it is' '
 	node=127.0.0.1:$(cluster_port node-1) oracle=127.0.0.1:$(cluster_port oracle-1) &&

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::pg {
 
@@ -32,10 +33,11 @@ std::string language_collation(std::string_view name) {
 const std::vector<std::string>& language_collations() {
   static const std::vector<std::string> all = [] {
     std::vector<std::string> out{"und-x-icu"};
-    for (int32_t i = 0; i < uloc_countAvailable(); ++i) {
+    for (int32_t i = 0; i < DDB_ICU(uloc_countAvailable)(); ++i) {
       std::array<char, ULOC_FULLNAME_CAPACITY> tag{};
       UErrorCode status = U_ZERO_ERROR;
-      const int32_t size = uloc_toLanguageTag(uloc_getAvailable(i), tag.data(), static_cast<int32_t>(tag.size()), 0, &status);
+      const int32_t size =
+          DDB_ICU(uloc_toLanguageTag)(DDB_ICU(uloc_getAvailable)(i), tag.data(), static_cast<int32_t>(tag.size()), 0, &status);
       if (U_SUCCESS(status)) out.push_back(std::string{tag.data(), static_cast<size_t>(size)} + std::string{language_suffix});
     }
     return out;
@@ -43,7 +45,7 @@ const std::vector<std::string>& language_collations() {
   return all;
 }
 
-void LanguageOrder::Close::operator()(UCollator* order) const { ucol_close(order); }
+void LanguageOrder::Close::operator()(UCollator* order) const { DDB_ICU(ucol_close)(order); }
 
 std::unique_ptr<LanguageOrder> LanguageOrder::open(std::string_view name) {
   if (!name.ends_with(language_suffix)) return nullptr;
@@ -51,9 +53,9 @@ std::unique_ptr<LanguageOrder> LanguageOrder::open(std::string_view name) {
   std::array<char, ULOC_FULLNAME_CAPACITY> locale{};
   UErrorCode status = U_ZERO_ERROR;
   int32_t read = 0;
-  uloc_forLanguageTag(language.c_str(), locale.data(), static_cast<int32_t>(locale.size()), &read, &status);
+  DDB_ICU(uloc_forLanguageTag)(language.c_str(), locale.data(), static_cast<int32_t>(locale.size()), &read, &status);
   if (U_FAILURE(status) || read != static_cast<int32_t>(language.size())) return nullptr;
-  UCollator* const order = ucol_open(language == "und" ? "" : locale.data(), &status);
+  UCollator* const order = DDB_ICU(ucol_open)(language == "und" ? "" : locale.data(), &status);
   if (U_FAILURE(status)) return nullptr;
   auto out = std::make_unique<LanguageOrder>();
   out->order_.reset(order);
@@ -63,8 +65,8 @@ std::unique_ptr<LanguageOrder> LanguageOrder::open(std::string_view name) {
 
 std::strong_ordering LanguageOrder::compare(std::string_view a, std::string_view b) const {
   UErrorCode status = U_ZERO_ERROR;
-  const UCollationResult order =
-      ucol_strcollUTF8(order_.get(), a.data(), static_cast<int32_t>(a.size()), b.data(), static_cast<int32_t>(b.size()), &status);
+  const UCollationResult order = DDB_ICU(ucol_strcollUTF8)(order_.get(), a.data(), static_cast<int32_t>(a.size()), b.data(),
+                                                           static_cast<int32_t>(b.size()), &status);
   if (order == UCOL_EQUAL || U_FAILURE(status)) return a <=> b;
   return order == UCOL_LESS ? std::strong_ordering::less : std::strong_ordering::greater;
 }

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "sql/access/scram.hpp"
+#include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::sql {
 
@@ -27,19 +28,19 @@ std::string prepared(std::string_view password) {
   std::string as_it_is{password};
   if (std::ranges::all_of(password, [](char c) { return (c & 0x80) == 0; })) return as_it_is;
   UErrorCode error = U_ZERO_ERROR;
-  const std::unique_ptr<UStringPrepProfile, decltype(&usprep_close)> profile{usprep_openByType(USPREP_RFC4013_SASLPREP, &error),
-                                                                             &usprep_close};
+  const std::unique_ptr<UStringPrepProfile, decltype(&usprep_close)> profile{
+      DDB_ICU(usprep_openByType)(USPREP_RFC4013_SASLPREP, &error), DDB_ICU(usprep_close)};
   // No character becomes longer than 18 others by its normal form.
   std::u16string wide(password.size(), u'\0'), out(18 * password.size(), u'\0');
   int32_t size = 0;
-  u_strFromUTF8(wide.data(), static_cast<int32_t>(wide.size()), &size, password.data(), static_cast<int32_t>(password.size()),
-                &error);
-  size = usprep_prepare(profile.get(), wide.data(), size, out.data(), static_cast<int32_t>(out.size()), USPREP_DEFAULT, nullptr,
-                        &error);
+  const auto widen = DDB_ICU(u_strFromUTF8);
+  widen(wide.data(), static_cast<int32_t>(wide.size()), &size, password.data(), static_cast<int32_t>(password.size()), &error);
+  size = DDB_ICU(usprep_prepare)(profile.get(), wide.data(), size, out.data(), static_cast<int32_t>(out.size()), USPREP_DEFAULT,
+                                 nullptr, &error);
   if (U_FAILURE(error) || size == 0) return as_it_is;
   std::string text(3 * static_cast<size_t>(size), '\0');
   int32_t bytes = 0;
-  u_strToUTF8(text.data(), static_cast<int32_t>(text.size()), &bytes, out.data(), size, &error);
+  DDB_ICU(u_strToUTF8)(text.data(), static_cast<int32_t>(text.size()), &bytes, out.data(), size, &error);
   if (U_FAILURE(error)) return as_it_is;
   text.resize(static_cast<size_t>(bytes));
   return text;

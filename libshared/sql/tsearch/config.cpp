@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "sql/tsearch/letters.hpp"
+#include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::sql::tsearch {
 
@@ -33,13 +34,14 @@ Result<std::string> english_stem(std::string word) {
   constexpr size_t stemmed_bytes_max = 1000;  // longer ones are not words of the language
   if (std::ranges::binary_search(stop_words, word)) return std::string{};
   if (word.size() > stemmed_bytes_max) return word;
-  thread_local const std::unique_ptr<sb_stemmer, void (*)(sb_stemmer*)> stemmer{sb_stemmer_new("english", "UTF_8"),
-                                                                                sb_stemmer_delete};
-  const sb_symbol* const stem =
-      stemmer ? sb_stemmer_stem(stemmer.get(), std::bit_cast<const sb_symbol*>(word.data()), static_cast<int>(word.size()))
-              : nullptr;
+  thread_local const std::unique_ptr<sb_stemmer, void (*)(sb_stemmer*)> stemmer{DDB_STEMMER(sb_stemmer_new)("english", "UTF_8"),
+                                                                                DDB_STEMMER(sb_stemmer_delete)};
+  const sb_symbol* const stem = stemmer
+                                    ? DDB_STEMMER(sb_stemmer_stem)(stemmer.get(), std::bit_cast<const sb_symbol*>(word.data()),
+                                                                   static_cast<int>(word.size()))
+                                    : nullptr;
   if (stem == nullptr) return fail(Code::internal, "out of memory in the stemmer");
-  return std::string{stem, stem + sb_stemmer_length(stemmer.get())};
+  return std::string{stem, stem + DDB_STEMMER(sb_stemmer_length)(stemmer.get())};
 }
 
 bool is_searched(PieceKind kind) {

@@ -1,10 +1,11 @@
 #include "sql/tsearch/letters.hpp"
 
 #include <unicode/uchar.h>
-#include <unicode/unistr.h>
 #include <unicode/utf8.h>
 
 #include <algorithm>
+
+#include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::sql::tsearch {
 
@@ -12,7 +13,14 @@ namespace {
 
 constexpr char32_t first_beyond_ascii = 0x80;
 
-bool is_of_category(char32_t c, uint32_t mask) { return (U_GET_GC_MASK(static_cast<UChar32>(c)) & mask) != 0; }
+bool is_of_category(char32_t c, uint32_t mask) { return (U_MASK(DDB_ICU(u_charType)(static_cast<UChar32>(c))) & mask) != 0; }
+
+void append_character(std::string& text, UChar32 code) {
+  char bytes[U8_MAX_LENGTH];
+  size_t size = 0;
+  U8_APPEND_UNSAFE(bytes, size, code);
+  text.append(bytes, size);
+}
 
 }  // namespace
 
@@ -30,14 +38,14 @@ Character character_at(std::string_view text, size_t at) {
 
 bool is_alphabetic(char32_t c) {
   if (c < first_beyond_ascii) return is_ascii_letter(c);
-  return u_isUAlphabetic(static_cast<UChar32>(c)) != 0 || is_of_category(c, U_GC_ND_MASK);
+  return DDB_ICU(u_isUAlphabetic)(static_cast<UChar32>(c)) != 0 || is_of_category(c, U_GC_ND_MASK);
 }
 
 bool is_mark(char32_t c) { return c >= first_beyond_ascii && is_of_category(c, U_GC_M_MASK); }
 
 bool is_white(char32_t c) {
   if (c < first_beyond_ascii) return c == ' ' || (c >= '\t' && c <= '\r');
-  return u_isWhitespace(static_cast<UChar32>(c)) != 0;  // without the spaces that do not break a line
+  return DDB_ICU(u_isWhitespace)(static_cast<UChar32>(c)) != 0;  // without the spaces that do not break a line
 }
 
 std::string lower_case(std::string_view text) {
@@ -46,7 +54,7 @@ std::string lower_case(std::string_view text) {
   for (size_t at = 0; at < text.size();) {
     const auto [code, size] = character_at(text, at);
     if (code < first_beyond_ascii) out += static_cast<char>(is_ascii_letter(code) ? code | 32 : code);
-    else icu::UnicodeString{u_tolower(static_cast<UChar32>(code))}.toUTF8String(out);
+    else append_character(out, DDB_ICU(u_tolower)(static_cast<UChar32>(code)));
     at += size;
   }
   return out;

@@ -1,0 +1,32 @@
+// Calls of ICU and the stemmer, which the first call loads: few statements need them, and they would slow every start.
+#pragma once
+
+#include <dlfcn.h>
+#include <unicode/uvernum.h>
+
+#include <cstdio>
+
+#include "base/assert.hpp"
+
+namespace ddb::sql {
+
+/// The library stays loaded. If it is not installed, the process says so and stops. Any thread.
+inline void* symbol_of_library(const char* file, const char* name) {
+  void* const library = dlopen(file, RTLD_LAZY | RTLD_LOCAL);
+  void* const symbol = library != nullptr ? dlsym(library, name) : nullptr;
+  if (symbol == nullptr) std::fprintf(stderr, "%s: install the package of %s\n", dlerror(), file);
+  DDB_ASSERT(symbol != nullptr);
+  return symbol;
+}
+
+}  // namespace ddb::sql
+
+#define DDB_ON_DEMAND(file, function)                                                                                  \
+  ([] {                                                                                                                \
+    static const auto found = reinterpret_cast<decltype(&(function))>(::ddb::sql::symbol_of_library(file, #function)); \
+    return found;                                                                                                      \
+  }())
+
+/// A function of the library's C interface: DDB_ICU(u_tolower)(c). scripts/debian/control names their packages.
+#define DDB_ICU(function) DDB_ON_DEMAND("libicui18n.so." U_ICU_VERSION_SHORT, function)
+#define DDB_STEMMER(function) DDB_ON_DEMAND("libstemmer.so.0d", function)
