@@ -82,7 +82,7 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
       if (!given) return std::unexpected(given.error());
       if (*given) wanted.push_back({row.key, ddb::Bytes{**given}});
     }
-    page.rows = selector->has_totals() ? selector->take_groups() : std::move(wanted);
+    page.rows = selector->gathers() ? selector->take_gathered() : std::move(wanted);
     return page;
   }
 
