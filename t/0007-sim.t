@@ -24,6 +24,10 @@ test_expect_success 'nor where all replicas tell the present now and then' '
 	"$test_build/sim" --ahead --seeds "${DDB_SIM_SEEDS:-40}" && "$test_build/sim-sql" --ahead --seeds "${DDB_SIM_SEEDS:-40}"
 '
 
+test_expect_success 'nor where feeds pass the locks of large commits' '
+	"$test_build/sim" --feeds --seeds "${DDB_SIM_SEEDS:-20}"
+'
+
 test_expect_success 'nor where the oracle loses most of its members: no id, no version and no number of a sequence is given again' '
 	"$test_build/sim" --alone --seeds "${DDB_SIM_SEEDS:-19}" && "$test_build/sim-sql" --alone --seeds "${DDB_SIM_SEEDS:-25}"
 '

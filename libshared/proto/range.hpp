@@ -71,6 +71,15 @@ struct Attempt {
   static constexpr auto fields() { return FieldList<&Attempt::id, &Attempt::c0>{}; }
 };
 
+/// An attempt that never commits below a timestamp, whatever its locks say (J3). Once true, that is true for ever.
+struct Postponed {
+  Attempt attempt;
+  Timestamp min_commit_ts;
+
+  bool operator==(const Postponed&) const = default;
+  static constexpr auto fields() { return FieldList<&Postponed::attempt, &Postponed::min_commit_ts>{}; }
+};
+
 /// Point reads, then at most one scan page, all at read_ts. Of one key also without a timestamp: as it is now.
 ///
 /// With `update_id`, the id of a transaction, it locks the keys first, and reads at a fresh timestamp where one of them has changed since
@@ -93,13 +102,14 @@ struct ReadRequest {
   uint32_t number = 0;    // of the transaction's requests for locks: they rise
   uint64_t session = 0;   // as env::TxnOptions's
   std::optional<env::LockMode> absent_lock{};  // of keys without a committed row; nullopt: as `lock`
+  std::vector<Postponed> postponed{};  // an ascending scan without keys passes their locks, where they commit above read_ts
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&ReadRequest::read_ts, &ReadRequest::keys, &ReadRequest::scan, &ReadRequest::reverse, &ReadRequest::rows_max,
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
-                     &ReadRequest::session, &ReadRequest::absent_lock>{};
+                     &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed>{};
   }
 };
 
@@ -179,12 +189,13 @@ struct PrepareRequest {
   std::vector<Bytes> keys;  // of a staging record: all that the transaction writes
   std::vector<Bytes> there{};  // these two as CommitRequest's
   bool minds_locks = false;
+  Timestamp min_commit_ts{};  // with a pending record: its coordinator will not commit below this (J3); zero: it does not say
 
   bool operator==(const PrepareRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&PrepareRequest::attempt, &PrepareRequest::anchor, &PrepareRequest::read_ts, &PrepareRequest::writes,
                      &PrepareRequest::read_spans, &PrepareRequest::record, &PrepareRequest::keys, &PrepareRequest::there,
-                     &PrepareRequest::minds_locks>{};
+                     &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts>{};
   }
 };
 
@@ -242,10 +253,12 @@ struct RecoverReply {
   Timestamp commit_ts;      // committed
   std::vector<Bytes> keys;  // staging: all that the transaction writes; committed: those that may still be locked
   std::vector<env::KeySpan> spans{};  // committed, where the keys are too many to be named: they are in these
+  Timestamp min_commit_ts{};          // pending: what its coordinator has told this leader (J3); zero: nothing
 
   bool operator==(const RecoverReply&) const = default;
   static constexpr auto fields() {
-    return FieldList<&RecoverReply::state, &RecoverReply::commit_ts, &RecoverReply::keys, &RecoverReply::spans>{};
+    return FieldList<&RecoverReply::state, &RecoverReply::commit_ts, &RecoverReply::keys, &RecoverReply::spans,
+                     &RecoverReply::min_commit_ts>{};
   }
 };
 

@@ -514,7 +514,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::Passed* passed) {
                  [&](const proto::PrepareRequest& r) { return evaluate_prepare(context, r); },
                  [&](const proto::ValidateRequest& r) -> Verdict { return evaluate_validate(context, r); },
                  [&](const proto::DecideRequest& r) { return evaluate_decide(context, r); },
-                 [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r)); },
+                 [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r), postponed_.of(r.attempt)); },
                  [&](const proto::QueryLocksRequest& r) -> Verdict { return evaluate_query(context, r); },
                  [&](const proto::FindLocksRequest& r) -> Verdict { return evaluate_find_locks(context, r); },
                  [&](const proto::ResolveRequest& r) {
@@ -605,6 +605,7 @@ bool DataMachine::is_abandoned(const proto::RecoverRequest& request) {
 /// V4: a prepare at the anchor that was asked for before is its coordinator's way to say that it is at work.
 void DataMachine::note_renewal(const proto::RangeRequestBody& body) {
   const auto& prepare = std::get<proto::PrepareRequest>(body);
+  postponed_.note(prepare.attempt, prepare.min_commit_ts);
   if (prepare.record == proto::RecordKind::none || !DDB_KEEPS("V4.renew")) return;
   pending_met_[transaction_key(prepare.anchor, prepare.attempt.id)] = host_.now();
   sweeper_.renewed(prepare.attempt, host_.now());

@@ -29,6 +29,7 @@
 
 #include "mvcc/recent_writes.hpp"
 #include "mvcc/timestamp_cache.hpp"
+#include "proto/postponed.hpp"
 #include "range/ahead.hpp"
 #include "range/collector.hpp"
 #include "range/data_state.hpp"
@@ -255,6 +256,7 @@ class DataMachine : public replica::Machine {
   std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
   Sweeper sweeper_;
   std::map<Bytes, Instant> pending_met_;      // when a PENDING record was renewed last, or else first asked about
+  proto::Postponements postponed_;            // J3: of the PENDING records here
   std::vector<ForgetCommand::Name> resolved_; // records to be marked so, all in one entry
   std::vector<TaskId> ready_;  // to go on, in order
   mvcc::TimestampCache floor_;

@@ -69,7 +69,7 @@ Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest
   return proto::SettleReply{};
 }
 
-Verdict evaluate_recover(const CommitContext& context, const proto::RecoverRequest& request, bool abandoned) {
+Verdict evaluate_recover(const CommitContext& context, const proto::RecoverRequest& request, bool abandoned, Timestamp min_commit_ts) {
   const auto record = record_of(context, request.anchor, request.attempt);
   if (!record) return record.error();
   if (!*record) {
@@ -79,7 +79,7 @@ Verdict evaluate_recover(const CommitContext& context, const proto::RecoverReque
   }
   if ((*record)->state == State::committed) return RecoverReply{RecoverReply::State::committed, (*record)->commit_ts, (*record)->keys, (*record)->spans};
   if ((*record)->state == State::staging) return RecoverReply{RecoverReply::State::staging, {}, (*record)->keys};
-  if (!abandoned) return RecoverReply{RecoverReply::State::pending, {}, {}};
+  if (!abandoned) return RecoverReply{RecoverReply::State::pending, {}, {}, {}, min_commit_ts};
   return abort(context, request.anchor, request.attempt);
 }
 

@@ -13,8 +13,9 @@ Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest
 /// COMMITTED, from STAGING or PENDING (P7, V3).
 Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest& request);
 
-/// V1, V2. `abandoned`: nobody has been heard of who works on it; then a PENDING attempt is aborted.
-Verdict evaluate_recover(const CommitContext& context, const proto::RecoverRequest& request, bool abandoned);
+/// V1, V2. `abandoned`: nobody has been heard of who works on it; then a PENDING attempt is aborted. `min_commit_ts`: what its
+/// coordinator has promised (J3); zero: nothing.
+Verdict evaluate_recover(const CommitContext& context, const proto::RecoverRequest& request, bool abandoned, Timestamp min_commit_ts);
 
 /// V3's question: a read of the keys at C0.
 proto::RangeReply evaluate_query(const CommitContext& context, const proto::QueryLocksRequest& request);

@@ -20,7 +20,14 @@ void Attempt::renew() {
   if (over_ || !recorded_ || std::exchange(renewing_, true)) return;
   proto::PrepareRequest request = prepare_request({writes().front()});
   request.record = proto::RecordKind::pending;
+  request.min_commit_ts = promised_;
   calls_.call(anchor(), std::move(request), [self = shared_from_this()](Answer) { self->renewing_ = false; });
+}
+
+/// It costs nothing: a C that is asked for later is above `given` anyway.
+void Attempt::postpone(Timestamp given) {
+  if (!may_postpone() && DDB_KEEPS("J3")) return;
+  promised_ = min_commit_ts_ = std::max(min_commit_ts_, given.next());
 }
 
 void Attempt::validate(std::vector<env::KeySpan> spans, Timestamp at, std::function<void()> passed) {

@@ -46,6 +46,10 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   void timestamp(Timestamp fresh);
   /// V4: the coordinator is at work. To be called now and then.
   void renew();
+  /// J3: C has yet to be asked for, and nobody else can commit the attempt.
+  virtual bool may_postpone() const { return false; }
+  /// J3: if it may, it commits above `given`, a timestamp from the oracle. The next renewal says so.
+  void postpone(Timestamp given);
   /// Nobody hears of it any more.
   void abandon() { over_ = true; }
   /// A request that may leave locks, or the record, was sent.
@@ -89,6 +93,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
  private:
   void refresh(Timestamp at);
 
+  Timestamp promised_;  // J3: never above min_commit_ts_
   bool renewing_ = false;
   bool told_ = false;  // that it is committed
 };

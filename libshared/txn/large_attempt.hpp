@@ -1,7 +1,7 @@
 // An attempt of any number of keys, in one range or many (P2: above a set number of keys there is no STAGING).
 //
 //   recording   the first piece alone, with a PENDING record: who met a lock without one would end the attempt (V2)
-//   preparing   the other pieces, a few at a time, in every range at once
+//   preparing   the other pieces, a few at a time, in every range at once; readers of the past need not wait for it (J3)
 //   validating  all that was read, once, at a fresh C (P7)
 //   deciding    COMMITTED(C), which names spans instead of keys (P9); the client hears of it
 //   resolving   the locks, piece by piece
@@ -23,6 +23,7 @@ class LargeAttempt final : public Attempt {
 
   void start() override;
   bool in_doubt() const override { return deciding_; }
+  bool may_postpone() const override { return !over_ && !pieces_.all_done(); }
   void resolve_locks(std::optional<Timestamp> commit_ts, std::function<void(bool)> done) override;
 
  private:

@@ -54,6 +54,8 @@ void Recovery::ask_anchor(const CasePtr& it) {
 void Recovery::anchor_answered(const CasePtr& it, const proto::RangeReply& reply) {
   const auto* found = std::get_if<RecoverReply>(&reply);
   if (found == nullptr) return close(it);
+  // Not of an aborted one: the answer is the same for a committed attempt that is forgotten, whose locks a follower may still have.
+  postponed_.note(it->locked.attempt, found->state == RecoverReply::State::committed ? found->commit_ts : found->min_commit_ts);
   switch (found->state) {
     case RecoverReply::State::aborted: return finish_aborted(it);
     case RecoverReply::State::committed: return finish_committed(it, *found);

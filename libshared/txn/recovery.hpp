@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "proto/postponed.hpp"
 #include "txn/resolving.hpp"
 
 namespace ddb::txn {
@@ -19,6 +20,8 @@ class Recovery {
   /// An attempt with id zero is a merge: `locked` names the range that stays frozen (replica::MachineHost::orphaned).
   void clear_away(proto::Locked locked, std::function<void()> done);
 
+  /// J3: what anchors have said of when attempts commit.
+  const std::vector<proto::Postponed>& postponed() const { return postponed_.all(); }
   uint64_t recovered() const { return recovered_; }  // attempts whose verdict was asked for
 
  private:
@@ -45,6 +48,7 @@ class Recovery {
   Calls& calls_;
   const Ranges& ranges_;
   std::map<proto::Attempt, CasePtr> cases_;
+  proto::Postponements postponed_;
   uint64_t recovered_ = 0;
 };
 

@@ -10,6 +10,7 @@ namespace {
 constexpr Duration unknown_delay = 15ms;
 constexpr Duration renew_interval = 400ms;  // V4: below what the ranges' patience is
 constexpr Duration keep_interval = 2s;       // K10: the same of locks
+constexpr Duration postpone_interval = 50ms;
 constexpr uint32_t page_rows_max = 5;
 }  // namespace
 
@@ -28,6 +29,10 @@ void Client::begin(Duration limit, const ddb::env::Past& past) {
     options.staging_keys_max = 1;
     if (world_.chance(0.7)) options.whole_keys_max = options.step_rows = options.whole_steps_max = 1;
     options.pieces = {.keys = 1 + world_.random().below(8), .bytes = 1 << 20, .per_range = 2, .in_all = 4};
+  }
+  if (dawdles_) {
+    options.staging_keys_max = options.whole_keys_max = 1;
+    options.pieces = {.keys = 1 + world_.random().below(3), .bytes = 1 << 20, .per_range = 1, .in_all = 2};
   }
   coordinator_ = std::make_unique<ddb::txn::Coordinator>(options);
   later(limit, [this] {
@@ -50,7 +55,7 @@ void Client::keep_locks_later() {
 void Client::vanish() {
   if (coordinator_ && world_.chance(0.9)) {
     coordinator_->leave();
-    for (const auto& wanted : coordinator_->take().sends) send(wanted);
+    for (const auto& wanted : coordinator_->take().sends) send_now(wanted);
   }
   ++transaction_;
   read_at_.clear();
@@ -137,9 +142,9 @@ void Client::read(const std::vector<ddb::Bytes>& keys, ReadDone done) {
   pump();
 }
 
-void Client::scan(ddb::env::KeySpan span, ScanDone done) {
+void Client::scan(ddb::env::KeySpan span, ScanDone done, ddb::Bytes select) {
   next_statement();
-  scan_piece(std::make_shared<Scan>(std::move(span), std::vector<ddb::env::KeyValue>{}, std::move(done)));
+  scan_piece(std::make_shared<Scan>(std::move(span), std::vector<ddb::env::KeyValue>{}, std::move(done), std::move(select)));
 }
 
 /// A page, of one range.
@@ -153,6 +158,7 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
   request.scan = ddb::env::intersect(scan->rest, route->descriptor.span);
   request.rows_max = 1 + static_cast<uint32_t>(world_.random().below(page_rows_max));
   request.bytes_max = 1 << 20;
+  request.select = scan->select;
   const ddb::Bytes end = request.scan->end;
   read_piece(scan->rest.start, std::move(request), [this, scan, end](ddb::Result<ddb::proto::ReadReply> reply) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);
@@ -172,6 +178,22 @@ void Client::commit(std::vector<ddb::env::Write> writes, CommitDone done) {
   coordinator_->commit(std::move(writes));
   pump();
   renew_later();
+  if (dawdles_) postpone_later();
+}
+
+/// J3. Also when it is too late for that: the coordinator has to know.
+void Client::postpone_later() {
+  later(postpone_interval, [this] {
+    if (!commit_) return;
+    oracle_.call(ddb::proto::TimestampRequest{1}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
+      const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
+      if (got == nullptr || transaction != transaction_ || !coordinator_) return;
+      coordinator_->postpone(got->first);
+      coordinator_->renew();
+      pump();
+    });
+    postpone_later();
+  });
 }
 
 /// V4.
@@ -223,7 +245,14 @@ void Client::pump() {
   }
 }
 
+/// Who dawdles does so most between its C and its decision: readers come in between.
 void Client::send(const ddb::txn::Send& wanted) {
+  if (!dawdles_) return send_now(wanted);
+  const bool decides = std::holds_alternative<ddb::proto::DecideRequest>(*wanted.body);
+  later(world_.between(0ms, decides ? 800ms : 100ms), [this, wanted] { send_now(wanted); });
+}
+
+void Client::send_now(const ddb::txn::Send& wanted) {
   router_.send(wanted, [this, transaction = transaction_, token = wanted.token](ddb::Result<ddb::proto::RangeReply> reply) {
     if (transaction != transaction_ || !coordinator_) return;
     deliver(*coordinator_, token, std::move(reply));

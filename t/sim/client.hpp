@@ -30,6 +30,8 @@ class Client {
   ddb::env::Isolation isolation() const { return isolation_; }
   /// Timestamps that all who share this were given: as clients of one gateway do.
   void share(std::shared_ptr<ddb::Timestamp> given) { given_ = std::move(given); }
+  /// From now on all its commits are large ones that take their time, and tell readers that they come later (J3).
+  void dawdle() { dawdles_ = true; }
   /// `limit`: it is given up then. `past`: it only reads, at that.
   void begin(Duration limit = 8s, const ddb::env::Past& past = {});
   /// For what sends nothing, such as marks of locks.
@@ -44,7 +46,8 @@ class Client {
   /// P13: nobody else does, from the last read to the commit.
   void keep(const std::vector<ddb::Bytes>& keys) { coordinator_->keep(keys, true); }
   void read(const std::vector<ddb::Bytes>& keys, ReadDone done);
-  void scan(ddb::env::KeySpan span, ScanDone done);
+  /// `select`: as ReadRequest's.
+  void scan(ddb::env::KeySpan span, ScanDone done, ddb::Bytes select = {});
   void commit(std::vector<ddb::env::Write> writes, CommitDone done);
   /// The coordinator is gone, in the middle of whatever it did; others must finish that (V1-V4).
   void vanish();
@@ -63,6 +66,7 @@ class Client {
     ddb::env::KeySpan rest;
     std::vector<ddb::env::KeyValue> rows;
     ScanDone done;
+    ddb::Bytes select;
   };
   void read_piece(ddb::Bytes key, ddb::proto::ReadRequest request, PieceDone done);
   void read_key(const ddb::Bytes& key, bool locks, PieceDone done);
@@ -72,7 +76,9 @@ class Client {
   void want_timestamp(ddb::Timestamp known_above);
   void give_timestamp(ddb::Result<ddb::Timestamp> ts);
   void send(const ddb::txn::Send& wanted);
+  void send_now(const ddb::txn::Send& wanted);
   void renew_later();
+  void postpone_later();
   /// Of the transaction under way, if it still is then.
   void later(Duration delay, std::function<void()> f);
 
@@ -88,6 +94,7 @@ class Client {
   std::map<ddb::Bytes, ddb::Timestamp> read_at_;  // at read committed: first (P13)
   std::map<uint64_t, PieceDone> reads_;
   CommitDone commit_;
+  bool dawdles_ = false;
   const ddb::env::Lease* lease_ = nullptr;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -59,6 +59,7 @@ int main(int argc, char** argv) {
   app.add_option("--mutate", rule, "drop this rule (see t/sim/mutants.txt), and end at the first seed that notices");
   app.add_flag("--bad-disk", one.bad_disk, "one node's disk loses rows now and then");
   app.add_flag("--ahead", one.ahead, "replicas tell the present by promises ahead of time, now and then");
+  app.add_flag("--feeds", one.feeds, "feeds read while large commits take their time");
   app.add_flag("--ruled", one.ruled, "nodes stand in regions, and rules for where ranges are come and go");
   app.add_flag("--alone", one.alone, "the oracle loses most of its members now and then, and the last one goes on alone");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");

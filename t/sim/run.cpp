@@ -249,6 +249,7 @@ class Run {
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_skew_client(make_client(), habits));
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_block_client(make_client(), habits));
     if (options_.alone) return add_clients_without_metadata(habits);
+    if (options_.feeds) add_feeds(habits);
     transactions_.push_back(make_old_reader(make_client(), habits, tables_));
     for (int i = 0; i < 3; ++i) transactions_.push_back(make_past_reader(make_client(), habits));
     for (uint64_t i = 1; i <= 2; ++i) transactions_.push_back(make_table_client(make_client(), habits, tables_, i));
@@ -260,6 +261,17 @@ class Run {
     if (world_.chance(0.25)) writers_.push_back(make_hot_reader(make_client(), "r" + std::to_string(world_.random().below(5))));
     if (!steady_ && world_.chance(0.3)) writers_.push_back(make_drainer(make_client(), directory_));
     start_clients();
+  }
+
+  /// J3: of the blocks alone, and of these with the accounts, while blocks and accounts are written slowly.
+  void add_feeds(const Habits& habits) {
+    for (const auto make : {make_block_client, make_bank_client}) {
+      auto client = make_client();
+      client->dawdle();
+      writers_.push_back(make(std::move(client), habits));
+    }
+    for (const auto& span : {ddb::env::KeySpan{"b", "c"}, ddb::env::KeySpan{"a", "c"}})
+      writers_.push_back(make_feed_reader(make_client(), habits, span));
   }
 
   /// What they know of the metadata would be gone with the oracle, now and then.

@@ -13,6 +13,7 @@ struct RunOptions {
   bool bad_disk = false;  // of one node: it loses rows now and then
   bool restful = false;  // upkeep has to come to rest, and to stay so at steady load: with so little load, chance decides now and then
   bool ahead = false;  // ranges promise ahead of time now and then (E1)
+  bool feeds = false;  // feeds read while large commits take their time (J3)
   bool ruled = false;  // nodes stand in regions, and rules for ranges come and go
   bool alone = false;  // the oracle loses most of its members now and then, and the last one goes on alone
   bool trace = false; // tells faults on stderr

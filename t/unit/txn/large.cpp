@@ -315,3 +315,61 @@ TEST_CASE("P2: what was read in many steps is validated by itself, however littl
     CHECK(world.has<proto::PrepareRequest>() == much);
   }
 }
+
+TEST_CASE(
+    "J3: while it sends locks a large attempt promises to commit later, and keeps that; once C is asked for it promises "
+    "nothing") {
+  SeveralRanges world{small_pieces()};
+  const auto renewal = [&](uint64_t given) {
+    auto others = std::exchange(world.sent, {});
+    world.coordinator.postpone(Timestamp{given});
+    world.coordinator.renew();
+    const Timestamp promised = world.prepared("a").min_commit_ts;
+    world.sent = std::move(others);
+    return promised;
+  };
+  world.begin({"c"}, many);
+  world.prepared("a");
+  CHECK(world.coordinator.may_postpone());
+  CHECK(renewal(40) == Timestamp{41});
+  CHECK(renewal(35) == Timestamp{41});
+  prepare_all(world);
+  CHECK(!world.coordinator.may_postpone());
+  world.give(40);  // not above the promise: taken again
+  world.give(50);
+  CHECK(renewal(60) == Timestamp{41});
+  world.answer<proto::ValidateRequest>(proto::Done{});
+  CHECK(world.answer<proto::DecideRequest>(SettleReply{Timestamp{50}}).commit_ts == Timestamp{50});
+}
+
+TEST_CASE("J3: a staged attempt promises nothing, for it may be committed at C0 already") {
+  SeveralRanges world;
+  world.begin({}, {put("a"), put("z")});
+  world.prepared("a");
+  CHECK(!world.coordinator.may_postpone());
+  world.coordinator.postpone(Timestamp{40});
+  world.coordinator.renew();
+  CHECK(!world.prepared("a").min_commit_ts);
+  world.prepared("z");
+  CHECK(world.outcome == Timestamp{c0});
+}
+
+TEST_CASE("J3: a reader of the past asks again with what the anchor has said, unless that is nothing, or aborted") {
+  const proto::Attempt other{Timestamp{5}, Timestamp{6}};
+  const auto asks_again = [&](const RecoverReply& verdict) {
+    SeveralRanges world{{.read_ts = Timestamp{10}}};
+    proto::ReadRequest request;
+    request.scan = {"a", "f"};
+    request.rows_max = 10;
+    world.coordinator.read("a", request);
+    world.answer<proto::ReadRequest>(proto::Locked{other, "z", {"b"}});
+    world.answer<proto::RecoverRequest>(verdict, "z");
+    while (world.has<proto::ResolveRequest>()) world.answer<proto::ResolveRequest>(proto::Done{});
+    return world.answer<proto::ReadRequest>(proto::ReadReply{}).postponed;
+  };
+  const std::vector<proto::Postponed> later{{other, Timestamp{12}}};
+  CHECK(asks_again({RecoverReply::State::pending, {}, {}, {}, Timestamp{12}}) == later);
+  CHECK(asks_again({RecoverReply::State::committed, Timestamp{12}, {}}) == later);
+  CHECK(asks_again({RecoverReply::State::pending, {}, {}}).empty());
+  CHECK(asks_again({}).empty());
+}

@@ -1,0 +1,19 @@
+// How far a scan gets among the locks of attempts that commit after its timestamp (J3).
+#pragma once
+
+#include <optional>
+
+#include "env/state.hpp"
+#include "proto/range.hpp"
+
+namespace ddb::range {
+
+constexpr size_t locks_passed_max =
+    16'384;  // by one page: a large transaction has millions, and the range serves nobody meanwhile
+
+/// The beginning of the request's span in which no lock can commit at or below read_ts, by R2 or by `request.postponed`. It ends at
+/// the first lock that can, or after locks_passed_max others. nullopt: the request names no attempt, is no ascending scan without keys,
+/// or begins at a lock that is in its way. Errors: bad_data.
+Result<std::optional<env::KeySpan>> clear_way(env::State& state, const proto::ReadRequest& request);
+
+}  // namespace ddb::range
