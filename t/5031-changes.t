@@ -130,6 +130,20 @@ test_expect_success '--exec gets a batch until it succeeds' '
 	ddb-changes --once --cursor steps --exec "cat >taken" && grep "\"a\":7" failed && grep "\"a\":7" taken && step && test_cmp /dev/null actual
 '
 
+if command -v kcat >/dev/null && command -v jq >/dev/null; then
+	# librdkafka's own brokers live in a producer that waits for input.
+	test_expect_success "the page's commands for Kafka and jq keep the order of changes" '
+		mkfifo idle && { kcat -P -b "127.0.0.1:$cluster_base" -X test.mock.num.brokers=1 -t idle <idle 2>broker.err & echo $! >broker.pid; } && exec 7>idle &&
+		test_within 10 grep -q "replaced with 127" broker.err && broker=$(sed -n "s/.*replaced with //p" broker.err) &&
+		kafka=$(sed -n "s/.*--exec .\(kcat .*\).\$/\1/p" "$top/man/ddb-changes.1" | sed "s/-b broker/-b $broker/") &&
+		for n in 1 2 3 4; do sql "UPDATE item SET data = $n WHERE id = 3" && ddb-changes --once --cursor steps --exec "$kafka" || return; done &&
+		kcat -C -b "$broker" -t shop -e -q | jq -c "select(.op == \"update\") | .row.data" >told && seq 4 | test_cmp - told &&
+		exec 7>&- && wait "$(cat broker.pid)" && rm broker.pid
+	'
+else
+	test_skip 'Kafka and jq' 'kcat or jq is missing'
+fi
+
 test_expect_success 'a reader that ends with lines unread gets them again' '
 	sql "INSERT INTO note VALUES (8)" && { ddb-changes --cursor steps 2>err; echo $? >status; } | head -n 1 &&
 	test "$(cat status)" -eq 141 && test_cmp /dev/null err && test_expect_code 75 ddb-changes --cursor steps >/dev/full && step && grep "\"a\":8" actual
@@ -200,6 +214,24 @@ test_expect_success 'J5: a feed that slept within its hold goes on; one that sle
 	ddb-oracle put config/collect_age 5 && test_within 60 has_collected "$lost" &&
 	test_expect_code 1 ddb-changes --once --cursor steps 2>err && grep "are no longer kept, only those since 2" err &&
 	ddb-changes --once --sql --cursor copy | sqlite3 copy.db && is_copy
+'
+
+# A read of the present waits for them.
+has_locks() {
+	! ddb-route --timeout 500ms -c "SELECT count(*) FROM near" >/dev/null 2>&1
+}
+
+# The commit cannot lock the rows of table far, whose only node stands still.
+test_expect_success 'J3: a feed goes on while a large transaction commits, and has its rows afterwards' '
+	cluster_down && cluster=$trash/pair cluster_base=$(cluster_free_base) && cluster_up -n 1 -m 1 && cluster_up -n 2 -m 1 &&
+	sql "CREATE TABLE near (id INTEGER PRIMARY KEY); CREATE TABLE far (id INTEGER PRIMARY KEY)" && ddb-split at far 0 &&
+	ddb-split move "$(ddb-split list --no-header | tail -n 1 | cut -f 1)" 1 2 && ddb-changes --once --cursor large -t near && sql "INSERT INTO near VALUES (0)" &&
+	mkfifo statements && { ddb-route --timeout 60s <statements >large.out 2>&1 & echo $! >large.pid; } && exec 8>statements &&
+	echo "BEGIN; INSERT INTO near SELECT value FROM generate_series(1, 2000); INSERT INTO far VALUES (1); SELECT '\''written'\'';" >&8 &&
+	test_within 30 grep -q written large.out && kill -STOP "$(cluster_pid node-2)" && echo "COMMIT;" >&8 && exec 8>&- && test_within 30 has_locks &&
+	timeout 20 ddb-changes --once --cursor large -t near >lines && test "$(grep -c insert lines)" -eq 1 && has_locks &&
+	kill -CONT "$(cluster_pid node-2)" && wait "$(cat large.pid)" && rm large.pid &&
+	ddb-changes --once --cursor large -t near >lines && test "$(grep -c insert lines)" -eq 2000
 '
 
 test_done
