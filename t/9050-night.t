@@ -42,6 +42,12 @@ test_expect_success 'a terminal gets one screen, a pipe the tables' '
 	fi
 '
 
+test_expect_success 'the versions of all programs' '
+	version=$(ddb-status --version | cut -d " " -f 2) && ddb-status summary --disk 100 >screen && grep "^versions  *$version on all" screen &&
+	grep "^  *2  127.0.0.1:$(cluster_port node-2)  $version " screen && ddb-status versions --tsv --no-header >versions && cat versions &&
+	test "$(grep -c "	$version\$" versions)" -eq 7 && test "$(cut -f 1 versions | uniq | paste -s -d " ")" = "oracle node gateway"
+'
+
 test_expect_success 'old backups, keys that end, gateways that are missing; keys that do not count' '
 	says 1 "^WARNING: no backup is recorded" --backup-age 1d &&
 	ddb-oracle put --yes backup/last "$(($(date +%s) - 30 * 3600)) incr 8400000000" && says 1 "^WARNING: the last backup is 30h00m old -- ddb-backup" &&
@@ -67,6 +73,20 @@ test_expect_success 'they come back' '
 	test_within 20 logged node-3 "event=peer_back node=1 after=.* restarted=yes" && test_within 20 logged node-3 "event=leader_again ranges="
 '
 
+# Each sync of node 1 takes a second and a half.
+slow_disk=
+if strace -o /dev/null -e inject=fdatasync:delay_enter=1 true 2>/dev/null && { [ "$(id -u)" = 0 ] || ! grep -qs '[1-3]' /proc/sys/kernel/yama/ptrace_scope; }; then
+	slow_disk=yes
+	test_expect_success 'a disk is slow: it is told once, and writes go on' '
+		test_start brake strace -f -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=1500000 -p "$(cluster_pid node-1)" &&
+		test_within 10 grep -q attached brake.err && ddb-route -c "INSERT INTO item VALUES (2), (201)" &&
+		test_within 20 logged node-1 "Z warning event=disk_slow write=[0-9]*m*s$" && ddb-route -c "DELETE FROM item WHERE id IN (2, 201)" &&
+		{ test_stop brake; test_within 30 says 0 ^OK; }
+	'
+else
+	test_skip 'a disk is slow' 'strace is missing, or may not attach'
+fi
+
 if [ -n "$small_disk" ]; then
 	test_expect_success 'a disk fills up, and gets room' '
 		head -c "$(($(df --output=avail --block-size=1M "$disk" | tail -n 1) - 20))M" /dev/zero >"$disk/filler" &&
@@ -83,6 +103,12 @@ test_expect_success 'most oracles are lost' '
 	cluster_kill oracle-2 && says 2 "^CRITICAL: 2 of 3 oracles are silent" && test_within 20 logged oracle-3 "event=peer_silent oracle=" &&
 	test_within 40 logged node-3 "Z warning event=lease_lost" && DDB_CERTS=$PWD/keys/all cluster_up -a && test_within 30 logged node-3 "event=lease_renewed after="
 '
+
+if [ -n "$slow_disk" ]; then
+	test_expect_success 'a minute later that disk counts as fast again' '
+		test_within 90 logged node-1 "Z info event=disk_fast slow_writes=[1-9][0-9]* slowest=" && test "$(logged node-1 event=disk_slow | wc -l)" -eq 1
+	'
+fi
 
 test_expect_success 'a client that is refused again and again is counted; the whole night is short' '
 	for _ in 1 2 3 4 5 6 7 8; do ! ddb-node status --certs other/eve "127.0.0.1:$(cluster_port node-3)" 2>/dev/null || return; done &&

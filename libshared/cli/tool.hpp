@@ -15,6 +15,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/output.hpp"
 #include "net/address.hpp"
+#include "proto/version.hpp"
 
 namespace CLI {
 class App;
@@ -23,7 +24,7 @@ class Option;
 
 namespace ddb::cli {
 
-inline constexpr const char* version = "0.2.0";
+inline constexpr const char* version = proto::program_version;
 
 /// What --oracle gives (`option`, may be empty), or else the setting DDB_ORACLE. Errors: usage.
 Result<std::vector<net::Address>> oracle_addresses(std::string_view option);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
 #include <functional>
 #include <utility>
 
@@ -19,7 +20,8 @@ using proto::ReplicaRole;
 
 constexpr uint64_t entries_behind_max = 10'000;  // nodes answer at different moments, so under load some lag is only apparent
 constexpr int64_t seconds_a_day = 86'400;
-constexpr uint8_t leader_role = 3;  // raft::Role
+constexpr int64_t clock_error_seconds_min = 300;  // well above what the recovery of an oracle adds to its time
+constexpr uint8_t leader_role = 3;                // raft::Role
 
 /// Whether more than half of the voters are such nodes. `half`: who else votes in that half of a joint configuration.
 bool most_voters(const proto::RangeDescriptor& range, ReplicaRole half, const std::function<bool(NodeId)>& is) {
@@ -70,6 +72,7 @@ class Diagnosis {
       weak_ranges();
       services();
       backup();
+      clocks();
     }
     keys();
     std::ranges::stable_sort(problems_, std::greater{}, &Problem::severity);
@@ -266,6 +269,26 @@ class Diagnosis {
       warn("backup", "the last backup is " + brief_time(age) + " old", remedy);
   }
 
+  /// No answer depends on clocks, but people do: they name moments of backups, and sort logs.
+  void clocks() {
+    std::vector<std::string> wrong;
+    int64_t most = 0;
+    const auto compare = [&](const std::string& whose, int64_t clock) {
+      const int64_t ahead = clock - health_.now;
+      if (clock == 0 || std::abs(ahead) < clock_error_seconds_min) return;
+      wrong.push_back(whose);
+      if (std::abs(ahead) > std::abs(most)) most = ahead;
+    };
+    for (const OracleHealth& oracle : health_.oracles) compare(fmt::format("oracle {}", oracle.id), oracle.clock);
+    for (const NodeHealth& node : health_.nodes) compare(fmt::format("node {}", node.info.node.value), node.clock);
+    if (wrong.empty()) return;
+    const auto error = std::chrono::round<std::chrono::minutes>(std::chrono::seconds{std::abs(most)});
+    warn("clock",
+         fmt::format("the clock of {} is {}{} {} the cluster's time", brief_list(wrong, ", "), wrong.size() == 1 ? "" : "up to ",
+                     brief_time(error), most > 0 ? "ahead of" : "behind"),
+         "see which is right: ddb-oracle time, and timedatectl there");
+  }
+
   void keys() {
     std::vector<KeyEnd> ending = health_.keys;
     std::erase_if(ending, [&](const KeyEnd& key) {
@@ -333,6 +356,19 @@ void ClusterHealth::add_replicas(const proto::NodeStatusReply& node) {
     range.damaged = !replica.health.damaged.empty();
     range.stopped = replica.health.stopped;
   }
+}
+
+std::vector<Release> releases_of(const ClusterHealth& health) {
+  std::map<std::string, std::vector<std::string>> programs;
+  for (const OracleHealth& oracle : health.oracles)
+    if (!oracle.silence && oracle.id != 0) programs[oracle.version].push_back(fmt::format("oracle {}", oracle.id));
+  for (const NodeHealth& node : health.nodes)
+    if (!node.silence) programs[node.version].push_back(fmt::format("node {}", node.info.node.value));
+  for (const auto& [address, version] : health.gateway_versions) programs[version].push_back("gateway " + address);
+  std::vector<Release> releases;
+  for (auto& [version, names] : programs) releases.push_back({version, std::move(names)});
+  std::ranges::stable_sort(releases, {}, [](const Release& release) { return release.programs.size(); });
+  return releases;
 }
 
 std::optional<LastBackup> parse_last_backup(std::string_view text) {

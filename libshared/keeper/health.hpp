@@ -20,7 +20,9 @@ struct OracleHealth {
   std::string address{};
   std::optional<Error> silence{};  // why it did not answer
   bool leads = false;
-  bool full = false;  // its disk
+  bool full = false;      // its disk
+  std::string version{};  // of its program; empty: it is silent, or of an earlier release
+  int64_t clock = 0;      // Unix seconds on its machine; zero: unknown
 };
 
 struct NodeHealth {
@@ -33,6 +35,8 @@ struct NodeHealth {
   uint64_t disk_size = 0;  // bytes; zero: unknown
   uint64_t disk_free = 0;
   std::optional<uint64_t> requests{};  // a second
+  std::string version{};               // these two as OracleHealth's
+  int64_t clock = 0;
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;
@@ -87,11 +91,12 @@ struct ClusterHealth {
   std::optional<Error> no_metadata{};  // then nothing below is known
   std::vector<NodeHealth> nodes{};
   std::map<RangeId, RangeHealth> ranges{};
-  std::vector<TableKeys> tables{};      // read only if some range is in trouble
-  std::optional<uint32_t> replicas{};   // that every range should have; nullopt: rules of placement decide
-  std::string keeper{};                 // who looks after the ranges; empty: nobody
-  Duration repair_after{};              // U13
-  std::vector<std::string> gateways{};  // addresses of those that serve clients
+  std::vector<TableKeys> tables{};                        // read only if some range is in trouble
+  std::optional<uint32_t> replicas{};                     // that every range should have; nullopt: rules of placement decide
+  std::string keeper{};                                   // who looks after the ranges; empty: nobody
+  Duration repair_after{};                                // U13
+  std::vector<std::string> gateways{};                    // addresses of those that serve clients
+  std::map<std::string, std::string> gateway_versions{};  // of these, by address; empty: an earlier release
   std::optional<proto::LevelReply> levels{};
   std::optional<LastBackup> backup{};
   std::vector<KeyEnd> keys{};
@@ -99,6 +104,16 @@ struct ClusterHealth {
   void add_mapped(const proto::RangeDescriptor& range);
   void add_replicas(const proto::NodeStatusReply& node);
 };
+
+/// Who runs which release. The version is empty for earlier ones, which do not say.
+struct Release {
+  std::string version{};
+  std::vector<std::string> programs{};  // "oracle 1", "node 2", "gateway 10.0.0.3:7141"
+
+  bool operator==(const Release&) const = default;
+};
+/// Of those that answer, and of gateways that serve clients; the rarest first.
+std::vector<Release> releases_of(const ClusterHealth& health);
 
 struct HealthLimits {
   uint64_t disk_percent = 90;            // a fuller disk is a problem

@@ -8,6 +8,7 @@
 #include "oracle/gateways.hpp"
 #include "oracle/levels.hpp"
 #include "proto/recovery.hpp"
+#include "proto/version.hpp"
 
 namespace ddb::oracle {
 
@@ -57,6 +58,8 @@ OracleReply Machine::redirect() const {
 
 OracleReply Machine::status() const {
   proto::OracleStatusReply status;
+  status.version = proto::program_version;
+  status.wall_millis = host_.wall_millis();
   status.cluster = record_.cluster;
   status.self = host_.id().value;
   status.leader = host_.leader().value;

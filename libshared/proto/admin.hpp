@@ -94,11 +94,14 @@ struct NodeStatusReply {
   std::vector<ReplicaStatus> replicas;  // those asked for
   uint64_t replica_count = 0;           // that live there, asked for or not
   bool full = false;                    // its disk is: it takes no client's writes, and no more replicas
+  std::string version{};                // of its program; empty: an earlier release
+  uint64_t wall_millis = 0;             // Unix time by its machine's clock; zero: the same
 
   bool operator==(const NodeStatusReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&NodeStatusReply::cluster, &NodeStatusReply::node, &NodeStatusReply::store, &NodeStatusReply::incarnation,
-                     &NodeStatusReply::replicas, &NodeStatusReply::replica_count, &NodeStatusReply::full>{};
+                     &NodeStatusReply::replicas, &NodeStatusReply::replica_count, &NodeStatusReply::full,
+                     &NodeStatusReply::version, &NodeStatusReply::wall_millis>{};
   }
 };
 

@@ -84,6 +84,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"gateway/", nothing, database, left_out, little, knows},
       MetaKey{"gateway_address/", nothing, database, left_out, little, ignores},
       MetaKey{"gateway_level/", nothing, database, left_out, little, ignores},
+      MetaKey{"gateway_version/", nothing, database, left_out, little, ignores},
       MetaKey{"go_alone/", replicas, cluster, left_out, little, knows},
       MetaKey{"knows/", nothing, database, left_out, little, ignores},
       MetaKey{"lock_wait/", nothing, database, left_out, little, ignores},

@@ -244,12 +244,15 @@ struct OracleStatusReply {
   std::vector<OracleMember> members;
   std::vector<StoreStatus> stores;  // by node id; from the leader alone, else empty
   StoreId store{};                  // of one that waits to be added, else zero
+  std::string version{};            // of its program; empty: an earlier release
+  uint64_t wall_millis = 0;         // Unix time by its machine's clock; zero: the same
 
   bool operator==(const OracleStatusReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&OracleStatusReply::cluster, &OracleStatusReply::self, &OracleStatusReply::leader, &OracleStatusReply::term,
                      &OracleStatusReply::commit, &OracleStatusReply::applied, &OracleStatusReply::revision,
-                     &OracleStatusReply::members, &OracleStatusReply::stores, &OracleStatusReply::store>{};
+                     &OracleStatusReply::members, &OracleStatusReply::stores, &OracleStatusReply::store,
+                     &OracleStatusReply::version, &OracleStatusReply::wall_millis>{};
   }
 };
 

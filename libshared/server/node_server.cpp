@@ -12,6 +12,7 @@
 #include "net/entropy.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
+#include "proto/version.hpp"
 #include "range/data_machine.hpp"
 #include "server/incoming.hpp"
 #include "server/known_level.hpp"
@@ -148,7 +149,12 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
   const auto request = codec::decode<proto::AdminRequest>(body);
   if (!request) return answer(request.error());
   if (!host_) return answer(Error{Code::try_again, "this node is starting", "try again in a moment", {}});
-  std::visit(Overloaded{[&](const proto::NodeStatusRequest& of) { answer(host_->core().status(of)); },
+  std::visit(Overloaded{[&](const proto::NodeStatusRequest& of) {
+                          proto::NodeStatusReply status = host_->core().status(of);
+                          status.version = proto::program_version;
+                          status.wall_millis = wall_clock_millis();
+                          answer(std::move(status));
+                        },
                         [&](const proto::CheckRequest& check) {
                           answer(proto::CheckReply{
                               host_->feed([&](replica::Store& core, Instant now) { return core.check(check.ranges, now); })});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <list>
+#include <map>
 #include <thread>
 
 #include "client/hands.hpp"
@@ -14,6 +15,7 @@
 #include "policy/place_rules.hpp"
 #include "policy/retired.hpp"
 #include "policy/thresholds.hpp"
+#include "proto/version.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
 
@@ -25,6 +27,12 @@ constexpr Duration metadata_patience = std::chrono::seconds{5};
 constexpr Duration election_patience = std::chrono::seconds{3};
 constexpr uint64_t step_seconds = 10;  // of a proto::LoadStep
 constexpr const char* last_backup_key = "backup/last";
+
+/// No more than a timestamp can hold, so that differences fit into a Duration.
+int64_t seconds_of(uint64_t millis) { return static_cast<int64_t>(std::min(millis, Timestamp{UINT64_MAX}.millis()) / 1000); }
+
+/// Of a gateway's name, ADDRESS/LEASE; empty for those that only run a script.
+std::string address_in(const std::string& name) { return name.contains('/') ? name.substr(0, name.rfind('/')) : ""; }
 
 /// Asks the members of the oracle, each for itself, and those that they know of besides.
 class OracleSurvey {
@@ -42,7 +50,9 @@ class OracleSurvey {
       look.health.oracles.push_back({.id = said.self != 0 ? said.self : member.id,
                                      .address = to_string(member.address),
                                      .silence = *member.answer ? std::nullopt : std::optional{member.answer->error()},
-                                     .leads = said.self != 0 && said.self == said.leader && said.term == term});
+                                     .leads = said.self != 0 && said.self == said.leader && said.term == term,
+                                     .version = said.version,
+                                     .clock = seconds_of(said.wall_millis)});
       if (said.cluster != 0) look.health.cluster = said.cluster;
     }
   }
@@ -138,6 +148,8 @@ class Looker {
         continue;
       }
       node.full = status->full;
+      node.version = status->version;
+      node.clock = seconds_of(status->wall_millis);
       health_.add_replicas(*status);
     }
   }
@@ -152,19 +164,13 @@ class Looker {
       so_far_ = std::unexpected(now.error());
       return;
     }
-    health_.now = static_cast<int64_t>(now->millis() / 1000);
+    health_.now = seconds_of(now->millis());
     const policy::Memory memory = policy::read_memory(read_under(policy::upkeep_prefix));
     for (keeper::NodeHealth& node : health_.nodes)
       if (const auto silent = memory.silent.find(node.info.node); node.silence && silent != memory.silent.end())
         node.silent_for = policy::time_since(silent->second.since, *now);
     read_settings();
-    // ADDRESS/LEASE; those that only run a script have no address.
-    for (const auto& entry : read_under(proto::gateway_prefix).entries) {
-      const std::string name = entry.key.substr(std::string_view{proto::gateway_prefix}.size());
-      if (name.contains('/')) health_.gateways.push_back(name.substr(0, name.rfind('/')));
-    }
-    // One that was killed and started again is there twice, until its first lease has run out.
-    health_.gateways.erase(std::ranges::unique(health_.gateways).begin(), health_.gateways.end());
+    read_gateways();
     for (const auto& entry : read(last_backup_key).entries) health_.backup = keeper::parse_last_backup(entry.value);
     if (!so_far_) return;
     const auto levels = client::await<proto::OracleReply>(scheduler_, [&](client::Done<proto::OracleReply> done) {
@@ -172,6 +178,24 @@ class Looker {
     });
     // UP4: an earlier release does not know the question.
     if (const auto* known = levels ? std::get_if<proto::LevelReply>(&*levels) : nullptr) health_.levels = *known;
+  }
+
+  /// One that was killed and started again is there twice, until its first lease has run out: the later one counts.
+  void read_gateways() {
+    std::map<std::string, std::string> versions;  // by name
+    for (const auto& entry : read_under(proto::gateway_version_prefix).entries)
+      versions[entry.key.substr(std::string_view{proto::gateway_version_prefix}.size())] = entry.value;
+    auto entries = read_under(proto::gateway_prefix).entries;
+    std::ranges::sort(entries, {}, &env::MetaEntry::create_revision);
+    std::map<std::string, std::string> last;  // names by address
+    for (const auto& entry : entries) {
+      const std::string name = entry.key.substr(std::string_view{proto::gateway_prefix}.size());
+      if (const std::string address = address_in(name); !address.empty()) last[address] = name;
+    }
+    for (const auto& [address, name] : last) {
+      health_.gateways.push_back(address);
+      health_.gateway_versions[address] = versions[name];
+    }
   }
 
   void read_settings() {

@@ -71,6 +71,16 @@ int main(int argc, char** argv) {
         status::print_check(context, health, problems, quiet);
       }));
   with_cluster(tool.command("tables", "print a line for each oracle and each range; the default in a pipe")).action(tables);
+  with_cluster(tool.command("versions", "print the version of each oracle, node and gateway"))
+      .with_output()
+      .action([&](cli::Context& context) -> Result<void> {
+        const auto oracles = oracles_of(context, directory);
+        if (!oracles) return std::unexpected(oracles.error());
+        const keeper::ClusterHealth health = status::look_closely(*oracles, limits);
+        if (health.no_metadata) return std::unexpected(*health.no_metadata);
+        status::print_versions(context, health);
+        return {};
+      });
   with_limits(tool);
   return tool.run(argc, argv, isatty(STDOUT_FILENO) == 1 ? summary : tables);
 }

@@ -50,6 +50,8 @@ std::string state_of(const NodeHealth& node) {
   return node.full ? "disk nearly full" : node.drained ? "draining" : "ok";
 }
 
+std::string shown_version(const std::string& version) { return version.empty() ? "earlier" : version; }
+
 std::string level_of(const ClusterHealth& health, const NodeHealth& node) {
   if (!health.levels) return "-";
   const auto& members = health.levels->members;
@@ -68,14 +70,15 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
   std::ranges::stable_sort(nodes, std::greater{}, [&](const NodeHealth& node) {
     return std::tuple{!node.retired, node.silence.has_value(), node.full, node.drained, crowded ? node.disk_percent() : 0};
   });
-  page.rows = {{"node", "address", "level", "ranges", "leads", "requests/s", "disk", "free", "state"}};
-  page.alignment = "rlrrrrrrl";
+  page.rows = {{"node", "address", "version", "level", "ranges", "leads", "requests/s", "disk", "free", "state"}};
+  page.alignment = "rllrrrrrrl";
   page.all_rows = "ddb-oracle stores";
   for (const NodeHealth& node : nodes) {
     const auto [replicas, leads] = held[node.info.node];
     const bool measured = node.disk_size != 0;
-    page.rows.push_back({std::to_string(node.info.node.value), node.info.address, level_of(health, node),
-                         std::to_string(replicas), std::to_string(leads), node.requests ? std::to_string(*node.requests) : "-",
+    page.rows.push_back({std::to_string(node.info.node.value), node.info.address,
+                         node.silence ? "-" : shown_version(node.version), level_of(health, node), std::to_string(replicas),
+                         std::to_string(leads), node.requests ? std::to_string(*node.requests) : "-",
                          measured ? fmt::format("{}%", node.disk_percent()) : "-", measured ? brief_size(node.disk_free) : "-",
                          state_of(node)});
   }
@@ -93,6 +96,17 @@ std::string ranges_fact(const ClusterHealth& health) {
   for (const auto& [id, range] : health.ranges)
     if (range.is_alive()) ++(!range.leader || !range.has_quorum() ? lost : range.voters_up() < range.voters() ? weak : whole);
   return fmt::format("{}: {} whole, {} short of a replica, {} without a leader", whole + weak + lost, whole, weak, lost);
+}
+
+/// Who runs the commonest one is not named.
+std::string versions_fact(const ClusterHealth& health) {
+  const auto releases = keeper::releases_of(health);
+  if (releases.empty()) return "nobody answers";
+  std::string fact;
+  for (size_t i = 0; i + 1 < releases.size(); ++i)
+    fact += fmt::format("{}: {}; ", shown_version(releases[i].version), brief_list(releases[i].programs, ", "));
+  const std::string common = shown_version(releases.back().version);
+  return fact.empty() ? common + " on all that answer" : fact + common + ": the others";
 }
 
 std::string release_fact(const ClusterHealth& health) {
@@ -127,6 +141,7 @@ void add_facts(cli::Page& page, const ClusterHealth& health) {
     page.facts.emplace_back("gateways", gateways.empty() ? "none serves clients"
                                                          : fmt::format("{}: {}", gateways.size(), brief_list(gateways, ", ")));
     page.facts.emplace_back("upkeep", health.keeper.empty() ? "by nobody" : "by " + health.keeper);
+    page.facts.emplace_back("versions", versions_fact(health));
     page.facts.emplace_back("release", release_fact(health));
     page.facts.emplace_back("backup", backup_fact(health));
   }
@@ -151,6 +166,20 @@ void print_summary(cli::Context& context, const ClusterHealth& health, const std
   add_facts(page, health);
   context.out().text(cli::fit(page, size.ws_row - 1U, size.ws_col));  // one line is the prompt's
   context.exit_with(exit_status(health, problems));
+}
+
+void print_versions(cli::Context& context, const ClusterHealth& health) {
+  cli::Output& out = context.out();
+  const auto said = [](bool silent, const std::string& version) {
+    return silent ? std::nullopt : std::optional{shown_version(version)};
+  };
+  out.columns({"program", "id", "address", "version"});
+  for (const auto& oracle : health.oracles)
+    out.row("oracle", oracle.id, oracle.address, said(oracle.silence || oracle.id == 0, oracle.version));
+  for (const NodeHealth& node : health.nodes)
+    if (!node.retired) out.row("node", node.info.node, node.info.address, said(node.silence.has_value(), node.version));
+  for (const auto& [address, version] : health.gateway_versions)
+    out.row("gateway", std::optional<uint64_t>{}, address, shown_version(version));
 }
 
 void print_check(cli::Context& context, const ClusterHealth& health, const std::vector<Problem>& problems, bool quiet) {

@@ -15,4 +15,7 @@ void print_summary(cli::Context& context, const keeper::ClusterHealth& health, c
 void print_check(cli::Context& context, const keeper::ClusterHealth& health, const std::vector<keeper::Problem>& problems,
                  bool quiet);
 
+/// A row for each oracle, node and gateway; without a version for those that are silent.
+void print_versions(cli::Context& context, const keeper::ClusterHealth& health);
+
 }  // namespace ddb::status

@@ -134,3 +134,24 @@ TEST_CASE("the problems of a large cluster are few, and short") {
   CHECK(problems.size() == 3);
   for (const auto& problem : problems) CHECK(problem.text.size() < 160);
 }
+
+TEST_CASE("clocks that are minutes off are named; those of earlier releases are unknown") {
+  Watched cluster;
+  cluster.health.nodes[0].clock = cluster.health.now + 299;
+  CHECK(cluster.said().empty());
+  cluster.health.nodes[1].clock = cluster.health.now - 3599;
+  CHECK(cluster.said() == "! the clock of node 2 is 1h00m behind the cluster's time\n");
+  cluster.health.oracles[2].clock = cluster.health.now + 7200;
+  CHECK(cluster.said() == "! the clock of oracle 3, node 2 is up to 2h00m ahead of the cluster's time\n");
+}
+
+TEST_CASE("releases: the rarest first, without those who are silent") {
+  Watched cluster;
+  for (auto& oracle : cluster.health.oracles) oracle.version = "2";
+  cluster.health.nodes[0].version = "3";
+  cluster.health.gateway_versions = {{"g:1", ""}, {"g:2", "2"}};
+  cluster.silence(3);
+  CHECK(keeper::releases_of(cluster.health) ==
+        std::vector<keeper::Release>{
+            {"3", {"node 1"}}, {"", {"node 2", "gateway g:1"}}, {"2", {"oracle 1", "oracle 2", "oracle 3", "gateway g:2"}}});
+}
