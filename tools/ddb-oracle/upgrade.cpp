@@ -13,6 +13,8 @@ namespace {
 
 constexpr Duration between_raises = std::chrono::milliseconds{50};
 constexpr Duration leader_timeout = std::chrono::seconds{2};
+constexpr Duration start_patience =
+    std::chrono::seconds{2};  // a member that was just started serves before it has told its level
 
 /// UP4: a leader of an earlier release cannot read the question.
 Error explain_refusal(Error error, const std::vector<net::Address>& oracles) {
@@ -28,13 +30,18 @@ Error explain_refusal(Error error, const std::vector<net::Address>& oracles) {
 /// Until all nodes have heard of it. True: it was that high already.
 Result<bool> raise_level(Session& session, Duration timeout) {
   bool raised = false;
-  for (const Instant end = net::Loop::now() + timeout;; std::this_thread::sleep_for(between_raises)) {
+  for (const Instant began = net::Loop::now();; std::this_thread::sleep_for(between_raises)) {
     std::optional<Result<proto::OracleReply>> reply;
     session.oracle.call(proto::LevelRequest{.raise = true}, [&](Result<proto::OracleReply> got) { reply = std::move(got); });
     session.loop.run_until([&] { return reply.has_value(); });
     if (*reply && std::holds_alternative<proto::DoneReply>(**reply)) return !raised;
     raised |= reply->has_value();
-    if (!*reply && (reply->error().code != Code::try_again || net::Loop::now() > end)) return std::unexpected(reply->error());
+    if (*reply) continue;
+    const Code code = reply->error().code;
+    const Duration patience = code == Code::try_again ? timeout
+                              : code == Code::refused ? std::min(timeout, start_patience)
+                                                      : Duration{};
+    if (net::Loop::now() - began >= patience) return std::unexpected(reply->error());
   }
 }
 
