@@ -65,6 +65,14 @@ test_expect_success 'restore one table, as it was before a mistake' '
 	job changes && test "$(grep -c item said)" = 2 && job incr && job restore && sql "SELECT * FROM item" >actual && test_cmp expected actual
 '
 
+has_followed() {
+	rm -rf followed && ddb-backup restore --data followed "$backups" && test "$(ddb-route --data followed --no-header -c "SELECT name FROM item WHERE id = 300")" = 30
+}
+test_expect_success 'back up all the time' '
+	: >ran-follow && test_start follow env backups="$backups" sh -c "exec $(cat job-follow)" &&
+	sql "UPDATE item SET name = 30 WHERE id = 300" && test_within 30 has_followed && { test_stop follow; test_cmp /dev/null follow.err; }
+'
+
 pg() {
 	psql -XAtq -h "$trash" ddb "$@"
 }
@@ -106,9 +114,13 @@ test_expect_success 'the logs tell of all that' '
 	for event in started stopped peer_silent peer_back elected replica_built split_off in_charge; do grep -q "event=$event" said || return; done
 '
 
-# t/6011-recover-quorum.t waits for the leases, and goes on.
 test_expect_success 'most machines are lost: nothing is done in haste' '
 	cluster_kill node-1 && test_stop node-5 KILL; job recover; grep -e "try again after that" -e --yes said && test_expect_code 2 is_well
+'
+
+test_expect_success 'then the last node goes on alone' '
+	test_within 60 job recover && job recover-yes && sql "INSERT INTO item VALUES (4, 4)" && test "$(sql "SELECT count(*) FROM item")" = 4 &&
+	ddb-backup list --no-header "$backups" | tail -n 1 | grep ^full
 '
 
 test_expect_success 'no job of the page is left out, and it has each event of a store' '
