@@ -316,9 +316,7 @@ TEST_CASE("P2: what was read in many steps is validated by itself, however littl
   }
 }
 
-TEST_CASE(
-    "J3: while it sends locks a large attempt promises to commit later, and keeps that; once C is asked for it promises "
-    "nothing") {
+TEST_CASE("J3: while it sends locks a large attempt promises to commit later, and keeps that; afterwards it promises nothing") {
   SeveralRanges world{small_pieces()};
   const auto renewal = [&](uint64_t given) {
     auto others = std::exchange(world.sent, {});
