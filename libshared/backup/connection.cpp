@@ -1,7 +1,6 @@
 #include "backup/connection.hpp"
 
 #include <optional>
-#include <thread>
 #include <utility>
 
 namespace ddb::backup {
@@ -44,15 +43,9 @@ void Connection::sleep(Duration time) {
 }
 
 Result<void> Connection::aside(const std::function<Result<void>()>& blocking) {
-  const auto parking = std::make_shared<client::Scheduler::Parking>();
-  Result<void> done;
-  std::thread thread{[&] {
-    done = blocking();
-    client_.loop().post([parking] { parking->wake(); });
-  }};
-  fibers_.park(parking);
-  thread.join();
-  return done;
+  Aside thread{*this};
+  const auto started = thread.start(blocking);
+  return started ? thread.wait() : started;
 }
 
 bool Connection::pause_after(const Error& error, int failures) {
@@ -60,6 +53,26 @@ bool Connection::pause_after(const Error& error, int failures) {
   if (failures == 2) note("still trying: " + error.message);
   sleep(pause_after_failure);
   return true;
+}
+
+Result<void> Aside::start(std::function<Result<void>()> blocking) {
+  if (auto before = wait(); !before) return before;
+  over_ = std::make_shared<client::Scheduler::Parking>();
+  thread_.start([this, over = over_, blocking = std::move(blocking)] {
+    result_ = blocking();
+    connection_.client_.loop().post([over] { over->wake(); });
+  });
+  return {};
+}
+
+Result<void> Aside::wait() {
+  if (!over_) return {};
+  const auto over = std::exchange(over_, nullptr);
+  if (!over->woken && !connection_.fibers_.park(over)) {
+    thread_.stop();
+    return fail(Code::unknown_outcome, "the program is stopping");
+  }
+  return std::exchange(result_, {});
 }
 
 }  // namespace ddb::backup

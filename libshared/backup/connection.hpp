@@ -7,6 +7,7 @@
 
 #include "client/fiber.hpp"
 #include "client/kv_client.hpp"
+#include "server/worker.hpp"
 
 namespace ddb::backup {
 
@@ -43,6 +44,8 @@ class Connection {
   }
 
  private:
+  friend class Aside;
+
   bool pause_after(const Error& error, int failures);
 
   client::ClusterClient client_;
@@ -50,6 +53,23 @@ class Connection {
   client::KvClient kv_;
   client::MetaClient meta_;
   bool patient_ = false;
+};
+
+/// Runs one call at a time on a thread, while the job goes on. What a call uses must outlive this.
+class Aside {
+ public:
+  explicit Aside(Connection& connection) : connection_{connection} {}
+
+  /// Waits for the call before. If that has failed, this is its error, and nothing is started.
+  Result<void> start(std::function<Result<void>()> blocking);
+  /// For the call under way, if there is one; its result.
+  Result<void> wait();
+
+ private:
+  Connection& connection_;
+  std::shared_ptr<client::Scheduler::Parking> over_;  // of the call under way; null: there is none
+  Result<void> result_;                               // the thread's until then
+  server::Worker thread_;
 };
 
 }  // namespace ddb::backup

@@ -90,6 +90,13 @@ Result<void> File::copy_to(File& other) {
   }
 }
 
+/// An error that it reports, fsync() does not report again.
+Result<void> File::write_back() {
+  if (!is_regular() || ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) == 0) return {};
+  const bool unsupported = errno == ENOSYS || errno == EINVAL || errno == EOPNOTSUPP || errno == EPERM;
+  return unsupported ? Result<void>{} : wal::file_error("write", name_, errno);
+}
+
 Result<void> File::sync() {
   if (is_regular() && ::fsync(descriptor_) != 0) return wal::file_error("write", name_, errno);
   return {};

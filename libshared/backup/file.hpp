@@ -33,6 +33,9 @@ class File {
   Result<void> write(BytesView bytes);
   /// All that is left of it.
   Result<void> copy_to(File& other);
+  /// Sends what was written to the disk, once that has taken what was sent before: then sync() has little to do, and does not hold up
+  /// the syncs of others. Does nothing unless it is a regular file.
+  Result<void> write_back();
   /// What was written is durable. Does nothing unless it is a regular file.
   Result<void> sync();
   /// Syncs it, and gives it this name, durably.

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <iterator>
 #include <sstream>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -32,7 +33,7 @@ constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERE
 constexpr const char* full_lock = "full";
 constexpr const char* increment_lock = "incr";
 constexpr Duration hold_while_running = std::chrono::minutes{10};
-constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then followers answer, and no range is woken (F5, F11)
+constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then an increment wakes no range (F5, F11)
 constexpr size_t merged_files = 150;
 constexpr uint64_t merged_bytes_max = 16 << 20;
 
@@ -49,7 +50,7 @@ class Throttle {
   Throttle(Connection& connection, uint64_t rate) : connection_{connection}, rate_{rate} {}
 
   void passed(size_t bytes) {
-    constexpr uint64_t steps_a_second = 20;
+    constexpr uint64_t steps_a_second = 200;  // about a page each: writers feel bursts, not the average
     bytes_ += bytes;
     if (rate_ == 0 || bytes_ < rate_ / steps_a_second) return;
     const std::chrono::duration<double> due{static_cast<double>(std::exchange(bytes_, 0)) / static_cast<double>(rate_)};
@@ -62,6 +63,60 @@ class Throttle {
   const uint64_t rate_;
   uint64_t bytes_ = 0;
   Instant since_ = net::Loop::now();
+};
+
+/// Compresses and writes a batch of records on a thread, while the next one is read (J16).
+class BackgroundWriter {
+ public:
+  BackgroundWriter(Connection& connection, File& file)
+      : writer_{[&file](BytesView bytes) {
+          const auto written = file.write(bytes);
+          return written && bytes.size() >= written_back_bytes_min ? file.write_back() : written;
+        }},
+        aside_{connection} {}
+
+  Result<void> begin(const Head& head) {
+    return aside_.start([this, head] { return writer_.begin(head); });
+  }
+
+  Result<void> add(Record record) {
+    batch_bytes_ += sizeof record + record.key.size() + (record.value ? record.value->size() : 0);
+    batch_.push_back(std::move(record));
+    return batch_bytes_ < batch_bytes_max ? Result<void>{} : hand_over(false);
+  }
+
+  /// The size of the segment.
+  Result<uint64_t> end() {
+    auto done = hand_over(true);
+    if (done) done = aside_.wait();
+    return done ? Result<uint64_t>{writer_.bytes()} : std::unexpected(done.error());
+  }
+
+  /// Instead of end(): the destructor would wait as well, but keep the loop from renewing leases.
+  void give_up() { (void)aside_.wait(); }
+
+ private:
+  static constexpr size_t batch_bytes_max = 2 << 20;
+  static constexpr size_t written_back_bytes_min = 4 << 10;
+  static constexpr int niceness = 10;
+
+  Result<void> hand_over(bool is_last) {
+    batch_bytes_ = 0;
+    return aside_.start([this, is_last, records = std::exchange(batch_, {})]() mutable {
+      // Of this thread alone, and not for the small increments of `follow`. It does most of the computing, maybe on a node's machine.
+      if (!is_last && !std::exchange(is_nice_, true)) std::ignore = ::nice(niceness);
+      for (Record& record : records) {
+        if (auto added = writer_.add(std::move(record)); !added) return added;
+      }
+      return is_last ? writer_.end() : Result<void>{};
+    });
+  }
+
+  SegmentWriter writer_;  // these two are the thread's
+  bool is_nice_ = false;
+  std::vector<Record> batch_;
+  size_t batch_bytes_ = 0;
+  Aside aside_;
 };
 
 /// J9: of all tables, also of those that no schema has yet. Without what is dropped, and waits to be cleared.
@@ -230,7 +285,7 @@ class Saver {
               .recovered = moment->recovered};
     if (!base_ || base_->written != saved.written) head.definitions = std::move(saved.definitions);
     head.numbers = std::move(saved.numbers);
-    connection_.sleep(std::min(closing_wait, options_.every / 2));
+    if (base_) connection_.sleep(std::min(closing_wait, options_.every / 2));
     Part part{base_ ? kind : Kind::full, head.from, head.to};
     const auto written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
     if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
@@ -269,7 +324,7 @@ class Saver {
   }
 
   Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, File& file, Part& part) {
-    SegmentWriter writer{[&](BytesView bytes) { return connection_.aside([&] { return file.write(bytes); }); }};
+    BackgroundWriter writer{connection_, file};
     Throttle throttle{connection_, options_.rate};
     cli::Progress progress{"ddb-backup", "keys"};
     uint64_t count = 0;
@@ -284,9 +339,14 @@ class Saver {
     for (auto span = spans.begin(); done && span != spans.end(); ++span)
       done = head.from ? scan_changes(connection_, *span, head.from, head.to, add_change)
                        : scan_keys(connection_, *span, head.to, add_key);
-    if (done) done = writer.end();
-    part.bytes = writer.bytes();
-    return done;
+    if (!done) {
+      writer.give_up();
+      return done;
+    }
+    const auto bytes = writer.end();
+    if (!bytes) return std::unexpected(bytes.error());
+    part.bytes = *bytes;
+    return {};
   }
 
   Result<void> record(const Part& part) {

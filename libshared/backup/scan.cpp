@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "backup/page_size.hpp"
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
 #include "env/span.hpp"
@@ -12,19 +13,26 @@ namespace ddb::backup {
 
 namespace {
 
-constexpr uint32_t page_rows = 8192;
+constexpr uint32_t short_row_bytes = 64;  // shorter ones cost a node as much
 constexpr uint32_t pages_ahead = 4;
 
 Result<void> scan_pages(Connection& connection, env::KeySpan span, Timestamp at, const Bytes& select,
                         const std::function<Result<void>(env::KeyValue&)>& visit) {
   std::unique_ptr<env::KvTxn> txn;
+  PageSize size;
   const auto next_page = [&]() -> Result<env::ScanPage> {
     if (!txn) {
       auto begun = connection.pin(at);
       if (!begun) return std::unexpected(begun.error());
       txn = *std::move(begun);
     }
-    auto page = txn->scan({.span = span, .rows_max = page_rows, .ahead = pages_ahead, .select = select});
+    const Instant asked = net::Loop::now();
+    auto page = txn->scan({.span = span,
+                           .rows_max = size.bytes() / short_row_bytes,
+                           .bytes_max = size.bytes(),
+                           .ahead = pages_ahead,
+                           .select = select});
+    size.waited(net::Loop::now() - asked);
     if (!page) txn.reset();
     return page;
   };
