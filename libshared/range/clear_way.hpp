@@ -8,8 +8,8 @@
 
 namespace ddb::range {
 
-constexpr size_t locks_passed_max =
-    16'384;  // by one page: a large transaction has millions, and the range serves nobody meanwhile
+/// By one page: a large transaction has millions, and the range serves nobody meanwhile. But each page queues behind its pieces.
+constexpr size_t locks_passed_max = 65'536;
 
 /// The beginning of the request's span in which no lock can commit at or below read_ts, by R2 or by `request.postponed`. It ends at
 /// the first lock that can, or after locks_passed_max others. nullopt: the request names no attempt, is no ascending scan without keys,
