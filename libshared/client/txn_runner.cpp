@@ -17,6 +17,7 @@ using Values = std::vector<std::optional<Bytes>>;
 
 constexpr int regroupings_max = 16;  // times that ranges may change under one read
 constexpr Duration renew_interval = std::chrono::seconds{2};  // V4: well below what the ranges' patience is
+constexpr Duration postpone_interval = std::chrono::milliseconds{100};  // J3: below the time that a reader waits in a range (K1)
 constexpr Duration keep_interval = std::chrono::seconds{2};   // K10: the same
 constexpr size_t locked_together_max = 1'024;  // keys of one request
 
@@ -153,15 +154,19 @@ void Txn::Impl::pump() {
   }
 }
 
-/// V4.
+/// V4, J3. A renewal does not wait for the oracle: it tells the timestamp that was asked for with the one before.
 void Txn::Impl::renew_later() {
   if (!renewal) renewal.emplace(cluster.loop());
-  renewal->after(renew_interval, [weak = weak_from_this()] {
+  renewal->after(coordinator.may_postpone() ? postpone_interval : renew_interval, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self || self->ended) return;
     self->renew_later();
     self->coordinator.renew();
     self->pump();
+    if (!self->coordinator.may_postpone()) return;
+    self->cluster.oracle().timestamp([weak](const Result<Timestamp>& given) {
+      if (const auto txn = weak.lock(); txn && given) txn->coordinator.postpone(*given);
+    });
   });
 }
 

@@ -10,6 +10,7 @@
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
 #include "range/changes.hpp"
+#include "range/clear_way.hpp"
 
 namespace ddb::range {
 
@@ -144,9 +145,22 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
                           mvcc::TimestampCache* floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
   proto::ReadReply reply;
   const auto changes = proto::changes_wanted(request.select);
-  const auto done = changes ? read_changes(state, request, changes->since, limits, floor, recent, reply)
-                            : read_rows(state, request, limits, floor, passed, reply);
-  if (!done) return done.error();
+  const auto read = [&](const proto::ReadRequest& what) {
+    return changes ? read_changes(state, what, changes->since, limits, floor, recent, reply)
+                   : read_rows(state, what, limits, floor, passed, reply);
+  };
+  if (record.locks > 0 && !request.postponed.empty()) {  // J3
+    const auto clear = clear_way(state, request);
+    if (!clear) return clear.error();
+    if (*clear) {
+      proto::ReadRequest part = request;
+      part.scan = *clear;
+      if (const auto done = read(part); !done) return done.error();
+      if (part.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : part.scan->end, request.scan->end};
+      return reply;
+    }
+  }
+  if (const auto done = read(request); !done) return done.error();
   if (record.locks == 0 || !DDB_KEEPS("R2")) return reply;
   auto locked = locked_below(state, request, reply.rest);
   if (!locked) return locked.error();

@@ -177,6 +177,7 @@ void Coordinator::send_read(ReadId id) {
   }
   read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key)) && !locks && read_ts_;  // it has passed, or E1
   if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
+  if (read_ts_given_) read.request.postponed = recovery_.postponed();  // J3
   read.call = calls_.call(read.key, read.request, [this, id](Answer answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
@@ -573,6 +574,10 @@ Error Coordinator::uncertainty(const Error& trouble, bool in_doubt) const {
 
 void Coordinator::renew() {
   if (phase_ == Phase::committing && attempt_) attempt_->renew();
+}
+
+void Coordinator::postpone(Timestamp given) {
+  if (phase_ == Phase::committing && attempt_) attempt_->postpone(given);
 }
 
 void Coordinator::finish(Result<Timestamp> outcome) {

@@ -125,6 +125,10 @@ class Coordinator {
   void no_answer(uint64_t token, const Error& why);
   /// V4: the commit takes its time, and its caller still waits. To be called every few seconds.
   void renew();
+  /// J3: the commit is a large one that readers of the past wait for, unless postpone() and renew() are called often.
+  bool may_postpone() const { return phase_ == Phase::committing && attempt_ && attempt_->may_postpone(); }
+  /// J3. `given`: by the oracle, lately.
+  void postpone(Timestamp given);
   /// Nothing more will be asked for: who waits for what it has locked need wait no longer.
   void leave() { leave(false); }
   /// The caller waits no longer: everything under way ends now, as uncertain as it is, clearing up included. Requests that

@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "proto/gateways.hpp"
 #include "proto/level.hpp"
+#include "proto/version.hpp"
 #include "proto/wire.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -35,7 +36,9 @@ Result<bool> GatewayLease::enter(uint64_t version, Revision revision) {
   const std::string name = name_.empty() ? drawn : name_;
   env::MetaOp knows{.key = Bytes{knows_prefix} + name, .value = codec::encode(known_level), .end = {}, .lease = *lease};
   env::MetaOp level{.key = Bytes{proto::gateway_level_prefix} + name, .value = codec::encode(proto::program_level), .end = {}, .lease = *lease};
-  const auto put = meta_.txn({{SchemaStore::version_key, revision}}, {announcement(name, version, *lease), std::move(knows), std::move(level)});
+  env::MetaOp program{.key = Bytes{proto::gateway_version_prefix} + name, .value = proto::program_version, .end = {}, .lease = *lease};
+  const auto put = meta_.txn({{SchemaStore::version_key, revision}},
+                             {announcement(name, version, *lease), std::move(knows), std::move(level), std::move(program)});
   if (!put || !put->succeeded) {
     (void)meta_.revoke(*lease);  // else it holds up schema changes until it runs out
     if (!put) return std::unexpected(put.error());
