@@ -24,6 +24,7 @@ struct sqlite3;
 namespace ddb::sql {
 
 struct RouteLog;
+struct FirstRead;
 struct TotalsRead;
 using HiddenNames = std::function<std::shared_ptr<const std::set<std::string>>()>;
 
