@@ -76,6 +76,6 @@ TEST_CASE_FIXTURE(PastFixture, "X1: how late it is, without a question") {
   CHECK_FALSE(kv.lately().given);
   const auto now = kv.now();
   REQUIRE(now);
-  CHECK(kv.lately().given == *now);
+  CHECK(kv.lately().given == now->next());  // P2: one more was asked for
   CHECK(kv.lately().now >= *now);
 }

@@ -9,11 +9,12 @@ using namespace ddb::range::test;
 TEST_CASE("H1: any flipped bit of a record is found at the start, and its range named") {
   SplitGroup group;
   group.put(left, "b", "row");
+  group.run(std::chrono::seconds{1});  // a follower applies it later
   group.flush(0);
   group.crash(0);
   auto sound = group[0].durable;
   for (const Bytes& key : {record_key(left), data_record_key(left)}) {
-    for (size_t at = 0; at < sound.get(env::Table::range, key)->size(); ++at) {
+    for (size_t at = 0; at < sound.get(env::Table::range, key).value().size(); ++at) {
       group[0].durable = sound;
       group[0].durable[env::Table::range][key][at] ^= 4;
       group[0].start(group.now);
