@@ -208,7 +208,7 @@ void Client::renew_later() {
 
 void Client::want_timestamp(ddb::Timestamp known_above) {
   if (known_above && *given_ > known_above) return coordinator_->timestamp(*given_);
-  oracle_.call(ddb::proto::TimestampRequest{1}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
+  oracle_.call(ddb::proto::TimestampRequest{2}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
     const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
     if (got != nullptr) *given_ = std::max(*given_, got->first.next());  // as client::OracleClient has it
     if (transaction != transaction_ || !coordinator_) return;
