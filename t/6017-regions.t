@@ -106,7 +106,7 @@ test_expect_success 'the oracle is led far away: who needs its time waits for th
 	trips 1 "a transaction that writes" "BEGIN; UPDATE near SET v = v + 1 WHERE id = 1; UPDATE near SET v = v + 1 WHERE id = 2; COMMIT" &&
 	trips 1 "a row led far away" "SELECT v FROM far WHERE id = 1" &&
 	trips 1 "rows of a global table" "SELECT sum(v) FROM world" &&
-	seldom_trips 4 "writing a global table, led near" "UPDATE home SET v = v + 1 WHERE id = 1" &&
+	seldom_trips 3 "writing a global table, led near" "UPDATE home SET v = v + 1 WHERE id = 1" &&
 	seldom_trips 5 "writing a global table, led far away" "UPDATE world SET v = v + 1 WHERE id = 1"
 '
 
