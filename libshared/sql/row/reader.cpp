@@ -11,6 +11,7 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t prefetched_bytes_max = 16u << 20;
+constexpr size_t prefetched_keys_max = 8192;  // more would not stay in the processor's cache
 constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
 constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
 
@@ -192,7 +193,7 @@ Result<void> Reader::prefetch(std::span<const Bytes> keys) {
   if (unknown.empty()) return {};
   auto fetched = fetch(unknown);
   if (!fetched) return std::unexpected(fetched.error());
-  if (prefetched_bytes_ > prefetched_bytes_max) drop_prefetched();
+  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) drop_prefetched();
   for (size_t i = 0; i < unknown.size(); ++i) {
     prefetched_bytes_ += unknown[i].size() + ((*fetched)[i] ? (*fetched)[i]->size() : 0);
     prefetched_.emplace(std::move(unknown[i]), std::move((*fetched)[i]));
@@ -206,7 +207,7 @@ Result<void> Reader::prefetch(env::KeySpan span, uint32_t rows) {
   const env::ScanRequest request{.span = std::move(span), .reverse = false, .rows_max = rows};
   auto page = txn_.scan(request);
   if (!page) return std::unexpected(page.error());
-  if (prefetched_bytes_ > prefetched_bytes_max) drop_prefetched();
+  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) drop_prefetched();
   scanned_ = covered(request, *page);
   for (auto& [key, value] : page->rows) {
     prefetched_bytes_ += key.size() + value.size();
