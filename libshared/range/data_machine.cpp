@@ -73,7 +73,10 @@ Latches::Want want_of(const proto::RangeRequestBody& body) {
                  [](const proto::SettleRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::RecoverRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::DecideRequest& r) { return Want{r.keys, record_of(r.anchor, r.attempt), {}}; },
-                 [](const proto::ResolveRequest& r) { return Want{r.keys, {}, {}}; },
+                 [](const proto::ResolveRequest& r) {
+                   constexpr size_t many = 1025;  // more than a reader has resolved for itself (K4): for those it had better wait
+                   return Want{.keys = r.keys, .records = {}, .shared = {}, .all = false, .admits_reads = r.keys.size() >= many};
+                 },
                  [](const proto::SplitRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },
                  [](const proto::ChangeReplicasRequest&) { return Want{{}, {}, {}, true}; },
                  [](const proto::MergeRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },

@@ -95,7 +95,7 @@ void Latches::queue_shared(OwnerId id, Owner& self, const env::KeySpan& span) {
 }
 
 void Latches::hold(OwnerId id, const Owner& self) {
-  for (const auto& at : self.keys) at->second.holder = id;
+  for (const auto& at : self.keys) at->second.holder = self.want.admits_reads ? 0 : id;
   for (const auto& at : self.records) at->second.holder = id;
   if (self.want.all) all_holder_ = id;
 }

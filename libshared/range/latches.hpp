@@ -25,6 +25,7 @@ class Latches {
     std::vector<Bytes> records;  // exclusive, in a key space of their own
     std::vector<env::KeySpan> shared;
     bool all = false;  // exclusive on everything (L3)
+    bool admits_reads = false;  // its keys read the same before and after its effect (K14)
   };
 
   /// Queues for latches. True: they are held already. To be released either way.

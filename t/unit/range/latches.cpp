@@ -166,3 +166,14 @@ TEST_CASE("latches: no two that conflict ever hold, all get their turn, in order
   CHECK(owners.empty());
   CHECK(latches.idle());
 }
+
+TEST_CASE("K14: latches that admit reads still exclude writers") {
+  range::Latches latches;
+  CHECK(latches.acquire(1, {.keys = {"k"}, .records = {}, .shared = {}, .all = false, .admits_reads = true}));
+  CHECK(latches.wait(2, {"k"}, {{"a", "z"}}));
+  CHECK_FALSE(latches.acquire(3, {.keys = {"k"}, .records = {}, .shared = {}}));
+  std::vector<range::Latches::OwnerId> ready;
+  latches.release(1, ready);
+  CHECK(ready == std::vector<range::Latches::OwnerId>{3});
+  CHECK_FALSE(latches.wait(4, {"k"}, {}));
+}
