@@ -38,10 +38,10 @@ Result<bool> raise_level(Session& session, Duration timeout) {
     raised |= reply->has_value();
     if (*reply) continue;
     const Code code = reply->error().code;
-    const Duration patience = code == Code::try_again ? timeout
+    const Duration wait_max = code == Code::try_again ? timeout
                               : code == Code::refused ? std::min(timeout, start_patience)
                                                       : Duration{};
-    if (net::Loop::now() - began >= patience) return std::unexpected(reply->error());
+    if (net::Loop::now() - began >= wait_max) return std::unexpected(reply->error());
   }
 }
 
