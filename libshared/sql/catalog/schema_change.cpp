@@ -385,15 +385,22 @@ Result<uint64_t> SchemaChanger::step(IndexRef ref, IndexState from, IndexState t
 }
 
 /// Several gateways may be at it, and each fills all of it. A failed build leaves no index behind.
+/// One unanswered request does not cost the index: the transaction that has made it may have committed already.
 Result<void> SchemaChanger::build(IndexRef ref) {
-  const auto schema = gateway_.schema();
-  if (const Index* index = find(*schema, ref); index != nullptr && index->state == IndexState::delete_only) {
-    if (auto done = step(ref, IndexState::delete_only, IndexState::write_only); !done) return std::unexpected(done.error());
+  constexpr int attempts_max = 2;
+  for (int attempt = 1;; ++attempt) {
+    const auto schema = gateway_.schema();
+    const Index* const index = find(*schema, ref);
+    // Not there yet: its transaction has committed, and step() will first finish that (SC12).
+    const bool is_new = index == nullptr || index->state == IndexState::delete_only;
+    const auto stepped = is_new ? step(ref, IndexState::delete_only, IndexState::write_only) : uint64_t{0};
+    auto filled = stepped ? fill(ref) : std::unexpected(stepped.error());
+    if (filled) return filled;
+    const bool is_unanswered = filled.error().code == Code::unavailable || filled.error().code == Code::unknown_outcome;
+    if (is_unanswered && attempt < attempts_max) continue;
+    if (auto done = stepped ? drop(ref) : Result<void>{}; !done) return done;
+    return filled;
   }
-  auto filled = fill(ref);
-  if (filled) return filled;
-  if (auto done = drop(ref); !done) return done;
-  return filled;
 }
 
 Result<void> SchemaChanger::fill(IndexRef ref) {

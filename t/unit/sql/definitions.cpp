@@ -295,3 +295,26 @@ TEST_CASE("what a gateway that is gone was loading is cleared") {
   CHECK(run(*one, "COMMIT").starts_with("Error: "));
   CHECK(run(*one, "SELECT * FROM t") == "Error: no such table: t\n");
 }
+
+TEST_CASE("a COMMIT that succeeds has made its index, whichever request goes unanswered") {
+  bool has_failed = true;
+  for (int unanswered = 1; has_failed; ++unanswered) {
+    CAPTURE(unanswered);
+    ddb::test::Database database;
+    const auto session = database.session();
+    ddb::test::script(*session,
+                      "CREATE TABLE log(id INTEGER PRIMARY KEY, v); INSERT INTO log VALUES(1, 1), (2, 2);"
+                      "BEGIN; CREATE UNIQUE INDEX made ON log(v); INSERT INTO log VALUES(3, 3);");
+    int requests = 0;
+    database.kv.on_request = database.meta.on_request = [&](const char*) -> ddb::Result<void> {
+      if (++requests == unanswered) return ddb::fail(ddb::Code::unavailable, "no answer in time");
+      return {};
+    };
+    const bool committed = session->execute("COMMIT").has_value();
+    database.kv.on_request = database.meta.on_request = nullptr;
+    has_failed = requests >= unanswered;
+    if (!committed) continue;
+    CHECK(ddb::test::run(*session, "SELECT count(*) FROM sqlite_schema WHERE name = 'made'") == "1\n");
+    CHECK(ddb::test::run(*session, "INSERT INTO log VALUES(4, 1)").contains("UNIQUE constraint failed"));
+  }
+}
