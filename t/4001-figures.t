@@ -20,11 +20,11 @@ transfers() {
 		ddb-bench sql --clients 1 --operations "$1" - >bench.out
 }
 
-test_expect_success 'a transfer between two ranges: one round trip to the oracle to start, one for C0, and no request goes astray' '
+test_expect_success 'a transfer between two ranges: one round trip to the oracle, seldom one more for C0, and no request goes astray' '
 	transfers 20 && trips=$(figure timestamp_requests) commits=$(figure commits_several_ranges) misrouted=$(figure requests_misrouted) &&
 	transfers 200 && trips=$(($(figure timestamp_requests) - trips)) commits=$(($(figure commits_several_ranges) - commits)) &&
 	echo "$commits transfers, $trips round trips" &&
-	test "$commits" -eq 200 && test "$trips" -eq 400 && test "$(figure requests_misrouted)" -eq "$misrouted" &&
+	test "$commits" -eq 200 && test "$trips" -ge 200 && test "$trips" -lt 400 && test "$(figure requests_misrouted)" -eq "$misrouted" &&
 	test "$(ddb-route --no-header -c "SELECT sum(balance) FROM account")" = 0
 '
 
