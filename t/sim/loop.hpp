@@ -106,6 +106,7 @@ class Loop : public Workload {
   void again() {
     world().after(world().between(1ms, habits_.pause_max), [this] {
       if (stopped_) {
+        client().vanish();  // as the next transaction would: one that has failed may still keep its locks
         idle_ = true;
       } else {
         operate();

@@ -96,7 +96,7 @@ TEST_CASE("K14: a scan reads the locks of a committed transaction as its version
       auto scan = DataGroup::scan(at, rest->start, rest->end);
       scan.rows_max = page;
       const auto reply = group.ask<proto::ReadReply>(scan);
-      for (const auto& [key, value] : reply.rows) all += key + "=" + value + " ";
+      for (const auto& [key, value] : reply.rows) all.append(key).append("=").append(value).append(" ");
       rest = reply.rest;
     }
     return all;
