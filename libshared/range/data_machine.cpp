@@ -74,7 +74,7 @@ Latches::Want want_of(const proto::RangeRequestBody& body) {
                  [](const proto::RecoverRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::DecideRequest& r) { return Want{r.keys, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::ResolveRequest& r) {
-                   constexpr size_t many = 1025;  // more than a reader has resolved for itself (K4): for those it had better wait
+                   constexpr size_t many = 1025;  // K14. Readers still wait for their own resolves (K4), of up to 1024 keys
                    return Want{.keys = r.keys, .records = {}, .shared = {}, .all = false, .admits_reads = r.keys.size() >= many};
                  },
                  [](const proto::SplitRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },

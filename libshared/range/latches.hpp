@@ -4,7 +4,7 @@
 // all at once, and holds them until its effect is applied. It waits for conflicting commits that came before
 // it and for nobody else, so nobody starves and nobody waits in a circle. A read waits for the commits that
 // hold a latch on its keys when it comes; not for those behind them in the queue, because it raises
-// the floor as it comes, so they will commit above it (R1, R3).
+// the floor as it comes, so they will commit above it (R1, R3). No read waits for a large resolve (K14).
 #pragma once
 
 #include <cstdint>

@@ -393,7 +393,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   start_over(id_.id || !DDB_KEEPS("P2.c0") ? std::max(latest_read_, Timestamp{1}) : Timestamp{});
 }
 
-/// A new attempt, at a new C0 (P2). The first one may take a C0 that others know already, above the timestamp that this
+/// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
 /// have read or written there since tells the floors of their keys (P5), as it does while a fresh one is on its way. It is no
 /// second one's: (id, C0) names an attempt.
