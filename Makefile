@@ -30,7 +30,7 @@ UNIT ?= 12
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
 SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
-SMALL_LIBS  := -llmdb -lboost_context -ledit -ltinfo -lbsd -lmd \
+SMALL_LIBS  := -llmdb -lboost_context -lpg_query -ledit -ltinfo -lbsd -lmd \
   $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
 LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
 # Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++.
@@ -49,7 +49,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell backup sqlite pg/wire pg/type pg/translate pg/catalog pg/function pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/catalog sql/access sql/write sql/read sql migrate cli gateway shell backup sqlite pg/wire pg/type pg/parse pg/translate pg/catalog pg/function pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base

@@ -1,0 +1,255 @@
+// The library gives its tree as JSON or as Protocol Buffers. JSON takes a tenth of the time.
+#include "pg/parse/tree.hpp"
+
+#include <pg_query.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/context/fiber.hpp>
+#include <boost/context/protected_fixedsize_stack.hpp>
+#include <charconv>
+#include <cstring>
+#include <memory_resource>
+#include <string>
+#include <vector>
+
+#include "sql/parse/lexer.hpp"
+
+static_assert(PG_VERSION_NUM / 10000 == 15, "readers of the tree know the nodes of PostgreSQL 15");
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr Node absent_node;
+
+/// Members that every node of a type has, whatever the statement says, and that mean nothing here.
+constexpr std::array<std::string_view, 7> idle_members{"location", "funcformat", "row_format", "relpersistence",
+                                                       "typemod",  "inh",        "typmod"};
+
+/// An upper bound that needs no knowledge of quotes: a run of letters or digits, or any other visible character.
+size_t tokens_at_most(std::string_view text) {
+  const auto in_word = [](char c) { return c < 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z'); };
+  size_t count = 0;
+  for (size_t i = 0; i < text.size(); ++i) count += text[i] != ' ' && !(i > 0 && in_word(text[i]) && in_word(text[i - 1]));
+  return count;
+}
+
+/// For a text that is long, perhaps only because of its strings. The library's scanner, which does not recurse, takes 12 bytes or more for
+/// each token beyond the first few thousand.
+size_t tokens_scanned(const std::string& text) {
+  const PgQueryScanResult scanned = pg_query_scan(text.c_str());
+  const size_t count = scanned.error == nullptr ? scanned.pbuf.len / 12 : 0;
+  pg_query_free_scan_result(scanned);
+  return count;
+}
+
+/// The library writes its tree recursively and without a limit: 1 + 1 + ... is as deep as it is long. Only pages that are used cost memory.
+PgQueryParseResult parse_on_own_stack(const std::string& text, size_t tokens) {
+  constexpr size_t shallow_tokens = 400, bytes_per_token = 256, bytes_besides = 256 << 10;
+  if (tokens <= shallow_tokens) return pg_query_parse(text.c_str());
+  namespace context = boost::context;
+  PgQueryParseResult result{};
+  context::fiber{std::allocator_arg, context::protected_fixedsize_stack{bytes_besides + tokens * bytes_per_token},
+                 [&](context::fiber&& caller) {
+                   result = pg_query_parse(text.c_str());
+                   return std::move(caller);
+                 }}
+      .resume();
+  return result;
+}
+
+/// PostgreSQL counts characters, from 1.
+size_t offset_of_character(std::string_view text, int place) {
+  size_t offset = 0;
+  for (int left = place; offset < text.size(); ++offset)
+    if ((text[offset] & 0xc0) != 0x80 && --left <= 0) break;
+  return offset;
+}
+
+std::unexpected<SqlError> too_complex(const char* why) { return refuse("54001", "statement is too complex", why); }
+
+}  // namespace
+
+struct Tree::Memory {
+  Memory() = default;
+  Memory(const Memory&) = delete;
+  Memory& operator=(const Memory&) = delete;
+  ~Memory() { pg_query_free_parse_result(parsed); }
+
+  PgQueryParseResult parsed{};  // names and texts are views of its JSON
+  std::pmr::monotonic_buffer_resource nodes{4096};
+};
+
+/// Reads the library's JSON, which is well-formed and has no spaces. A node is {"Type":{members}}; this drops that wrapper, and those around
+/// lists, names and numbers.
+class TreeReader {
+ public:
+  TreeReader(Tree::Memory& memory, std::string_view statement)
+      : memory_{memory}, statement_{statement}, at_{memory.parsed.parse_tree} {}
+
+  /// nullptr: it is too deep.
+  const Node* read() {
+    pending_.reserve(32);
+    pending_.push_back(value());
+    return too_deep_ ? nullptr : keep(0).data();
+  }
+
+ private:
+  Node value() {
+    Node node;
+    node.present_ = true;
+    if (*at_ == '"') return node.text_ = string(), node;
+    if (*at_ != '{' && *at_ != '[') {
+      node.text_ = {at_, std::strcspn(at_, ",]}")};
+      return at_ += node.text_.size(), node;
+    }
+    if (at_[0] == '{' && at_[1] == '"' && at_[2] >= 'A' && at_[2] <= 'Z') return typed();
+    too_deep_ = too_deep_ || ++depth_ > Tree::depth_max;
+    const bool list = *at_++ == '[';
+    const size_t first = pending_.size();
+    while (!too_deep_ && *at_ != ']' && *at_ != '}') {
+      const std::string_view member = list ? std::string_view{} : string();
+      at_ += list ? 0 : 1;
+      Node child = value();
+      child.member_ = member;
+      if (list && child.type_.empty() && child.text_.empty() && child.children_.empty()) child.present_ = false;
+      pending_.push_back(child);
+      at_ += *at_ == ',' ? 1 : 0;
+    }
+    if (too_deep_) return node;
+    --depth_, ++at_;
+    node.type_ = list ? "List" : "";
+    node.children_ = keep(first);
+    return node;
+  }
+
+  Node typed() {
+    ++at_;
+    const std::string_view type = string();
+    ++at_;
+    Node node = value();
+    if (too_deep_) return node;
+    ++at_;
+    node.type_ = type;
+    const bool scalar = type == "String" || type == "Integer" || type == "Float" || type == "Boolean" || type == "BitString";
+    if (scalar) node.text_ = node.at(0).text_, node.children_ = {};
+    if (type == "List") node.children_ = node.at(0).children_;
+    if (type == "A_Const") constant(node);
+    return node;
+  }
+
+  /// Its member `ival`, `sval` and so on gets the value as its text.
+  void constant(const Node& node) {
+    auto& said = const_cast<Node&>(node.at(0));
+    if (said.member_ == "isnull") return;
+    said.text_ = said.at(0).text_, said.children_ = {};
+    if (said.member_ == "ival" && said.text_.empty()) said.text_ = not_positive(node.offset());
+  }
+
+  /// The library's JSON leaves out integers below 1. Before the digits are only signs, parentheses and comments.
+  std::string_view not_positive(size_t offset) {
+    sql::Lexer lexer{statement_, std::min(offset, statement_.size())};
+    sql::Token token = lexer.next();
+    while (token.kind != sql::TokenKind::integer && token.kind != sql::TokenKind::end) token = lexer.next();
+    const std::string_view digits = statement_.substr(token.offset, token.size);
+    if (digits.find_first_not_of('0') == digits.npos) return "0";
+    auto* const text = static_cast<char*>(memory_.nodes.allocate(digits.size() + 1, 1));
+    text[0] = '-';
+    digits.copy(text + 1, digits.size());
+    return {text, digits.size() + 1};
+  }
+
+  /// Escapes are resolved in place. \u is only used for ASCII.
+  std::string_view string() {
+    char* const begin = ++at_;
+    char* end = begin;
+    for (; *at_ != '"'; ++at_) {
+      char c = *at_;
+      if (c == '\\' && *++at_ == 'u') {
+        std::from_chars(at_ + 1, at_ + 5, c, 16);
+        at_ += 4;
+      } else if (c == '\\') {
+        const size_t known = std::string_view{"bfnrt"}.find(*at_);
+        c = known == std::string_view::npos ? *at_ : "\b\f\n\r\t"[known];
+      }
+      *end++ = c;
+    }
+    ++at_;
+    return {begin, end};
+  }
+
+  std::span<const Node> keep(size_t first) {
+    const size_t count = pending_.size() - first;
+    auto* const nodes = static_cast<Node*>(memory_.nodes.allocate(count * sizeof(Node), alignof(Node)));
+    std::uninitialized_copy_n(pending_.data() + first, count, nodes);
+    pending_.resize(first);
+    return {nodes, count};
+  }
+
+  Tree::Memory& memory_;
+  const std::string_view statement_;
+  char* at_;
+  std::vector<Node> pending_;  // children of the nodes that are still open
+  size_t depth_ = 0;
+  bool too_deep_ = false;
+};
+
+const Node& Node::operator[](std::string_view member) const {
+  for (const Node& child : children_)
+    if (child.member_ == member) return child.read_ = true, child;
+  return absent_node;
+}
+
+const Node& Node::at(size_t i) const { return i < children_.size() ? children_[i] : absent_node; }
+
+int64_t Node::number() const {
+  int64_t number = 0;
+  std::from_chars(text_.data(), text_.data() + text_.size(), number);
+  return number;
+}
+
+size_t Node::offset() const {
+  const Node& location = (*this)["location"];
+  return location && location.number() >= 0 ? static_cast<size_t>(location.number()) : std::string_view::npos;
+}
+
+std::string_view Node::unread() const {
+  for (const Node& child : children_) {
+    if (!child.read_ && !child.member_.empty() && std::ranges::count(idle_members, child.member_) == 0) return child.member_;
+    if (const std::string_view below = child.unread(); !below.empty()) return below;
+  }
+  return {};
+}
+
+void Node::skip() const {
+  for (const Node& child : children_) child.read_ = true, child.skip();
+}
+
+Tree::Tree() : memory_{std::make_unique<Memory>()} {}
+Tree::Tree(Tree&&) noexcept = default;
+Tree& Tree::operator=(Tree&&) noexcept = default;
+Tree::~Tree() = default;
+
+SqlResult<Tree> Tree::of(std::string_view statement) {
+  const std::string text{statement};
+  const size_t tokens = tokens_at_most(text);
+  if (tokens > tokens_max && tokens_scanned(text) > tokens_max)
+    return too_complex("it has too many words and signs: send it in parts");
+  Tree tree;
+  tree.memory_->parsed = parse_on_own_stack(text, std::min(tokens, 2 * tokens_max));
+  if (const PgQueryError* const error = tree.memory_->parsed.error) {
+    if (std::string_view{error->message}.starts_with("memory exhausted")) return too_complex("it is nested too deeply");
+    auto refusal = refuse("42601", error->message);
+    if (error->cursorpos > 0)
+      refusal.error().position = sql::Position{.offset = offset_of_character(statement, error->cursorpos)};
+    return refusal;
+  }
+  const Node* const all = TreeReader{*tree.memory_, statement}.read();
+  if (all == nullptr) return too_complex("it is nested too deeply");
+  if ((*all)["stmts"].size() != 1) return refuse("42601", "exactly one statement is expected here");
+  tree.root_ = &(*all)["stmts"].at(0)["stmt"];
+  return tree;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,72 @@
+#include "pg/parse/tree.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+std::string chain_of(std::string_view start, std::string_view link, size_t count) {
+  std::string out{start};
+  for (size_t i = 0; i < count; ++i) out += link;
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("parse: a tree has PostgreSQL's nodes, and their places") {
+  const auto tree = Tree::of("SELECT a.\"B\" + 1 AS n FROM t");
+  REQUIRE(tree);
+  const Node& item = tree->root()["targetList"].at(0);
+  CHECK(tree->root().is("SelectStmt"));
+  CHECK(item["name"].text() == "n");
+  CHECK(item["val"]["name"].back().text() == "+");
+  CHECK(item["val"].offset() == 13);
+  CHECK(item["val"]["lexpr"]["fields"].at(1).text() == "B");
+  CHECK(!tree->root()["whereClause"]);
+  CHECK(!tree->root()["whereClause"]["args"].at(3));
+}
+
+TEST_CASE("parse: constants keep their values") {
+  const auto tree = Tree::of("SELECT 0, -7, - /* 3 */ (12), - - 5, -1.50, E'\\t\\x01\"\\\\é<', '', false, true");
+  REQUIRE(tree);
+  std::string all;
+  for (const Node& item : tree->root()["targetList"]) (all += item["val"].at(0).text()) += '|';
+  CHECK(all == "0|-7|-12|5|-1.50|\t\x01\"\\é<|||true|");
+}
+
+TEST_CASE("parse: a member that nobody has read is named") {
+  const auto tree = Tree::of("SELECT FROM t TABLESAMPLE system (1)");
+  REQUIRE(tree);
+  (void)tree->root()["op"], (void)tree->root()["limitOption"];
+  CHECK(tree->root().unread() == "fromClause");
+  (void)tree->root()["fromClause"].at(0)["relation"]["relname"];
+  CHECK(tree->root().unread() == "method");
+  tree->root().skip();
+  CHECK(tree->root().unread().empty());
+}
+
+TEST_CASE("parse: an error has its place in bytes") {
+  const auto tree = Tree::of("SELECT 'äö' FROM WHERE");
+  REQUIRE(!tree);
+  CHECK(tree.error().sqlstate == "42601");
+  CHECK(tree.error().error.message == "syntax error at or near \"WHERE\"");
+  CHECK(tree.error().position->offset == 19);
+  CHECK(!Tree::of("SELECT 1; SELECT 2"));
+  CHECK(!Tree::of(""));
+}
+
+TEST_CASE("parse: a statement that is too deep or too long is refused, and a wide one is not") {
+  for (const std::string& text : {chain_of("SELECT 1", "+1", 200'000), chain_of("SELECT 1", "::a", 100'000),
+                                  chain_of("SELECT 1", " UNION SELECT 1", 50'000), chain_of("SELECT ", "(", 50'000),
+                                  chain_of("SELECT ", "NOT ", 5'000) + "true", chain_of("SELECT 1", ",1", 600'000)}) {
+    const auto tree = Tree::of(text);
+    REQUIRE(!tree);
+    CHECK(tree.error().sqlstate == "54001");
+  }
+  CHECK(Tree::of(chain_of("SELECT true", " OR a = 1", 20'000)));
+  CHECK(Tree::of(chain_of("SELECT '", "a,", 2'000'000) + "'"));
+}
