@@ -25,6 +25,7 @@ constexpr Duration resend_pause_min = std::chrono::milliseconds{2};
 constexpr Duration resend_pause_max = std::chrono::milliseconds{100};
 constexpr uint64_t answers_per_note = 16;  // of the present: to note each would cost a tenth of a read
 constexpr Duration near_patience = std::chrono::milliseconds{300};
+constexpr uint32_t long_page_rows = 2048;  // backups ask for at least so many
 constexpr uint32_t near_in_a_row = 1024;  // then others have their turn, and it is found out how near they are
 
 /// The first repetition goes at once: most likely the answer named the new leader. The pauses grow by a quarter each, so whatever
@@ -46,6 +47,12 @@ bool is_for_anybody(const RangeRequestBody& body) {
   if (const auto* validate = std::get_if<proto::ValidateRequest>(&body)) return validate->anywhere;
   const auto* read = std::get_if<proto::ReadRequest>(&body);
   return read != nullptr && read->anywhere;
+}
+
+/// X4: such a page keeps a node from its other work. Every write waits for the leader, and for only one of the followers.
+bool spares_leader(const RangeRequestBody& body) {
+  const auto* read = std::get_if<proto::ReadRequest>(&body);
+  return read != nullptr && read->scan && read->rows_max >= long_page_rows;
 }
 
 /// Why the nearest replica has not answered a read of the past, and what counts that; null: it has.
@@ -141,7 +148,8 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
   };
 
   /// X4. Nullopt: none is known to answer.
-  std::optional<Target> choose_near(const txn::RangeMap::Route& route, const std::vector<ReplicaId>& silent) {
+  std::optional<Target> choose_near(const txn::RangeMap::Route& route, const Request& request) {
+    const auto& silent = request.silent;
     std::vector<Target> targets;
     std::vector<txn::Candidate> candidates;
     for (const auto& replica : txn::RangeMap::targets(route)) {
@@ -151,7 +159,8 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
       targets.push_back({replica.id, to});
       const size_t labels = options.locality.empty() ? 0 : policy::shared_labels(options.locality, cache.map().locality(replica.node));
       const bool goes_on = to == near_last && near_asked % near_in_a_row != 0;
-      candidates.push_back({round_trips.least(*address, net::Loop::now()), to->waiting(), labels, goes_on});
+      const bool spared = replica.id == route.leader && spares_leader(*request.body);
+      candidates.push_back({round_trips.least(*address, net::Loop::now()), to->waiting(), labels, goes_on, spared});
     }
     if (targets.empty()) return std::nullopt;
     const Target& chosen = targets[txn::nearest(candidates, random)];
@@ -178,7 +187,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
 
   void dispatch(Request request, bool may_load) {
     const auto* route = cache.map().find(request.key);
-    const auto near = request.near && route != nullptr ? choose_near(*route, request.silent) : std::nullopt;
+    const auto near = request.near && route != nullptr ? choose_near(*route, request) : std::nullopt;
     if (request.near && route != nullptr && !near) send_to_leader(request, silent_near);
     auto target = near ? Result<Target>{*near} : choose(route);
     if (!target && may_load) return find_out(std::move(request));

@@ -8,6 +8,7 @@ namespace ddb::txn {
 namespace {
 constexpr Duration alike = std::chrono::microseconds{300};  // or a fifth more
 constexpr Duration doubtful = std::chrono::milliseconds{3};
+constexpr Duration detour = std::chrono::milliseconds{1};
 constexpr uint64_t requests_per_doubt = 64;
 constexpr size_t ahead_max = 32;  // requests: with 16, three replicas on two cores answered a twentieth less
 }  // namespace
@@ -31,7 +32,7 @@ size_t nearest(const std::vector<Candidate>& candidates, Random& random) {
   size_t most = 0;
   for (const Candidate& one : candidates) most = std::max(most, one.labels);
   const auto distance = [most](const Candidate& one) {
-    return one.round_trip.value_or(one.labels == most ? Duration{} : Duration::max() / 2);
+    return one.round_trip.value_or(one.labels == most ? Duration{} : Duration::max() / 2) + (one.spared ? detour : Duration{});
   };
   Duration least = Duration::max();
   for (const Candidate& one : candidates) least = std::min(least, distance(one));

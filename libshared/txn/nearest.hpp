@@ -40,6 +40,7 @@ struct Candidate {
   size_t waiting = 0;    // requests that it has yet to answer
   size_t labels = 0;     // of where it stands, that it shares with who asks (Y1)
   bool goes_on = false;  // it was asked last: if it keeps up, it is better for all to be asked again than that another one wakes
+  bool spared = false;   // it counts as a millisecond farther away
 };
 
 /// The index of whom to ask: the nearest; or, of those that are about as near, the one that goes on unless it has much more to

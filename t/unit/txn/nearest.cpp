@@ -137,6 +137,17 @@ TEST_CASE("X4: one who keeps up is asked again, one who has much more to do than
   CHECK(again < 300);  // if it is drawn twice
 }
 
+TEST_CASE("X4: a leader that is spared is asked only if the others are much farther away") {
+  Random random{7};
+  const txn::Candidate leader{.round_trip = 100us, .spared = true};
+  size_t asked = 0;
+  for (int i = 0; i < 1000; ++i) {
+    asked += txn::nearest({{500us}, leader}, random);
+    CHECK(txn::nearest({{10ms}, leader}, random) == 1);
+  }
+  CHECK(asked < 30);  // now and then, as all that seem slightly farther
+}
+
 TEST_CASE("X4: a node that answers late because it is seldom asked gets its share soon") {
   Nodes nodes{{200us, 200us, 200us}};
   nodes.count(100);
