@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <isa-l/igzip_lib.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "codec/archive.hpp"
@@ -15,9 +16,9 @@ namespace {
 constexpr BytesView block_magic = "ddbB";
 constexpr size_t summed_header_bytes = 16;  // what stands before the checksum
 constexpr size_t block_header_bytes = 24;
-constexpr size_t block_bytes_usual = 1 << 20;
 constexpr size_t block_bytes_max = 128 << 20;  // the longest row, or the metadata
-constexpr size_t record_overhead_bytes = 16;
+constexpr size_t array_header_bytes_max = 5;
+constexpr size_t block_slack_bytes = 16 << 10;  // for the record that fills it
 constexpr const char* damage_hint = "use another copy of it, or an earlier backup";
 
 enum class Packing : uint8_t { none = 0, deflate = 1 };
@@ -39,12 +40,12 @@ uint64_t little_endian(BytesView bytes) {
 }
 
 /// ISA-L does not write to its input, though it does not say so.
-uint8_t* raw(const Bytes& bytes) { return reinterpret_cast<uint8_t*>(const_cast<char*>(bytes.data())); }
+uint8_t* raw(BytesView bytes) { return reinterpret_cast<uint8_t*>(const_cast<char*>(bytes.data())); }
 
-/// nullopt: it would be no shorter.
-std::optional<Bytes> deflated(const Bytes& plain) {
-  Bytes out(plain.size(), '\0'), scratch(ISAL_DEF_LVL1_DEFAULT, '\0');
-  const auto stream = std::make_unique<isal_zstream>();
+/// Into `out`, which has room for as many bytes as `plain` has; how many it took. nullopt: they are not enough.
+std::optional<size_t> deflate(BytesView plain, char* out, Bytes& scratch) {
+  scratch.resize(ISAL_DEF_LVL1_DEFAULT);
+  const auto stream = std::make_unique_for_overwrite<isal_zstream>();
   isal_deflate_stateless_init(stream.get());
   stream->level = 1;
   stream->level_buf = raw(scratch);
@@ -52,11 +53,10 @@ std::optional<Bytes> deflated(const Bytes& plain) {
   stream->end_of_stream = 1;
   stream->next_in = raw(plain);
   stream->avail_in = static_cast<uint32_t>(plain.size());
-  stream->next_out = raw(out);
-  stream->avail_out = static_cast<uint32_t>(out.size());
+  stream->next_out = reinterpret_cast<uint8_t*>(out);
+  stream->avail_out = static_cast<uint32_t>(plain.size());
   if (isal_deflate_stateless(stream.get()) != COMP_OK) return std::nullopt;
-  out.resize(stream->total_out);
-  return out;
+  return stream->total_out;
 }
 
 std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
@@ -73,40 +73,54 @@ std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
 
 }  // namespace
 
+void RecordBlock::add(BytesView key, Timestamp ts, std::optional<BytesView> value) {
+  if (count_++ == 0) {
+    bytes_.reserve(bytes_usual + block_slack_bytes);
+    bytes_.resize(array_header_bytes_max);
+  }
+  codec::Packer packer{bytes_};
+  packer.array(3);
+  packer.bin(key);
+  packer.u64(ts.value);
+  value ? packer.bin(*value) : packer.nil();
+}
+
+BytesView RecordBlock::payload() {
+  Bytes header;
+  codec::Packer{header}.array(count_);
+  const size_t begin = array_header_bytes_max - header.size();
+  bytes_.resize(std::max(bytes_.size(), array_header_bytes_max));
+  header.copy(bytes_.data() + begin, header.size());
+  return BytesView{bytes_}.substr(begin);
+}
+
 Result<void> SegmentWriter::begin(const Head& head) { return put(BlockKind::head, codec::encode(head)); }
 
-Result<void> SegmentWriter::add(Record record) {
-  record_bytes_ += record.key.size() + (record.value ? record.value->size() : 0) + record_overhead_bytes;
-  records_.push_back(std::move(record));
-  ++count_;
-  return record_bytes_ < block_bytes_usual ? Result<void>{} : flush();
+Result<void> SegmentWriter::add(RecordBlock records) {
+  count_ += records.count();
+  return records.count() == 0 ? Result<void>{} : put(BlockKind::records, records.payload());
 }
 
-Result<void> SegmentWriter::end() {
-  if (auto flushed = flush(); !flushed) return flushed;
-  return put(BlockKind::end, codec::encode(SegmentEnd{count_}));
-}
+Result<void> SegmentWriter::end() { return put(BlockKind::end, codec::encode(SegmentEnd{count_})); }
 
-Result<void> SegmentWriter::flush() {
-  if (records_.empty()) return {};
-  const Bytes plain = codec::encode(records_);
-  records_.clear();
-  record_bytes_ = 0;
-  return put(BlockKind::records, plain);
-}
-
-Result<void> SegmentWriter::put(BlockKind kind, const Bytes& plain) {
+Result<void> SegmentWriter::put(BlockKind kind, BytesView plain) {
   if (plain.size() > block_bytes_max)
     return fail(Code::too_long, fmt::format("the metadata has {} bytes, and a backup holds {}", plain.size(), block_bytes_max));
-  const auto packed = deflated(plain);
-  const Bytes& stored = packed ? *packed : plain;
-  Bytes block{block_magic};
-  block += {static_cast<char>(kind), static_cast<char>(packed ? Packing::deflate : Packing::none), '\0', '\0'};
-  append_little_endian(block, stored.size(), 4);
-  append_little_endian(block, plain.size(), 4);
-  checksum_ = codec::crc64(stored, codec::crc64(block, checksum_));
-  append_little_endian(block, checksum_, 8);
-  block += stored;
+  Bytes block;
+  std::optional<size_t> packed;
+  block.resize_and_overwrite(block_header_bytes + plain.size(), [&](char* bytes, size_t) {
+    char* const payload = bytes + block_header_bytes;
+    packed = deflate(plain, payload, scratch_);
+    return block_header_bytes + (packed ? *packed : plain.copy(payload, plain.size()));
+  });
+  const BytesView stored = BytesView{block}.substr(block_header_bytes);
+  Bytes header{block_magic};
+  header += {static_cast<char>(kind), static_cast<char>(packed ? Packing::deflate : Packing::none), '\0', '\0'};
+  append_little_endian(header, stored.size(), 4);
+  append_little_endian(header, plain.size(), 4);
+  checksum_ = codec::crc64(stored, codec::crc64(header, checksum_));
+  append_little_endian(header, checksum_, 8);
+  header.copy(block.data(), header.size());
   bytes_ += block.size();
   return sink_(block);
 }

@@ -51,6 +51,23 @@ struct Record {
 
 enum class BlockKind : uint8_t { head = 1, records = 2, end = 3 };
 
+/// The payload of a block of records, while it is filled.
+class RecordBlock {
+ public:
+  static constexpr size_t bytes_usual = 256 << 10;
+
+  /// The members of a Record.
+  void add(BytesView key, Timestamp ts, std::optional<BytesView> value);
+  bool full() const { return bytes_.size() >= bytes_usual; }
+  uint32_t count() const { return count_; }
+  /// Valid until the next call.
+  BytesView payload();
+
+ private:
+  Bytes bytes_;  // room for the header of the array, and the records
+  uint32_t count_ = 0;
+};
+
 /// Writes one segment. Errors: the sink's; too_long of a head.
 class SegmentWriter {
  public:
@@ -58,17 +75,16 @@ class SegmentWriter {
   explicit SegmentWriter(Sink sink) : sink_{std::move(sink)} {}
 
   Result<void> begin(const Head& head);
-  Result<void> add(Record record);
+  /// An empty one is left out.
+  Result<void> add(RecordBlock records);
   Result<void> end();
   uint64_t bytes() const { return bytes_; }  // given to the sink
 
  private:
-  Result<void> flush();
-  Result<void> put(BlockKind kind, const Bytes& plain);
+  Result<void> put(BlockKind kind, BytesView plain);
 
   Sink sink_;
-  std::vector<Record> records_;
-  size_t record_bytes_ = 0;
+  Bytes scratch_;  // of the compressor
   uint64_t count_ = 0;
   uint64_t checksum_ = 0;
   uint64_t bytes_ = 0;

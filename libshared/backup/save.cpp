@@ -18,6 +18,7 @@
 #include "backup/hold.hpp"
 #include "backup/moment.hpp"
 #include "backup/scan.hpp"
+#include "backup/throttle.hpp"
 #include "backup/times.hpp"
 #include "cli/progress.hpp"
 #include "env/span.hpp"
@@ -44,28 +45,7 @@ struct Base {
   std::optional<std::vector<Revision>> written{};  // as SavedMetadata's; nullopt: unknown
 };
 
-/// Keeps what passes below so many bytes a second (J16).
-class Throttle {
- public:
-  Throttle(Connection& connection, uint64_t rate) : connection_{connection}, rate_{rate} {}
-
-  void passed(size_t bytes) {
-    constexpr uint64_t steps_a_second = 200;  // about a page each: writers feel bursts, not the average
-    bytes_ += bytes;
-    if (rate_ == 0 || bytes_ < rate_ / steps_a_second) return;
-    const std::chrono::duration<double> due{static_cast<double>(std::exchange(bytes_, 0)) / static_cast<double>(rate_)};
-    connection_.sleep(since_ + std::chrono::duration_cast<Duration>(due) - net::Loop::now());
-    since_ = net::Loop::now();
-  }
-
- private:
-  Connection& connection_;
-  const uint64_t rate_;
-  uint64_t bytes_ = 0;
-  Instant since_ = net::Loop::now();
-};
-
-/// Compresses and writes a batch of records on a thread, while the next one is read (J16).
+/// Compresses and writes a block on a thread, while the next one is read (J16).
 class BackgroundWriter {
  public:
   BackgroundWriter(Connection& connection, File& file)
@@ -79,10 +59,9 @@ class BackgroundWriter {
     return aside_.start([this, head] { return writer_.begin(head); });
   }
 
-  Result<void> add(Record record) {
-    batch_bytes_ += sizeof record + record.key.size() + (record.value ? record.value->size() : 0);
-    batch_.push_back(std::move(record));
-    return batch_bytes_ < batch_bytes_max ? Result<void>{} : hand_over(false);
+  Result<void> add(BytesView key, Timestamp ts, std::optional<BytesView> value) {
+    block_.add(key, ts, value);
+    return block_.full() ? hand_over(false) : Result<void>{};
   }
 
   /// The size of the segment.
@@ -96,26 +75,21 @@ class BackgroundWriter {
   void give_up() { (void)aside_.wait(); }
 
  private:
-  static constexpr size_t batch_bytes_max = 2 << 20;
   static constexpr size_t written_back_bytes_min = 4 << 10;
   static constexpr int niceness = 10;
 
   Result<void> hand_over(bool is_last) {
-    batch_bytes_ = 0;
-    return aside_.start([this, is_last, records = std::exchange(batch_, {})]() mutable {
+    return aside_.start([this, is_last, records = std::exchange(block_, {})]() mutable {
       // Of this thread alone, and not for the small increments of `follow`. It does most of the computing, maybe on a node's machine.
       if (!is_last && !std::exchange(is_nice_, true)) std::ignore = ::nice(niceness);
-      for (Record& record : records) {
-        if (auto added = writer_.add(std::move(record)); !added) return added;
-      }
-      return is_last ? writer_.end() : Result<void>{};
+      auto added = writer_.add(std::move(records));
+      return added && is_last ? writer_.end() : added;
     });
   }
 
   SegmentWriter writer_;  // these two are the thread's
   bool is_nice_ = false;
-  std::vector<Record> batch_;
-  size_t batch_bytes_ = 0;
+  RecordBlock block_;
   Aside aside_;
 };
 
@@ -325,16 +299,18 @@ class Saver {
 
   Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, File& file, Part& part) {
     BackgroundWriter writer{connection_, file};
-    Throttle throttle{connection_, options_.rate};
+    Throttle throttle{options_.rate, net::Loop::now()};
     cli::Progress progress{"ddb-backup", "keys"};
     uint64_t count = 0;
-    const auto add = [&](Record record) {
-      throttle.passed(record.key.size() + (record.value ? record.value->size() : 0));
+    const auto add = [&](BytesView key, Timestamp ts, std::optional<BytesView> value) {
+      if (throttle.passed(key.size() + (value ? value->size() : 0))) {
+        if (const Duration pause = throttle.pause(net::Loop::now()); pause > Duration{}) connection_.sleep(pause);
+      }
       progress.update(++count);
-      return writer.add(std::move(record));
+      return writer.add(key, ts, value);
     };
-    const auto add_key = [&](env::KeyValue& pair) { return add({std::move(pair.key), {}, std::move(pair.value)}); };
-    const auto add_change = [&](const Change& change) { return add({change.key, change.ts, change.after}); };
+    const auto add_key = [&](env::KeyValue& pair) { return add(pair.key, {}, pair.value); };
+    const auto add_change = [&](const Change& change) { return add(change.key, change.ts, change.after); };
     auto done = writer.begin(head);
     for (auto span = spans.begin(); done && span != spans.end(); ++span)
       done = head.from ? scan_changes(connection_, *span, head.from, head.to, add_change)

@@ -55,8 +55,10 @@ std::vector<Bytes> fuzz::seeds() {
     return {};
   }};
   DDB_ASSERT(writer.begin({.cluster = 1, .to = Timestamp{9}, .definitions = backup::Metadata{{"key", "value"}}}));
-  DDB_ASSERT(writer.add({"row", Timestamp{5}, Bytes(500, 'x')}) && writer.add({"gone", Timestamp{6}, std::nullopt}) &&
-             writer.end());
+  backup::RecordBlock records;
+  records.add("row", Timestamp{5}, Bytes(500, 'x'));
+  records.add("gone", Timestamp{6}, std::nullopt);
+  DDB_ASSERT(writer.add(std::move(records)) && writer.end());
   return {std::move(segment), backup::Part{backup::Kind::incr, Timestamp{5}, Timestamp{1ULL << 56}}.name(),
           backup::encode_cursor({.at = Timestamp{7}, .followed = {{sql::Table{}}, {}}}), proto::select_changes(Timestamp{3}),
           codec::encode(proto::KeyChanges{{{Timestamp{4}, "value"}}, "before", true})};

@@ -20,7 +20,7 @@ struct Arguments {
   std::string path;
   std::optional<std::string> hold;
   std::string every = "2s";
-  uint32_t rate = 0;
+  uint32_t rate = 120;  // J16
   std::string keep;
   std::string to;
   backup::Wanted wanted;

@@ -4,7 +4,11 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
+
+#include "codec/archive.hpp"
+#include "env/random.hpp"
 
 using namespace ddb;
 using namespace ddb::backup;
@@ -21,7 +25,12 @@ std::vector<Bytes> blocks_of(const Head& head, const std::vector<Record>& record
     return {};
   }};
   REQUIRE(writer.begin(head));
-  for (const Record& record : records) REQUIRE(writer.add(record));
+  RecordBlock block;
+  for (const Record& record : records) {
+    block.add(record.key, record.ts, record.value);
+    if (block.full()) REQUIRE(writer.add(std::exchange(block, {})));
+  }
+  REQUIRE(writer.add(std::move(block)));
   REQUIRE(writer.end());
   return blocks;
 }
@@ -73,6 +82,30 @@ TEST_CASE("segments are read as they were written, one after the other") {
   REQUIRE(read);
   CHECK(read->heads == std::vector{full_head, next});
   CHECK(read->records == few_records);
+}
+
+TEST_CASE("a block has the bytes of its list of records, however many they are") {
+  for (const uint64_t count : {0, 1, 15, 16, 65'535, 65'536}) {
+    RecordBlock block;
+    std::vector<Record> records;
+    for (uint64_t i = 0; i < count; ++i) {
+      const Record& record = records.emplace_back("key", Timestamp{i}, i % 2 == 0 ? std::optional<Bytes>{"row"} : std::nullopt);
+      block.add(record.key, record.ts, record.value);
+    }
+    CHECK(Bytes{block.payload()} == codec::encode(records));
+  }
+}
+
+TEST_CASE("what does not compress is stored as it is") {
+  Random random{7};
+  Bytes noise(100'000, '\0');
+  for (char& byte : noise) byte = static_cast<char>(random.next());
+  const std::vector<Record> records{{"a", {}, noise}};
+  const std::vector<Bytes> blocks = blocks_of(full_head, records);
+  CHECK(blocks.at(1).ends_with(noise));
+  const auto read = contents_of(joined(blocks));
+  REQUIRE(read);
+  CHECK(read->records == records);
 }
 
 TEST_CASE("J15: any bit that is flipped, and any cut, is noticed") {
