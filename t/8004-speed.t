@@ -10,7 +10,8 @@ TMPDIR=$trash/tmp
 export TMPDIR
 
 test_expect_success 'bad arguments are refused in one line' '
-	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions"; do
+	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions" \
+		"--backup --alone"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
@@ -48,6 +49,13 @@ test_expect_success 'replicated, YCSB runs on both sides, and nothing is left' '
 	DDB_BASEPORT=$(cluster_free_base) "$speed" --replicated --ycsb --only ycsb-a:8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 && \$11 > 0 && \$12 > 0 { print \$1, \$2 }" table >measured &&
 	echo "ycsb-a 8" | test_cmp - measured &&
+	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
+'
+
+test_expect_success 'writers are measured beside backups and alone, and nothing is left' '
+	"$speed" --backup --only :8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
+	awk -F "\t" "NR > 1 && \$4 > 0 { print \$1, \$5 != \"-\" }" table >measured &&
+	printf "%s\n" "update 1" "update-p99 1" "backup-MB 0" | test_cmp - measured &&
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '
 

@@ -43,17 +43,22 @@ script() { # WORKLOAD
 	shop) echo "--file=$here/shop.sql" ;;
 	esac
 }
+# run_pgbench SIDE CLIENTS SCRIPT: sets tps, failed and p99.
+run_pgbench() {
+	client "$1" pgbench --no-vacuum --protocol=prepared --client="$2" --jobs=$(($2 < 2 ? 1 : 2)) --time="$seconds" \
+		--log --log-prefix="$work/latency" "$3"
+	tps=$(awk '/^tps/ { print $3 }' "$work/said")
+	failed=$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$work/said")
+	p99=$(awk '$3 ~ /^[0-9]/ { print $3 }' "$work"/latency.* | sort -n | awk '{ us[NR] = $1 } END { print us[NR - int(NR / 100)] }')
+	rm "$work"/latency.*
+}
 measure_pgbench() {
 	for run in select:1 select:8 select:64 update:1 update:8 update:64 tpcb:1 tpcb:8 tpcb:64 shop:8; do
 		wanted "$run" || continue
 		workload=${run%:*} clients=${run#*:}
 		for side in $(sides); do
-			client "$side" pgbench --no-vacuum --protocol=prepared --client="$clients" --jobs=$((clients < 2 ? 1 : 2)) --time="$seconds" \
-				--log --log-prefix="$work/latency" "$(script "$workload")"
-			result "$workload" "$clients" per_second "$side" \
-				"$(awk '/^tps/ { print $3 }' "$work/said")" "$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$work/said")" \
-				"$(awk '$3 ~ /^[0-9]/ { print $3 }' "$work"/latency.* | sort -n | awk '{ us[NR] = $1 } END { print us[NR - int(NR / 100)] }')"
-			rm "$work"/latency.*
+			run_pgbench "$side" "$clients" "$(script "$workload")"
+			result "$workload" "$clients" per_second "$side" "$tps" "$failed" "$p99"
 		done
 	done
 }
