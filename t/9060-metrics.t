@@ -5,6 +5,7 @@
 . "$top/t/lib/pg.sh"
 /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || test_skip_all 'no psycopg2: install python3-psycopg2'
 command -v curl >/dev/null || test_skip_all 'no curl: install curl'
+command -v jq >/dev/null || test_skip_all 'no jq: install jq'
 
 monitoring=$top/scripts/monitoring
 servers='oracle-1 oracle-2 oracle-3 node-1 node-2 node-3 route-1 route-2'
@@ -147,15 +148,36 @@ query() {
 fires() {
 	query "ALERTS{alertname=\"$1\", alertstate=\"firing\"}"
 }
-# Some have none in an idle cluster.
-has_data() {
-	query "$1" || { answer "SELECT count(*) FROM counter" && false; }
+ask() { # PATH CURL-OPTION...
+	ask_path=$1 && shift && curl --silent --noproxy '*' --fail-with-body --get "$@" "http://127.0.0.1:$cluster_base/api/v1/$ask_path" >result
 }
-# The expressions of the dashboard, with its variables filled in.
+# shows API EXPRESSION LEGEND: it has a number, and the labels of its legend. Some have none in an idle cluster.
+shows() {
+	ask "$1" --data-urlencode "query=$2" -d "start=$(($(date +%s) - 60))" -d "end=$(date +%s)" -d step=1 &&
+		jq -e --arg legend "$3" '.data.result | any((.values // [.value] | any(.[1] != "NaN")) and
+			[$legend | scan("[{]{2}([a-z]+)")[]] - (.metric | keys) == [])' result || { answer "SELECT count(*) FROM counter" && false; }
+}
+# The queries of the dashboard as Grafana sends them, for the cluster that its variable finds.
 panels() {
-	perl -MJSON::PP -0777 -ne 'print "$_->{expr}\n" for map { @{$_->{targets}} } @{decode_json($_)->{panels}}' "$monitoring/dashboard.json" |
-		sed 's/[$]job/ddb/g; s/[$]__rate_interval/1m/g'
+	jq -r '.templating.list[] | select(.name == "job").query | capture("^label_values[(](?<of>.+), job[)]$").of' "$monitoring/dashboard.json" >series &&
+		ask label/job/values --data-urlencode "match[]=$(cat series)" &&
+		jq -r --arg job "$(jq -r '.data[]' result)" '.panels[].targets[] |
+			[if .instant then "query" else "query_range" end, (.expr | gsub("[$]job"; $job) | gsub("[$]__rate_interval"; "1m")), .legendFormat] | @tsv' \
+			"$monitoring/dashboard.json"
 }
+
+# Provisioning fills in no "__inputs", so the data source is a variable, which begins as the first Prometheus.
+has_one_source() {
+	jq -e '(has("__inputs") | not) and (.templating.list[0] | [.name, .type, .query]) == ["source", "datasource", "prometheus"] and
+		all(.panels[], .templating.list[1:][]; .datasource == {type: "prometheus", uid: "${source}"})' "$monitoring/dashboard.json"
+}
+has_places() {
+	jq -e '[.panels[] | .id, (.gridPos | range(.x; .x + .w) as $x | range(.y; .y + .h) | [$x, .])] | length == (unique | length)' "$monitoring/dashboard.json"
+}
+
+test_expect_success 'the dashboard names no data source of its own, and each panel has an id and a place' '
+	has_one_source && has_places
+'
 
 if command -v prometheus >/dev/null; then
 	test_expect_success 'promtool accepts the metrics, and each rule fires when it should, and not before' '
@@ -171,7 +193,9 @@ if command -v prometheus >/dev/null; then
 			"scrape_configs: [{job_name: ddb, static_configs: [{targets: [$targets]}]}]" >prometheus.yml &&
 		test_start prometheus prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address="127.0.0.1:$cluster_base" &&
 		test_within 60 query "sum(ddb_ready) == 8" && panels >panels && test -s panels &&
-		while read -r expression; do test_within 20 has_data "$expression" || { echo "$expression" && return 1; }; done <panels &&
+		while IFS="	" read -r api expression legend; do
+			test_within 20 shows "$api" "$expression" "$legend" || { echo "$expression" && cat result && return 1; }
+		done <panels &&
 		! query "ALERTS{severity=\"critical\"}"
 	'
 

@@ -85,7 +85,8 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
     for (const proto::StoreStatus& one : facts.status->stores)
       out.sample({{"node", std::to_string(one.node.value)}, {"address", one.address}}, one.lease_ms > 0 ? 1 : 0);
   }
-  out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds", "When the last backup finished; 0 if there was none.");
+  out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds",
+             "The moment that the last backup saved; 0 if there was none.");
   if (facts.backup_at) out.sample({}, *facts.backup_at);
 }
 

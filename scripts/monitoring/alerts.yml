@@ -89,7 +89,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "The last backup finished {{ $value | humanizeDuration }} ago"
+          summary: "The last backup is {{ $value | humanizeDuration }} old"
           description: "Find out why ddb-backup does not run, or fails."
       - alert: DdbBackupMissing
         expr: max by (job) (ddb_backup_last_timestamp_seconds) == 0
