@@ -185,8 +185,12 @@ class Diagnosis {
       text += fmt::format(": {} of {} ranges {} a replica{}", weak.size(), health_.ranges.size(), verb_for(weak, "lacks", "lack"),
                           repairs(*longest, weak));
     }
+    const auto places =
+        std::ranges::count_if(health_.nodes, [](const NodeHealth& node) { return !node.silence && !node.drained; });
     warn("node", std::move(text),
-         fmt::format("on its machine: systemctl start ddb-node@1; or give it up: ddb-split drain {}", longest->info.node.value));
+         fmt::format("on its machine: systemctl start ddb-node@1; or {}: ddb-split drain {}",
+                     std::cmp_less(places, health_.replicas.value_or(0)) ? "add a node, and give this one up" : "give it up",
+                     longest->info.node.value));
   }
 
   void oracles() {

@@ -57,6 +57,8 @@ TEST_CASE("a silent node: what it costs, and when copies begin") {
   four.silence(1);
   four.health.nodes[0].silent_for = 192s;
   CHECK(four.said() == "! node 1 (n:1) is silent for 3m12s: 1 of 2 ranges lacks a replica; copies begin in 1m48s\n");
+  CHECK(keeper::diagnose(three.health, {}).at(0).remedy.ends_with("or add a node, and give this one up: ddb-split drain 2"));
+  CHECK(keeper::diagnose(four.health, {}).at(0).remedy.ends_with("or give it up: ddb-split drain 1"));
 }
 
 TEST_CASE("a lost quorum comes first, with its tables; a leader that has yet to notice does not hide it") {
