@@ -35,7 +35,7 @@ test_expect_success 'SE6: by password, bound to the connection, by certificate; 
 	test "$(PGSSLMODE=verify-full PGSSLROOTCERT=keys/ca.crt sql ada "love '\''lace" -c "SELECT 3")" = 3 &&
 	test "$(PGSSLCERT=keys/ada.crt PGSSLKEY=keys/ada.key sql ada "" -w -c "SELECT 4")" = 4 &&
 	test_expect_code 2 sql ada wrong -c "SELECT 1" 2>wrong && test_expect_code 2 sql eve wrong -c "SELECT 1" 2>unknown && sed s/eve/ada/g unknown | test_cmp wrong - &&
-	grep "log-in refused: role=ada" gate.err && test "$(ddb-route status --tsv "127.0.0.1:$rpc" | wc -l)" = 2
+	grep "event=log_in_refused role=ada" gate.err && test "$(ddb-route status --tsv "127.0.0.1:$rpc" | wc -l)" = 2
 '
 
 test_expect_success 'SE6: a hash of PostgreSQL lets in who knows the password, and not who knows the hash; and a letter is one however it is typed' '

@@ -103,7 +103,7 @@ gateway_in() { # REGION
 	test_start "gateway-$1" ddb-route --locality "region=$1" --listen 127.0.0.1:0 && test_within 30 grep -q "serves on" "gateway-$1.err"
 }
 at_gateway() {
-	sed -n "s/.*serves on //p" "gateway-$1.err"
+	sed -n "s/.*event=serving .* address=//p" "gateway-$1.err"
 }
 
 test_expect_success 'answers stay right at gateways of two regions, while rules for their tables come and go' '

@@ -57,7 +57,7 @@ test_expect_success 'old backups, keys that end, gateways that are missing; keys
 '
 
 test_expect_success 'a node is killed: a warning, and the others tell who leads now' '
-	cluster_kill node-1 && test_within 30 says 1 "^WARNING: node 1 (127.0.0.1:$(cluster_port node-1)) is silent.*2 of 2 ranges lack a replica.* -- .*ddb-split drain 1" &&
+	cluster_kill node-1 && test_within 30 says 1 "^WARNING: node 1 (127.0.0.1:$(cluster_port node-1)) is silent.*2 of 2 ranges lack a replica.* -- .*add a node, and give this one up: ddb-split drain 1" &&
 	test_expect_code 69 ddb-status && test_within 20 logged node-2 "Z warning event=peer_silent node=1$" && test_within 20 logged "node-[23]" "Z info event=elected predecessor=1 ranges="
 '
 
@@ -114,7 +114,8 @@ test_expect_success 'a client that is refused again and again is counted; the wh
 	for _ in 1 2 3 4 5 6 7 8; do ! ddb-node status --certs other/eve "127.0.0.1:$(cluster_port node-3)" 2>/dev/null || return; done &&
 	cluster_down && cat "$cluster/node-3/log" && logged node-3 "Z warning event=refused .* repeated=[0-9]* last=20.*Z$" &&
 	test "$(wc -l <"$cluster/node-3/log")" -le 40 && logged node-3 "Z info event=stopped$" && logged auto-1 "Z info event=in_charge" &&
-	! grep -vE "^[0-9-]{10}T[0-9:.]{12}Z (info|warning) event=[a-z_]+( [a-z_]+=([^ \"]+|\".*\"))*\$" "$cluster"/node-*/log "$cluster"/oracle-*/log &&
+	! grep -vE "^[0-9-]{10}T[0-9:.]{12}Z (info|warning) event=[a-z_]+( [a-z_]+=([^ \"]+|\".*\"))*\$" "$cluster"/node-*/log "$cluster"/oracle-*/log "$cluster"/route-*/log &&
+	logged route-1 "Z info event=started version=" && logged route-1 "Z info event=stopped$" &&
 	says 2 "^CRITICAL: no oracle answers"
 '
 

@@ -21,11 +21,12 @@ struct Where {
   std::chrono::microseconds timeout = std::chrono::seconds{10};
 };
 
-/// The cluster for as long as `body` works for it.
+/// The cluster for as long as `body` works for it. Its warnings go to `log`, if there is one.
 template <class Body>
-ddb::Result<void> with_cluster(ddb::cli::Context& context, const Where& where, Body body) {
+ddb::Result<void> with_cluster(ddb::cli::Context& context, const Where& where, Body body, ddb::cli::Log* log = nullptr) {
+  const auto warning = [&](const std::string& line) { log != nullptr ? log->warning(ddb::cli::as_event("trouble", line)) : context.note(line); };
   auto cluster = ddb::server::Cluster::open({.directory = where.directory, .oracles = [&] { return context.oracles(); }, .timeout = where.timeout,
-                                             .warning = [&](const std::string& line) { context.note(line); }, .locality = where.locality});
+                                             .warning = warning, .locality = where.locality});
   if (!cluster) return std::unexpected(cluster.error());
   return (*cluster)->close(body(**cluster));
 }
@@ -195,7 +196,10 @@ int main(int argc, char** argv) {
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen or --pg");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen and --pg serve a cluster", "leave out -r");
-    if (serves) return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve); });
+    if (serves) {
+      cli::Log log;
+      return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve, log); }, &log);
+    }
     return with_source(context, where, [&](const Workplace& at) { return route::filter(context, at, filter); });
   });
 }

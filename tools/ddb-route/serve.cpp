@@ -14,6 +14,7 @@
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
+#include "net/log_pairs.hpp"
 #include "net/metrics_server.hpp"
 #include "pg/server.hpp"
 #include "sql/parse/schema.hpp"
@@ -49,8 +50,8 @@ void give_memory_back() {
 /// From an empty process to a serving gateway, and back.
 class Daemon {
  public:
-  Daemon(server::Cluster& cluster, const ServeOptions& options)
-      : options_{options}, loop_{cluster.loop()}, gateway_{loop_, cluster.options(), [this](const Error& error) { log_.warning(to_string(error)); }}, patience_{loop_} {}
+  Daemon(server::Cluster& cluster, const ServeOptions& options, cli::Log& log)
+      : options_{options}, log_{log}, loop_{cluster.loop()}, gateway_{loop_, cluster.options(), [this](const Error& error) { tell_trouble(error); }}, patience_{loop_} {}
 
   Result<void> run() {
     if (!options_.log.empty()) {
@@ -59,7 +60,7 @@ class Daemon {
     if (!options_.audit.empty()) {
       if (auto opened = audit_.open(options_.audit); !opened) return opened;
       loop_.on_signal({SIGHUP}, [this](int) {
-        if (const auto reopened = audit_.reopen(); !reopened) log_.warning(to_string(reopened.error()));
+        if (const auto reopened = audit_.reopen(); !reopened) tell_trouble(reopened.error());
       });
     }
     if (auto fit = cli::prepare_keys(log_, options_.insecure); !fit) return fit;
@@ -69,16 +70,25 @@ class Daemon {
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
     (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
+    if (served) log_.info("event=stopped");
     return served;
   }
 
  private:
+  void tell_trouble(const Error& error) { log_.warning(cli::as_event("trouble", to_string(error))); }
+
+  /// Scripts wait for these words, and take the port from the end of the line.
+  void tell_serving(std::string_view words, const net::Address& address) {
+    const std::string at = net::to_string(address);
+    log_.info(fmt::format("event=serving text={} address={}", net::log_value(fmt::format("{} {}", words, at)), net::log_value(at)));
+  }
+
   /// A daemon may be started before its cluster: it waits, and says so.
   Result<void> open_patiently() {
     for (;;) {
       const auto opened = gateway_.open(to_string(options_.pg.host.empty() ? options_.listen : options_.pg));
       if (opened || stopping_ || opened.error().code == Code::refused) return opened;
-      log_.warning(to_string(opened.error()));
+      tell_trouble(opened.error());
       gateway_.sleep(open_retry);
     }
   }
@@ -112,8 +122,9 @@ class Daemon {
             .sleep = [this](Duration time) { gateway_.sleep(time); },
             .told = [this, method](bool in, const gateway::Newcomer& who, const std::string& how) {
               if (!options_.audit.empty()) audit_.info(fmt::format("log-in {} outcome={}", named(who), in ? "ok" : "refused"));
-              if (!in) log_.warning(fmt::format("log-in refused: role={} address={} reason={}", word(who.role), who.address.empty() ? "local" : who.address, how));
-              else if (method != gateway::Method::trust) log_.debug(fmt::format("log-in: role={} address={} by={}", word(who.role), who.address.empty() ? "local" : who.address, how));
+              const auto pairs = [&] { return fmt::format("role={} address={}", net::log_value(who.role), who.address.empty() ? "local" : who.address); };
+              if (!in) log_.warning(fmt::format("event=log_in_refused {} reason={}", pairs(), net::log_value(how)));
+              else if (method != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
             },
             .audit = options_.audit.empty() ? decltype(gateway::LogIns::Room::audit){}
                                             : [this](const gateway::Newcomer& who, std::string_view tag, std::string_view object, const Error* error) {
@@ -122,10 +133,6 @@ class Daemon {
   }
 
   /// Whoever asks to come in chooses the name, and is not to add words of his own to the line.
-  static std::string word(const std::string& role) {
-    const bool plain = role.find_first_of(" \"=") == std::string::npos;
-    return plain ? role : sql::quote_name(role);
-  }
   static std::string named(const gateway::Newcomer& who) { return fmt::format("role={} address={}", sql::quote_name(who.role), who.address.empty() ? "local" : who.address); }
 
   Result<void> serve() {
@@ -150,7 +157,7 @@ class Daemon {
                                                      .figures = [this] { return gateway_.figures(); }});
       if (!server) return std::unexpected(server.error());
       rpc_ = *std::move(server);
-      log_.info(fmt::format("serves on {}", net::to_string(rpc_->address())));
+      tell_serving("serves on", rpc_->address());
     }
     if (!options_.pg.host.empty()) {
       auto server = pg::Server::open(loop_, {.listen = options_.pg,
@@ -171,10 +178,11 @@ class Daemon {
                                              .isolation = options_.isolation});
       if (!server) return std::unexpected(server.error());
       pg_ = *std::move(server);
-      log_.info(fmt::format("serves PostgreSQL clients on {}", net::to_string(pg_->address())));
+      tell_serving("serves PostgreSQL clients on", pg_->address());
     }
     sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_->address()));
     gateways_.serve({gateway_.catalog().gateway_name(), sessions_, statements_, spawn, watch_in(gateway_.main())});
+    cli::tell_started(log_);
     cli::tell_ready();
     loop_.run_until([this] { return stopping_ && leaving_.empty(); });
     lose_patience();
@@ -282,7 +290,7 @@ class Daemon {
   }
 
   const ServeOptions& options_;
-  cli::Log log_;
+  cli::Log& log_;
   cli::Log audit_;
   net::Loop& loop_;
   gateway::Gateway gateway_;
@@ -302,8 +310,8 @@ class Daemon {
 
 }  // namespace
 
-Result<void> serve(server::Cluster& cluster, const ServeOptions& options) {
-  return Daemon{cluster, options}.run();
+Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::Log& log) {
+  return Daemon{cluster, options, log}.run();
 }
 
 }  // namespace ddb::route

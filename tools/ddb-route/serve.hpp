@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "cli/log.hpp"
 #include "server/cluster.hpp"
 #include "net/address.hpp"
 
@@ -21,7 +22,7 @@ struct ServeOptions {
   Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
 };
 
-/// Until SIGTERM or SIGINT.
-Result<void> serve(server::Cluster& cluster, const ServeOptions& options);
+/// Until SIGTERM or SIGINT. `log` is directed to `options.log`.
+Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::Log& log);
 
 }  // namespace ddb::route
