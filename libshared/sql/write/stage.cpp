@@ -127,10 +127,31 @@ struct Stages::Hooks {
     else failed(context, done);
   }
 
+  /// Another gateway's row may have brought the rowid. A plain INSERT fails then, and is repeated; a conflict clause would take that row for
+  /// one that the user means, and replace it. Such a statement looks the key up in any case (ST2), so it does that here.
+  static Result<int64_t> draw_free(Stages& stages, Stage& stage) {
+    const Table& table = *stage.table;
+    const bool claims = stage.claims && (stages.claims_ || stages.always_claims_);
+    if (!claims || table.clustering != Clustering::rowid) return stages.draw_rowid(stage);
+    for (int64_t skip = 0;; skip = std::min<int64_t>(2 * skip + 1, RowIds::block_max)) {
+      const auto drawn = stages.draw_rowid(stage);
+      if (!drawn) return drawn;
+      const ValueView id = *drawn;
+      const auto key = row_key_of(table, {&id, 1});
+      if (!key) return std::unexpected(key.error());
+      if (!stages.looked_up_.contains(*key)) {
+        if (auto looked = stages.look_up({{&stage, IndexEntry{.key = *key, .value = {}}}}); !looked) return std::unexpected(looked.error());
+      }
+      if (!stages.paged_.contains(*key)) return drawn;
+      stage.sole.reset();
+      if (*drawn < INT64_MAX / 2) stage.brought = *drawn + skip;  // it may be the first of many
+    }
+  }
+
   static void rowid(sqlite3_context* context, int, sqlite3_value** arguments) {
     Stage* at = stage(context, arguments);
     if (at == nullptr || self(context).pass_ != Pass::real) return;  // NULL
-    const auto drawn = self(context).draw_rowid(*at);
+    const auto drawn = draw_free(self(context), *at);
     if (drawn) {
       sqlite3_result_int64(context, *drawn);
     } else {

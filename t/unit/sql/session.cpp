@@ -373,6 +373,26 @@ TEST_CASE("a rowid that was drawn is looked up by the commit alone, which has th
   }
 }
 
+TEST_CASE("a conflict clause does not apply to the row that another gateway has given a drawn rowid") {
+  for (const char* const insert : {"REPLACE INTO h(x) VALUES('mine')", "INSERT OR IGNORE INTO h VALUES(NULL, 'mine')",
+                                   "INSERT INTO h(x) SELECT 'mine' WHERE 1 ON CONFLICT(id) DO UPDATE SET x = 'lost'",
+                                   "INSERT INTO source VALUES('mine')"}) {
+    CAPTURE(insert);
+    Database database;
+    const auto session = database.session();
+    script(*session, "CREATE TABLE h(id INTEGER PRIMARY KEY, x); INSERT INTO h(x) VALUES('first'); CREATE TABLE source(x);"
+                     "CREATE TRIGGER copies AFTER INSERT ON source BEGIN REPLACE INTO h(x) VALUES(new.x); END;");
+    sql::CatalogOptions options;
+    options.now = [&] { return database.meta.now(); };
+    options.sleep = [&](Duration by) { database.meta.advance(by); };
+    const auto other_gateway = *sql::Catalog::open(database.meta, database.kv, options);
+    const auto other = *sql::Session::open(database.kv, *other_gateway, {});
+    CHECK(run(*other, "INSERT INTO h SELECT value, 'theirs' FROM generate_series(2, 100)") == "");
+    CHECK(run(*session, insert) == "");
+    CHECK(run(*session, "SELECT x, count(*) FROM h GROUP BY x") == "first|1\nmine|1\ntheirs|99\n");
+  }
+}
+
 TEST_CASE("what statements cost in requests") {
   Database database;
   const auto session = database.session();
