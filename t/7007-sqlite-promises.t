@@ -26,6 +26,39 @@ test_expect_success 'writers that overlap lose nothing' '
 	ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" promised.db
 '
 
+test_expect_success 'virtual tables work as in a file' '
+	gcc -shared -fPIC -o tally.so "$top/t/sqlite/tally.c" -lsqlite3 && sqlite3 modules.db "PRAGMA journal_mode = WAL" &&
+	cp modules.db modules_file.db && $python "$top/t/sqlite/modules.py" modules_file.db ./tally.so &&
+	ddb-sqlite adopt modules.db && ddb-sqlite run -- $python "$top/t/sqlite/modules.py" modules.db ./tally.so
+'
+
+test_expect_success 'they are adopted, copied and returned whole' '
+	check="INSERT INTO page (page) VALUES ('\''integrity-check'\''); SELECT rtreecheck('\''box'\''), rtreecheck('\''shared_boxes'\'')" &&
+	query="SELECT count(*), total(low) FROM box WHERE high > 500; SELECT snippet(page) FROM page WHERE page MATCH '\''lamp'\''" &&
+	sqlite3 modules_file.db "$query" >expected && ddb-sqlite adopt modules_file.db >out && grep box_node out && grep tally_log out &&
+	ask modules_file.db "$query" >out && test_cmp expected out &&
+	ask -cmd ".load ./tally" modules_file.db "SELECT * FROM sum" >out && grep -x 7 out &&
+	sqlite3 restored.db "VACUUM" && ddb-sqlite adopt restored.db && ask modules.db ".backup copy.db" &&
+	ask restored.db ".restore copy.db" "$query" >out && test_cmp expected out &&
+	ddb-sqlite return modules.db && sqlite3 modules.db "$query" >out && test_cmp expected out &&
+	test "$(sqlite3 modules.db "$check")" = "ok|ok"
+'
+
+test_expect_success 'after a module has left by longjmp, no change is acknowledged that would never commit' '
+	PYTHONPATH=$top/t/sqlite ddb-sqlite run -- $python -c "
+import capi, ctypes
+db, tally = capi.Database(\"modules_file.db\"), ctypes.CDLL(\"./tally.so\")
+db.call(\"create_module\", b\"tally\", tally.tally_module, None)
+assert tally.jump_and_run(db.handle, b\"SELECT * FROM sum\", b\"DELETE FROM shared_log\") == 21"
+'
+
+test_expect_success 'other clients cannot use them, and their dump serves SQLite and ddb' '
+	route() { ddb-route --database modules_file "$@"; } &&
+	! route -c "SELECT count(*) FROM box" 2>err && grep "box needs the module rtree" err && ! route -c "DELETE FROM box" &&
+	ddb-dump --database modules_file >modules.sql && sqlite3 dumped.db <modules.sql && sqlite3 dumped.db "$query" >out && test_cmp expected out &&
+	ddb-route --data loaded modules.sql && ddb-dump --data loaded >again.sql && test_cmp modules.sql again.sql
+'
+
 test_expect_success 'the example in Python' '
 	sqlite3 app.db "CREATE TABLE visit (at TEXT DEFAULT CURRENT_TIMESTAMP)" && eval "$(example "ddb-sqlite adopt" | sed "s/10.0.0.1:7101/$DDB_ORACLE/")" &&
 	listing "import sqlite3" >visit.py && test "$(PATH=$PATH:/usr/bin && eval "$(example "python3 " | sed "s|python3|$python|")")" = 1
@@ -108,7 +141,7 @@ test_expect_success 'a program with its own SQLite is told that the stub is no d
 '
 
 test_expect_success 'what cannot be done is refused, and nothing is written elsewhere' '
-	! ask app.db "CREATE VIRTUAL TABLE places USING rtree(id, a, b)" 2>err && grep "not supported: places USING rtree" err &&
+	! ask app.db "CREATE VIRTUAL TABLE pages USING dbstat" 2>err && grep "not supported: pages USING dbstat" err &&
 	for sql in "CREATE VIEW v AS SELECT * FROM aux.t" "UPDATE account SET n = (SELECT a FROM aux.t)"; do
 		! ask app.db "ATTACH '\'':memory:'\'' AS aux; CREATE TABLE aux.t (a); $sql" 2>err && grep -E "attached|database aux" err || return
 	done &&
@@ -130,8 +163,9 @@ test_expect_success 'a program that had the file open, and idle, cannot write to
 '
 
 test_expect_success 'a file that cannot be adopted keeps its journal mode' '
-	sqlite3 tree.db "PRAGMA journal_mode = WAL; CREATE VIRTUAL TABLE places USING rtree(id, a, b)" &&
-	test_expect_code 77 ddb-sqlite adopt tree.db && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
+	sqlite3 tree.db "PRAGMA journal_mode = WAL; CREATE VIRTUAL TABLE places USING rtree(id, a, b); CREATE TABLE t (id);
+		CREATE TRIGGER gone AFTER DELETE ON t BEGIN DELETE FROM places WHERE id = old.id; END" &&
+	test_expect_code 77 ddb-sqlite adopt tree.db 2>err && grep "places is left out.*trigger gone uses it" err && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
 '
 
 # The node stands still, so the first one cannot finish.

@@ -19,6 +19,7 @@ struct DatabaseImportOptions {
   std::function<void(std::string_view line)> report = {};  // what is left out, and why
   std::function<void(const Amount& done, const Amount& all)> progress = {};
   Existing existing = Existing::bad;  // what becomes of a table that is there, and differs from the file's
+  bool module_tables = false;         // virtual tables that only programs can use come along (sql::ModuleTable)
 };
 
 /// plan(), then import_next() until it has nothing more, by as many sessions as are wanted, in turns or in fibers of one thread;
@@ -51,6 +52,7 @@ class DatabaseImport {
 
  private:
   bool wanted(std::string_view name) const;
+  Result<std::vector<std::string>> take_module_tables(std::vector<SqliteObject>& virtuals);
   Result<void> look_for(sql::Session& session, Table& table);
   Result<void> fill(sql::Session& session, Table& table);
   Result<void> copy_rows(sql::Session& session, Table& table);
@@ -60,6 +62,7 @@ class DatabaseImport {
   const DatabaseImportOptions options_;
   std::vector<Table> tables_;
   VirtualTables virtual_;
+  std::vector<std::string> stand_ins_;  // their CREATE VIEW
   size_t next_ = 0;
   bool failed_ = false;
   bool stopped_ = false;

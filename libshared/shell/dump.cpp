@@ -9,6 +9,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/read/virtual_table.hpp"
 
 namespace ddb::shell {
 
@@ -32,10 +33,22 @@ class Dump {
       if (auto told = setting(name); !told) return told;
     for (const auto& [id, sql] : others())
       if (auto told = sink_.statement(sql); !told) return told;
-    return {};
+    return module_tables();
   }
 
  private:
+  /// Their stand-ins are among the views. CREATE VIRTUAL TABLE would have the module make its tables a second time.
+  Result<void> module_tables() {
+    for (const auto& [id, view] : schema_->views) {
+      const auto table = wanted(view.name) ? sql::module_table(view) : std::nullopt;
+      if (!table) continue;
+      const std::string steps[] = {"PRAGMA writable_schema=ON", sql::from_stand_in(*table), "PRAGMA writable_schema=RESET"};
+      for (const std::string& step : steps)
+        if (auto told = sink_.statement(step); !told) return told;
+    }
+    return {};
+  }
+
   bool wanted(std::string_view name) const {
     return options_.tables.empty() || std::ranges::any_of(options_.tables, [&](const auto& one) { return sql::same_name(one, name); });
   }

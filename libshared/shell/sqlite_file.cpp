@@ -8,6 +8,7 @@
 
 #include <array>
 
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::shell {
@@ -88,8 +89,12 @@ Result<std::vector<SqliteObject>> SqliteFile::objects(const std::string& conditi
   }
 }
 
-Result<std::vector<SqliteTable>> SqliteFile::tables() const {
-  const auto plain = objects(fmt::format("type = 'table' AND name NOT IN ({})", not_plain));
+Result<std::vector<SqliteTable>> SqliteFile::tables(const std::vector<std::string>& owners) const {
+  std::string shadows;
+  for (const std::string& owner : owners)
+    shadows +=
+        fmt::format(" OR rootpage > 0 AND rtrim(name, replace(name, '_', '')) = {} COLLATE NOCASE", sql::quote_text(owner + "_"));
+  const auto plain = objects(fmt::format("type = 'table' AND (name NOT IN ({}){})", not_plain, shadows));
   if (!plain) return std::unexpected(plain.error());
   const auto indexes = objects("type = 'index'");
   if (!indexes) return std::unexpected(indexes.error());
@@ -111,6 +116,13 @@ Result<std::vector<SqliteObject>> SqliteFile::views() const { return objects("ty
 Result<std::vector<SqliteObject>> SqliteFile::triggers() const { return objects("type = 'trigger'"); }
 Result<std::vector<SqliteObject>> SqliteFile::virtual_tables() const {
   return objects("type = 'table' AND sql LIKE 'CREATE VIRTUAL%'");
+}
+
+std::vector<std::string> columns_of(sqlite3* db, const std::string& table) {
+  std::vector<std::string> names;
+  const auto all = sql::Query::prepare(db, "PRAGMA main.table_info(" + sql::quote_name(table) + ")");
+  while (all && all->step() == SQLITE_ROW) names.push_back(all->text(1));
+  return names;
 }
 
 Result<void> SqliteFile::find_last_ids(std::vector<SqliteTable>& tables) const {

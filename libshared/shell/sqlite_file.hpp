@@ -28,6 +28,9 @@ struct SqliteTable {
   std::vector<SqliteObject> indexes;
 };
 
+/// The names of the columns of a table in `main`; none if SQLite cannot read it, as for want of its module.
+std::vector<std::string> columns_of(sqlite3* db, const std::string& table);
+
 class SqliteFile {
  public:
   /// Whether a file begins as one. False as well where it cannot be read.
@@ -39,8 +42,8 @@ class SqliteFile {
   SqliteFile(const SqliteFile&) = delete;
   SqliteFile& operator=(const SqliteFile&) = delete;
 
-  /// With their rows counted, which reads the file once.
-  Result<std::vector<SqliteTable>> tables() const;
+  /// With their rows counted, which reads the file once. `owners`: virtual tables whose shadow tables are wanted, too.
+  Result<std::vector<SqliteTable>> tables(const std::vector<std::string>& owners = {}) const;
   Result<std::vector<SqliteObject>> views() const;
   Result<std::vector<SqliteObject>> triggers() const;
   /// Full-text tables and others that a module keeps; what they keep their data in is no table to anybody.

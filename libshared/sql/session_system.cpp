@@ -49,6 +49,8 @@ std::optional<SqlResult<StatementResult>> Session::Impl::change_system_table(con
   if (same_name(table, "sqlite_sequence")) return sequences(s);
   if (is_statistics_table(table)) return result_of(s);  // ANALYZE has nothing to do here either
   if (!same_name(table, "sqlite_schema") && !same_name(table, "sqlite_master")) return std::nullopt;
+  const auto of_dump = find_module_table(*executor.present_schema(), s.name(s.tokens.size() - 1));
+  if (of_dump && s.cut({0, s.tokens.size()}) == from_stand_in(*of_dump)) return result_of(s);
   if (auto error = written_virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
   return refuse("table " + table + " may not be modified", Code::refused);
 }

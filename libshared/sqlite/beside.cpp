@@ -5,6 +5,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/connection.hpp"
@@ -112,12 +113,15 @@ Result<void> show_tables(Connection& connection, ShownTables& tables, const sql:
 /// Hears what SQLite would do to run a statement. Its own main and temp databases are not the program's, so it must not change them, nor
 /// show their schema.
 struct Warden {
+  const Modules& modules;
+  int calls;  // of modules, when the statement came: one may run others while SQLite plans
   Authorizer authorizer;
   bool defines = false;
   bool is_virtual = false;  // what it is about
   bool strays = false;
   static int ask(void* warden, int action, const char* a, const char* b, const char* database, const char* view) {
     auto& self = *static_cast<Warden*>(warden);
+    if (self.modules.calls() != self.calls) return is_forbidden(action, b, database) ? SQLITE_DENY : SQLITE_OK;
     const bool ours = database != nullptr && !is_attached(database);
     const bool writes = action == SQLITE_INSERT || action == SQLITE_UPDATE || action == SQLITE_DELETE;
     const bool of_schema = action == SQLITE_READ && std::string_view{a}.starts_with("sqlite_");
@@ -130,15 +134,18 @@ struct Warden {
   }
 };
 
-/// nullopt: SQLite can run the text by itself.
-std::optional<Trouble> check(Connection& connection, std::string_view text, bool defines, bool is_virtual) {
+/// nullopt: SQLite can run the text by itself. `on_duty`: the Warden of a statement that is being checked already, or nullptr.
+std::optional<Trouble> check(Connection& connection, std::string_view text, bool defines, bool is_virtual, void*& on_duty) {
   const Inside inside;
   sqlite3* const outer = connection.outer();
-  Warden warden{connection.hooks.authorizer, defines, is_virtual};
+  Warden warden{connection.modules, connection.modules.calls(), connection.hooks.authorizer, defines, is_virtual};
+  void* const before = std::exchange(on_duty, &warden);
   own.sqlite3_set_authorizer(outer, Warden::ask, &warden);
   const bool prepared = sql::Query::prepare(outer, text).has_value();
-  const Trouble trouble{sqlite3_extended_errcode(outer), sqlite3_errmsg(outer)};
-  forbid_tables(outer);
+  const Trouble trouble = trouble_at(outer);
+  on_duty = before;
+  if (before != nullptr) own.sqlite3_set_authorizer(outer, Warden::ask, before);
+  else forbid_tables(outer);
   if (warden.strays)
     return Trouble{SQLITE_ERROR,
                    "a statement about an attached database cannot change the schema of the adopted one: use two statements"};
@@ -174,6 +181,12 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
 
 }  // namespace
 
+bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema) {
+  const sql::DmlHead& dml = statement.head.dml;
+  return changes_rows(statement.head.kind) && sql::find_module_table(schema, dml.table) &&
+         (dml.schema.empty() ? !connection.is_temporary(dml.table) : is_main(dml.schema.c_str()));
+}
+
 std::string with_shown_schema(const sql::ParsedStatement& statement) {
   sql::Edits edits{statement.text};
   for (const sql::SourceName& source : sql::sources_of(statement)) {
@@ -188,8 +201,9 @@ std::string with_shown_schema(const sql::ParsedStatement& statement) {
   return edits.apply();
 }
 
-/// Another connection may have changed the schema.
+/// Not under a module, whose own table might go.
 void Beside::keep_up(Connection& connection) {
+  if (connection.modules.calls() > 0) return;
   const auto schema = connection.schema();
   if (schema && std::exchange(schema_, *schema) != *schema) shown_.refresh(connection);
 }
@@ -197,7 +211,8 @@ void Beside::keep_up(Connection& connection) {
 bool Beside::takes(const sql::ParsedStatement& statement) {
   const bool attaches = statement.is(0, "ATTACH"), detaches = statement.is(0, "DETACH");
   used_ = used_ || attaches;
-  return attaches || detaches;
+  const bool of_tokenizers = statement.is(0, "SELECT") && statement.is(1, "fts3_tokenizer") && sql::sources_of(statement).empty();
+  return attaches || detaches || of_tokenizers;
 }
 
 bool Beside::is_named(Connection& connection, const sql::ParsedStatement& statement) {
@@ -235,22 +250,22 @@ std::expected<std::optional<Transfer>, Trouble> Beside::plan(Connection& connect
       return std::unexpected(trouble_of(shown.error()));
   }
   std::optional<Transfer> transfer;
-  const bool is_virtual = aims_at_virtual(connection.outer(), statement);
+  const bool is_virtual = aims_at_virtual(connection.outer(), statement) || aims_at_module_table(connection, statement, **schema);
   if (!is_virtual && aims_at_cluster(connection, statement, **schema)) {
     transfer = transfer_of(statement);
     if (!transfer)
       return std::unexpected(Trouble{SQLITE_ERROR,
-                                     "only INSERT and CREATE TABLE AS can change the adopted database by an attached one: copy "
-                                     "its rows into a table first"});
+                                     "only INSERT and CREATE TABLE AS can change the adopted database by an attached or virtual "
+                                     "table: copy its rows into a table first"});
   }
-  if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual))
+  if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual, warden_))
     return std::unexpected(*std::move(wrong));
   return transfer;
 }
 
 sql::SqlResult<void> Beside::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) {
   using enum sql::StatementKind;
-  if (!used_) return {};
+  if (!used_ || connection.modules.are_at_work()) return {};
   auto followed = follow_transaction(connection, sql, kind);
   const bool failed_to_end = kind == empty && !connection.in_transaction();
   if (failed_to_end || kind == rollback || kind == rollback_to || (may_write(kind) && !changes_rows(kind)))
@@ -278,10 +293,16 @@ sql::SqlResult<void> Beside::follow_transaction(Connection& connection, std::str
   return std::unexpected(sql::SqlError{{Code::io, message, {}, {}}, "08006", std::nullopt});
 }
 
+void Beside::join(const Connection& connection) const {
+  sqlite3* const outer = connection.outer();
+  if (!used_ || connection.modules.are_at_work()) return;
+  if (connection.in_transaction() && own.sqlite3_get_autocommit(outer) != 0) (void)run_outer(outer, "BEGIN");
+}
+
 int Beside::step(Connection& connection, sqlite3_stmt* stmt) {
   sqlite3* const outer = connection.outer();
   const Guard guard{outer};
-  if (connection.in_transaction() && own.sqlite3_get_autocommit(outer) != 0) (void)run_outer(outer, "BEGIN");
+  join(connection);
   if (!shown_.empty() && ::sqlite3_stmt_busy(stmt) == 0) keep_up(connection);
   const int64_t before = own.sqlite3_total_changes64(outer);
   own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());

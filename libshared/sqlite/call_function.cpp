@@ -99,8 +99,11 @@ int on_inner(Connection& connection, Body body) {
 
 int add(Connection& connection, const char* name, int arguments, int encoding, const Function& function) {
   connection.mirror().forget();
-  // For queries that name attached databases, which SQLite runs by itself.
-  if (function.value == nullptr)
+  // For queries that name attached databases or virtual tables, which SQLite runs by itself.
+  if (function.value != nullptr)
+    own.sqlite3_create_window_function(connection.outer(), name, arguments, encoding, function.app, function.step, function.final,
+                                       function.value, function.inverse, nullptr);
+  else
     own.sqlite3_create_function_v2(connection.outer(), name, arguments, encoding, function.app, function.function, function.step,
                                    function.final, nullptr);
   const bool none = function.function == nullptr && function.step == nullptr;
@@ -121,6 +124,7 @@ int add(Connection& connection, const char* name, int arguments, int encoding, c
 }
 
 int add(Connection& connection, const char* name, int encoding, const Collation& collation) {
+  own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare, nullptr);
   if (collation.compare == nullptr)
     return on_inner(connection, [&](sqlite3* inner) {
       return own.sqlite3_create_collation_v2(inner, name, encoding, nullptr, nullptr, nullptr);
@@ -138,7 +142,8 @@ int add(Connection& connection, const char* name, int encoding, const Collation&
 void* sqlite3_user_data(sqlite3_context* context) {
   for (const Running* one = running; one != nullptr; one = one->before)
     if (one->context == context) return one->function.app;
-  return own.sqlite3_user_data(context);
+  const auto of_module = Modules::user_data(context);
+  return of_module ? *of_module : own.sqlite3_user_data(context);
 }
 
 sqlite3* sqlite3_context_db_handle(sqlite3_context* context) {
@@ -178,6 +183,8 @@ int sqlite3_create_window_function(sqlite3* db, const char* name, int arguments,
 int sqlite3_overload_function(sqlite3* db, const char* name, int arguments) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_overload_function(db, name, arguments);
+  const Inside inside;
+  own.sqlite3_overload_function(db, name, arguments);
   return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_overload_function(inner, name, arguments); });
 }
 
@@ -222,12 +229,16 @@ int sqlite3_collation_needed16(sqlite3* db, void* app, void (*needed)(void*, sql
 
 int sqlite3_create_module_v2(sqlite3* db, const char* name, const sqlite3_module* module, void* app, Destroy destroy) {
   auto* const connection = Connection::find(db);
-  if (connection == nullptr) return own.sqlite3_create_module_v2(db, name, module, app, destroy);
+  if (connection == nullptr) {
+    Registrations::hear(db, name, module, app);
+    return own.sqlite3_create_module_v2(db, name, module, app, destroy);
+  }
+  const Guard guard{db};
+  connection->modules.add(db, name, module, app, destroy);
   own.sqlite3_create_module_v2(db, name, module, app, nullptr);  // for tables in temp and attached databases
-  return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_create_module_v2(inner, name, module, app, destroy); });
+  return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_create_module_v2(inner, name, module, app, nullptr); });
 }
 int sqlite3_create_module(sqlite3* db, const char* name, const sqlite3_module* module, void* app) {
-  if (Connection::find(db) == nullptr) return own.sqlite3_create_module(db, name, module, app);
   return call::sqlite3_create_module_v2(db, name, module, app, nullptr);
 }
 int sqlite3_drop_modules(sqlite3* db, const char** keep) {
@@ -236,31 +247,38 @@ int sqlite3_drop_modules(sqlite3* db, const char** keep) {
   return set_error(connection->outer(), {SQLITE_ERROR, "sqlite3_drop_modules is not supported on an adopted database"});
 }
 
+/// These register a function, which only SQLite's own connection needs: it has the R-Trees.
 int sqlite3_rtree_geometry_callback(sqlite3* db, const char* name,
                                     int (*geometry)(sqlite3_rtree_geometry*, int, sqlite3_rtree_dbl*, int*), void* app) {
-  if (Connection::find(db) == nullptr) return own.sqlite3_rtree_geometry_callback(db, name, geometry, app);
-  return set_error(db, {SQLITE_ERROR, "an adopted database has no R-Tree tables"});
+  const Inside inside;
+  return own.sqlite3_rtree_geometry_callback(db, name, geometry, app);
 }
 int sqlite3_rtree_query_callback(sqlite3* db, const char* name, int (*query)(sqlite3_rtree_query_info*), void* app,
                                  Destroy destroy) {
-  if (Connection::find(db) == nullptr) return own.sqlite3_rtree_query_callback(db, name, query, app, destroy);
-  if (destroy != nullptr) destroy(app);
-  return set_error(db, {SQLITE_ERROR, "an adopted database has no R-Tree tables"});
+  const Inside inside;
+  return own.sqlite3_rtree_query_callback(db, name, query, app, destroy);
 }
 
-/// An extension registers its functions where it is loaded.
+/// An extension registers its functions where it is loaded: the session needs them, and SQLite's own connection needs its modules.
 int sqlite3_load_extension(sqlite3* db, const char* file, const char* entry, char** error) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_load_extension(db, file, entry, error);
   int allowed = 0;
   sqlite3_db_config(db, SQLITE_DBCONFIG_ENABLE_LOAD_EXTENSION, -1, &allowed);
   connection->mirror().forget();
-  return on_inner(*connection, [&](sqlite3* inner) {
+  const int loaded = on_inner(*connection, [&](sqlite3* inner) {
     sqlite3_db_config(inner, SQLITE_DBCONFIG_ENABLE_LOAD_EXTENSION, allowed, nullptr);
     const int code = own.sqlite3_load_extension(inner, file, entry, error);
     sqlite3_db_config(inner, SQLITE_DBCONFIG_ENABLE_LOAD_EXTENSION, 0, nullptr);
     return code;
   });
+  if (loaded != SQLITE_OK) return loaded;
+  const Guard guard{db};
+  const Inside inside;
+  Registrations of_extension;
+  const int code = own.sqlite3_load_extension(db, file, entry, error);
+  of_extension.give_to(connection->modules, db);
+  return code;
 }
 
 }  // namespace ddb::sqlite::call

@@ -38,7 +38,8 @@ const char* origin(Statement& statement, int column, std::string Origin::*part) 
 int sqlite3_step(sqlite3_stmt* stmt) {
   Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
   if (connection == nullptr) return own.sqlite3_step(stmt);
-  const bool of_attached = connection->beside.is_used() && Connection::find(stmt) == nullptr;
+  const bool of_attached =
+      connection->beside.is_used() && !connection->modules.are_at_work() && Connection::find(stmt) == nullptr;
   const Inside inside;  // SQLite may prepare the SELECT anew
   return of_attached ? connection->beside.step(*connection, stmt) : own.sqlite3_step(stmt);
 }

@@ -97,6 +97,15 @@ Result<std::shared_ptr<const sql::Schema>> Connection::schema() {
   return asked ? now : std::unexpected(asked.error());
 }
 
+std::shared_ptr<const sql::Schema> Connection::schema_for(std::string_view sql) {
+  std::shared_ptr<const sql::Schema> known;
+  (void)with_inner([&](sqlite3*) {
+    if (!busy_) (void)seat_.session->look_for(sql);  // the statement itself will meet the error
+    known = seat_.session->present_schema();
+  });
+  return known;
+}
+
 bool Connection::is_temporary(const std::string& name) {
   bool found = false;
   (void)with_inner([&](sqlite3* inner) {
@@ -125,9 +134,11 @@ Trouble Connection::trouble(const sql::SqlError& error) {
 
 int Connection::open(const std::string& path, const Stub& stub, int flags, sqlite3** outer) {
   constexpr int kept = SQLITE_OPEN_FULLMUTEX | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE;
+  Registrations built_in;
   const int code = own.sqlite3_open_v2(":memory:", outer, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | (flags & kept), nullptr);
   if (code != SQLITE_OK) return code;
   std::unique_ptr<Connection> made{new Connection{path, *outer}};
+  built_in.give_to(made->modules, *outer);
   made->read_only = (flags & SQLITE_OPEN_READONLY) != 0;
   const Trouble trouble = made->enter(stub);
   return hand_over(std::move(made), trouble);
@@ -220,12 +231,17 @@ sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view 
     const auto resumed = resume();
     return resumed ? seat_.session->describe(sql) : std::unexpected(resumed.error());
   };
-  return use(body, [](sql::SqlError error) { return error; });
+  auto about = use(body, [](sql::SqlError error) { return error; });
+  if (!about) modules.note(&about.error(), true);
+  return about;
 }
 
 Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const Guard guard{outer_};
-  return functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
+  if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
+  Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
+  modules.note(result ? nullptr : &result.error(), in_transaction_ || functions_running > 0);
+  return result;
 }
 
 void Connection::count_attached(int64_t changes, int64_t total_changes) {

@@ -22,6 +22,7 @@
 #include "sqlite/home.hpp"
 #include "sqlite/inside.hpp"
 #include "sqlite/mirror.hpp"
+#include "sqlite/modules.hpp"
 #include "sqlite/numbers.hpp"
 #include "sqlite/row_log.hpp"
 #include "sqlite/stub.hpp"
@@ -137,6 +138,11 @@ class Connection {
   sql::SqlResult<sql::Session::Description> describe(std::string_view sql);
   /// Repeated as long as others disturb it, the program is patient, and cannot tell.
   sql::SqlResult<sql::StatementResult> run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  /// `body`, in which modules run statements, is one statement for the program: it has one snapshot, happens whole or not at all, and is
+  /// repeated as run() repeats. `writes`: it may change rows, so it takes the lock of BEGIN IMMEDIATE until its transaction ends.
+  sql::SqlResult<sql::StatementResult> run_as_one(bool writes, const std::function<sql::SqlResult<sql::StatementResult>()>& body);
+  /// The schema as far as it is known here, with all that is committed about this statement. nullptr: there is no session.
+  std::shared_ptr<const sql::Schema> schema_for(std::string_view sql);
   /// The schema that the next statement will see.
   Result<std::shared_ptr<const sql::Schema>> schema();
   /// The session has a temporary object of this name; empty: any.
@@ -178,6 +184,7 @@ class Connection {
   Patience patience;
   Hooks hooks;
   Beside beside;
+  Modules modules;
   Numbers numbers;
   int functions_running = 0;  // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
@@ -197,10 +204,22 @@ class Connection {
   template <class Body, class As>
   auto use(Body body, As as) -> decltype(body());
   using Ran = sql::SqlResult<sql::StatementResult>;
+  struct Attempts {
+    Instant began = net::Loop::now();
+    int failed = 0;
+    int waits = 0;
+  };
+  /// The shortest wait for a lock, also without a busy timeout: a transaction holds its locks longer here than in a file.
+  static constexpr Duration least_wait = std::chrono::milliseconds{50};
   // connection_hooks.cpp, without the turn:
   Ran run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   Ran run_reported(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void report(const RowChange& change, bool replaced);
+  // connection_modules.cpp:
+  Ran control(std::string_view sql);
+  sql::SqlResult<void> begin_as_one(bool alone, bool writes, Duration wait);
+  Ran end_as_one(Ran result, bool alone, bool writes, size_t steps);
+  void take_back(size_t steps);
   // connection_repeat.cpp:
   Ran run_plain(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   Ran run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
@@ -208,6 +227,8 @@ class Connection {
   sql::SqlResult<void> resume();
   Ran give_up(std::string_view sql);
   Duration patience_left(Instant began) const;
+  /// After `error`, with the turn: whether to try once more. Waits first, if that is due.
+  bool tries_again(const sql::SqlError& error, Attempts& attempts);
   bool wait(int times, Instant began);
   void take_counts(const Ran& result);
   Ran run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);

@@ -35,7 +35,7 @@ void Connection::report(const RowChange& change, bool replaced) {
 Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   if (hooks.commit.hook == nullptr && hooks.rollback.hook == nullptr) return run_reported(sql, parameters, answer);
   const Inside outside{false};
-  const auto control = [&](std::string_view what) {
+  const auto unhooked = [&](std::string_view what) {
     Answer none;
     return run_plain(what, {}, none);
   };
@@ -44,7 +44,7 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
   // A change outside of a transaction gets one, so that the program is asked between the change and its commit.
   const bool alone = !open && may_write(kind) && hooks.commit.hook != nullptr;
   const bool ends = open && kind == sql::StatementKind::commit;
-  Ran result = alone ? control("BEGIN") : Ran{};
+  Ran result = alone ? unhooked("BEGIN") : Ran{};
   if (result && !ends) result = run_reported(sql, parameters, answer);
   const bool commits = result && (alone || ends);
   const bool asks = commits && hooks.commit.hook != nullptr && state_ == SQLITE_TXN_WRITE;
@@ -52,10 +52,10 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
   if (refused) {
     result = std::unexpected(sql::SqlError{{Code::failed, std::string{commit_refused}, {}, {}}, "23000", std::nullopt});
   } else if (commits) {
-    Ran committed = control("COMMIT");
+    Ran committed = unhooked("COMMIT");
     if (!committed || ends) result = std::move(committed);
   }
-  if (in_transaction_ && (refused || alone)) (void)control("ROLLBACK");
+  if (in_transaction_ && (refused || alone)) (void)unhooked("ROLLBACK");
   const bool rolled_back = (open || may_write(kind)) && !in_transaction_ && (!result || kind == sql::StatementKind::rollback);
   if (rolled_back && hooks.rollback.hook != nullptr) hooks.rollback.hook(hooks.rollback.app);
   return result;

@@ -11,8 +11,6 @@ namespace {
 
 constexpr Duration first_pause = std::chrono::milliseconds{1};
 constexpr Duration longest_pause = std::chrono::milliseconds{50};
-/// The shortest wait for a lock, also without a busy timeout: a transaction holds its locks longer here than in a file.
-constexpr Duration least_wait = std::chrono::milliseconds{50};
 /// Attempts after a conflict, also without a busy timeout: SQLite's readers and writers would not have met at all.
 constexpr int repeats_min = 3;
 
@@ -38,14 +36,16 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
 
 Connection::Ran Connection::run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   if (health_ != Health::whole && sql::parse_statement(sql).head.kind == sql::StatementKind::rollback) return give_up(sql);
-  const Instant began = net::Loop::now();
-  for (int times = 0, waits = 0;; ++times) {
+  for (Attempts attempts;;) {
     answer.clear();
-    Ran result = attempt(sql, parameters, answer, std::max(patience_left(began), least_wait));
-    if (result || !is_passing(result.error()) || health_ == Health::lost) return result;
-    if (is_conflict(result.error()) && times < repeats_min) continue;
-    if (!wait(waits++, began)) return result;
+    Ran result = attempt(sql, parameters, answer, std::max(patience_left(attempts.began), least_wait));
+    if (result || !tries_again(result.error(), attempts)) return result;
   }
+}
+
+bool Connection::tries_again(const sql::SqlError& error, Attempts& attempts) {
+  if (!is_passing(error) || health_ == Health::lost) return false;
+  return (attempts.failed++ < repeats_min && is_conflict(error)) || wait(attempts.waits++, attempts.began);
 }
 
 Connection::Ran Connection::attempt(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer,

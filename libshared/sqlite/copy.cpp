@@ -1,9 +1,11 @@
 #include "sqlite/copy.hpp"
 
 #include "shell/dump.hpp"
+#include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 
@@ -86,6 +88,8 @@ class Import {
 
   Result<void> copy_table(const std::string& name, const std::string& create) {
     if (const auto there = session_.schema(); there && sql::owner_of_part(**there, name) != nullptr) return {};
+    if (const auto table = sql::parse_module_table(sql::parse_statement(create)))
+      return execute(sql::stand_in(*table, shell::columns_of(from_, name)));  // its shadow tables are copied like any other
     if (auto made = execute(create); !made) return made;
     if (const auto text = sql::parse_text_definition(create))
       return shell::import_text(from_, *text, session_, [](uint64_t, uint64_t) { return Result<void>{}; });

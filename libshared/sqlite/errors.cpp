@@ -39,6 +39,9 @@ constexpr std::array<State, 24> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_RO
                                         {"XX001", "", SQLITE_CORRUPT},
                                         {"XX000", "", SQLITE_INTERNAL}}};
 
+/// An SQLSTATE of the library's own, before SQLite's code.
+constexpr std::string_view of_sqlite = "sqlite ";
+
 constexpr std::string_view raise_text = "SELECT ddb_raise(?, ?)";
 
 /// What ddb adds to a message of SQLite's: programs compare texts.
@@ -63,6 +66,7 @@ void raise_function(sqlite3_context* context, int, sqlite3_value** values) {
 }  // namespace
 
 Trouble trouble_of(const sql::SqlError& error) {
+  if (error.sqlstate.starts_with(of_sqlite)) return {std::stoi(error.sqlstate.substr(of_sqlite.size())), error.error.message};
   int code = SQLITE_ERROR;
   for (const auto& [sqlstate, part, known] : states) {
     if (error.sqlstate != sqlstate || !error.error.message.contains(part)) continue;
@@ -76,6 +80,12 @@ Trouble trouble_of(const sql::SqlError& error) {
 }
 
 Trouble trouble_of(const Error& error) { return trouble_of(sql::SqlError{error, "", std::nullopt}); }
+
+sql::SqlError to_error(const Trouble& trouble) {
+  return {{Code::failed, trouble.message, {}, {}}, std::string{of_sqlite} + std::to_string(trouble.code), std::nullopt};
+}
+
+Trouble trouble_at(sqlite3* outer) { return {sqlite3_extended_errcode(outer), sqlite3_errmsg(outer)}; }
 
 bool is_conflict(const sql::SqlError& error) { return error.sqlstate == "40001" || error.sqlstate == "40P01"; }
 

@@ -18,6 +18,10 @@ struct Trouble {
 
 Trouble trouble_of(const sql::SqlError& error);
 Trouble trouble_of(const Error& error);
+/// An error of SQLite's own connection among those of sessions: trouble_of() gives it back as it is.
+sql::SqlError to_error(const Trouble& trouble);
+/// The last one of that connection.
+Trouble trouble_at(sqlite3* outer);
 
 /// Other transactions were faster, or the cluster is busy for a while: to do it again may help.
 bool is_passing(const sql::SqlError& error);

@@ -1,5 +1,6 @@
 #include "sqlite/history.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -80,6 +81,11 @@ sql::SqlResult<bool> History::repeat(sql::Session& session) {
 
 void History::forget_last() {
   if (std::exchange(has_last_, false)) steps_.pop_back();
+}
+
+void History::forget_since(size_t steps) {
+  steps_.resize(std::min(steps, steps_.size()));
+  has_last_ = false;
 }
 
 void History::clear() {

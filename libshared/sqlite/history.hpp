@@ -22,6 +22,9 @@ class History {
   void clear();
   /// The program has not been told what the last run() returned.
   void forget_last();
+  /// Nor what any has since there were so many steps.
+  void forget_since(size_t steps);
+  size_t steps() const { return steps_.size(); }
   /// The transaction began with BEGIN IMMEDIATE or EXCLUSIVE.
   bool is_immediate() const { return immediate_; }
 

@@ -13,6 +13,7 @@
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/copy.hpp"
+#include "sqlite/module_statements.hpp"
 #include "sqlite/pragmas.hpp"
 
 namespace ddb::sqlite {
@@ -148,10 +149,22 @@ std::optional<int> prepare_beside(Statement& statement, const sql::ParsedStateme
   return std::nullopt;
 }
 
+/// The statement is about a module's table. Returns as prepare_for().
+std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedStatement& parsed, size_t begin) {
+  Connection& connection = statement.connection;
+  if (const auto wrong = syntax_error(connection, parsed)) return refuse(connection, *wrong, begin);
+  const Verdict verdict = judge(connection, parsed.text);
+  statement.ignored = verdict.ignored;
+  const auto refused = verdict.denied ? verdict.denied : describe_for_module(statement, parsed);
+  return refused ? std::optional{set_error(connection.outer(), *refused)} : std::nullopt;
+}
+
 /// Prepares what is not SQLite's alone. A result: the statement is not needed, because of an error, or since SQLite runs the text.
 std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
   const auto parsed = sql::parse_statement(statement.sql);
+  const bool may_be_virtual = (flags & SQLITE_PREPARE_NO_VTAB) == 0;
+  if (may_be_virtual && is_about_module_table(connection, parsed)) return prepare_for_module(statement, parsed, begin);
   if (connection.beside.is_named(connection, parsed)) return prepare_beside(statement, parsed, flags, stmt);
   const Verdict verdict = judge(connection, parsed.text);
   if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
@@ -205,7 +218,8 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
   statement->width = statement->about.columns.size();
   if (statement->width > width_max) return set_error(connection.outer(), {SQLITE_ERROR, "too many columns in result set"});
   if (statement->width > 0 && may_widen(text)) statement->width = std::min(statement->width + spare_columns, width_max);
-  const int code = prepare_own(connection, select_for(*statement), flags, stmt);
+  const unsigned with_answer_table = flags & ~unsigned{SQLITE_PREPARE_NO_VTAB};
+  const int code = prepare_own(connection, select_for(*statement), with_answer_table, stmt);
   if (code == SQLITE_OK) connection.add(*stmt, std::move(statement));
   return code;
 }

@@ -17,9 +17,10 @@ struct ShownTable : sqlite3_vtab {
   ShownTables::Table about;
 };
 
-/// Reads the rows once, however often a join goes through them.
+/// Looks rows up by a key, or reads all of them once, however often a join goes through them.
 struct ShownCursor : sqlite3_vtab_cursor {
   std::optional<Answer> rows;
+  bool has_all = false;
   size_t row = 0;
 
   static ShownCursor& of(sqlite3_vtab_cursor* cursor) { return *static_cast<ShownCursor*>(cursor); }
@@ -38,15 +39,51 @@ int connect_shown(sqlite3* outer, void* data, int, const char* const* words, sql
   return SQLITE_OK;
 }
 
-int filter_shown(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value**) {
+/// A plan's number is this more than the position of its key; zero: it has none.
+constexpr int key_plans = 2;
+
+/// SQLite checks each row again, so a lookup may give more rows than match.
+int plan_shown(sqlite3_vtab* where, sqlite3_index_info* plan) {
+  const auto& keys = static_cast<ShownTable*>(where)->about.keys;
+  plan->estimatedCost = 1e6;
+  for (int i = 0; i < plan->nConstraint; ++i) {
+    const auto& one = plan->aConstraint[i];
+    const auto key = one.usable != 0 && one.op == SQLITE_INDEX_CONSTRAINT_EQ ? keys.find(one.iColumn) : keys.end();
+    if (key == keys.end() || !sql::same_name(key->second.collation, sqlite3_vtab_collation(plan, i))) continue;
+    plan->aConstraintUsage[i].argvIndex = 1;
+    plan->idxNum = one.iColumn + key_plans;
+    plan->estimatedCost = 100;
+    break;
+  }
+  return SQLITE_OK;
+}
+
+/// The session finds all rows that SQLite takes for equal. SQLite does not tell whether it will compare a column of texts as numbers.
+bool finds_all(const ShownTables::Key& key, sqlite3_value* value) {
+  if (key.is_numeric) return true;
+  const std::unique_ptr<sqlite3_value, void (*)(sqlite3_value*)> copy{sqlite3_value_dup(value), sqlite3_value_free};
+  const int type = copy ? sqlite3_value_numeric_type(copy.get()) : SQLITE_INTEGER;
+  return type != SQLITE_INTEGER && type != SQLITE_FLOAT;
+}
+
+int filter_shown(sqlite3_vtab_cursor* where, int plan, const char*, int, sqlite3_value** values) {
   ShownCursor& cursor = ShownCursor::of(where);
   auto& table = *static_cast<ShownTable*>(where->pVtab);
   cursor.row = 0;
-  if (cursor.rows) return SQLITE_OK;
+  if (cursor.has_all) return SQLITE_OK;
+  // Outside of a transaction each lookup would have a snapshot of its own.
+  const auto* const key = plan != 0 && table.connection->in_transaction() ? &table.about.keys.at(plan - key_plans) : nullptr;
+  std::string query = table.about.query;
+  std::vector<sql::Parameter> wanted;
+  if (key != nullptr && finds_all(*key, values[0])) {
+    query += " WHERE " + key->name + " = ? COLLATE " + key->collation;
+    wanted.push_back({"", codec::to_owned(sql::view_of(values[0]))});
+  }
   Answer rows;
-  const auto read = table.connection->run(table.about.query, {}, rows);
+  const auto read = table.connection->run(query, wanted, rows);
   if (read && std::ranges::equal(rows.columns(), table.about.columns, {}, &sql::ColumnInfo::name, &sql::ColumnInfo::name)) {
     cursor.rows = std::move(rows);
+    cursor.has_all = wanted.empty();
     return SQLITE_OK;
   }
   const Trouble trouble = read ? Trouble{SQLITE_SCHEMA, "database schema has changed"} : trouble_of(read.error());
@@ -62,7 +99,7 @@ constexpr sqlite3_module shown_module = [] {
     return connect_shown(outer, data, count, words, table, error);
   };
   module.xConnect = connect_shown;
-  module.xBestIndex = [](sqlite3_vtab*, sqlite3_index_info*) { return SQLITE_OK; };
+  module.xBestIndex = plan_shown;
   module.xDestroy = module.xDisconnect = [](sqlite3_vtab* table) {
     delete static_cast<ShownTable*>(table);
     return SQLITE_OK;
@@ -124,11 +161,36 @@ Result<ShownTables::Table> look_at(Connection& connection, const std::string& so
   return table;
 }
 
-Result<void> drop_shown(sqlite3* outer, const std::string& database, const std::string& name) {
-  return run_outer(outer, "DROP TABLE IF EXISTS " + database + "." + sql::quote_name(name));
+/// None without a rowid: SQLite tells the rows of several lookups apart by it.
+std::map<int, ShownTables::Key> keys_of(const sql::Table& table) {
+  if (!table.has_rowid() || table.text) return {};
+  std::map<int, ShownTables::Key> keys{{-1, {"_rowid_", "BINARY", true}}};
+  const auto add = [&](const sql::KeyColumn& first) {
+    const sql::Column* const column = table.column(first.column);
+    if (column == nullptr) return;
+    keys.emplace(table.position(column->id),
+                 ShownTables::Key{sql::quote_name(column->name), std::string{sql::collation_name(first.collation)},
+                                  column->affinity != sql::Affinity::text && column->affinity != sql::Affinity::blob});
+  };
+  if (!table.primary_key.empty()) add(table.primary_key.front());
+  for (const sql::Index& index : table.indexes)
+    if (!index.has_expressions() && index.tokens == sql::Tokens::none) add(index.columns.front());
+  return keys;
+}
+
+/// Its CREATE TABLE on SQLite's own connection; empty: none.
+std::string text_at(sqlite3* outer, const std::string& table) {
+  const auto query = sql::Query::prepare(outer, "SELECT sql FROM main.sqlite_schema WHERE name = ? COLLATE NOCASE");
+  if (query) query->bind(1, std::string_view{table});
+  return query && query->step() == SQLITE_ROW ? query->text(0) : "";
 }
 
 }  // namespace
+
+Result<void> drop_shown(Connection& connection, const std::string& database, const std::string& name) {
+  const Modules::Intends intends{connection.modules, Modules::Intent::forget};
+  return run_outer(connection.outer(), "DROP TABLE IF EXISTS " + database + "." + sql::quote_name(name));
+}
 
 Result<void> run_outer(sqlite3* outer, const std::string& sql) {
   const Inside inside;
@@ -136,11 +198,15 @@ Result<void> run_outer(sqlite3* outer, const std::string& sql) {
   return std::unexpected(sql::sqlite_error(outer));
 }
 
+bool is_forbidden(int action, const char* module, const char* database) {
+  if (action != SQLITE_CREATE_TABLE && action != SQLITE_CREATE_VTABLE) return false;
+  const bool is_ours = action == SQLITE_CREATE_VTABLE && (sql::same_name(module, shown_module_name) || Modules::is_relay(module));
+  return !is_ours && is_main(database);
+}
+
 void forbid_tables(sqlite3* outer) {
   const auto ask = [](void*, int action, const char*, const char* module, const char* database, const char*) {
-    const bool creates =
-        action == SQLITE_CREATE_TABLE || (action == SQLITE_CREATE_VTABLE && ::sqlite3_stricmp(module, shown_module_name) != 0);
-    return creates && is_main(database) ? SQLITE_DENY : SQLITE_OK;
+    return is_forbidden(action, module, database) ? SQLITE_DENY : SQLITE_OK;
   };
   own.sqlite3_set_authorizer(outer, ask, nullptr);
 }
@@ -149,24 +215,47 @@ Result<void> ShownTables::show(Connection& connection, const std::string& databa
                                const std::string& source) {
   const Inside inside;
   sqlite3* const outer = connection.outer();
+  const auto schema = connection.schema();
+  if (!schema) return std::unexpected(schema.error());
+  const bool in_main = is_main(database.c_str());
+  if (const auto table = in_main ? sql::find_module_table(**schema, name) : std::nullopt) return show(connection, *table, false);
   if (!std::exchange(has_module_, true))
     own.sqlite3_create_module_v2(outer, shown_module_name, &shown_module, &connection, nullptr);
   auto now = look_at(connection, source);
   if (!now) return std::unexpected(now.error());
+  if (const sql::Table* const table = in_main ? (*schema)->find_table(name) : nullptr) now->keys = keys_of(*table);
   Table& known = tables_[{database, sql::to_lower(name)}];
   if (known.declaration != now->declaration) {
-    if (auto dropped = drop_shown(outer, database, name); !dropped) return dropped;
+    if (auto dropped = drop_shown(connection, database, name); !dropped) return dropped;
   }
   known = *std::move(now);
   return run_outer(
       outer, "CREATE VIRTUAL TABLE IF NOT EXISTS " + database + "." + sql::quote_name(name) + " USING " + shown_module_name);
 }
 
+Result<void> ShownTables::show(Connection& connection, const sql::ModuleTable& table, bool is_new) {
+  const Inside inside;
+  sqlite3* const outer = connection.outer();
+  const auto relay = connection.modules.relay_for(table.module);
+  if (!relay) return fail(Code::failed, "no such module: " + table.module);
+  const std::string name = sql::quote_name(table.name);
+  const std::string create = "CREATE VIRTUAL TABLE " + name + " USING " + sql::quote_name(*relay) + table.arguments;
+  const Modules::Intends intends{connection.modules, is_new ? Modules::Intent::create : Modules::Intent::use};
+  if (is_new || text_at(outer, table.name) != create) {
+    if (auto dropped = drop_shown(connection, "main", table.name); !dropped) return dropped;
+    if (auto made = run_outer(outer, create); !made) return made;
+  }
+  tables_[{"main", sql::to_lower(table.name)}] = {.source = "main." + name, .query = "", .declaration = create};
+  // Now, because a module that connects runs statements, which must not come in between those of a caller.
+  const auto connected = sql::Query::prepare(outer, "PRAGMA main.table_info(" + name + ")");
+  return connected ? Result<void>{} : std::unexpected(connected.error());
+}
+
 void ShownTables::refresh(Connection& connection) {
   for (const auto& [place, table] : std::map{tables_}) {
     if (show(connection, place.first, place.second, table.source)) continue;
     // A table that the session no longer has would hide one of an attached database.
-    if (drop_shown(connection.outer(), place.first, place.second)) tables_.erase(place);
+    if (drop_shown(connection, place.first, place.second)) losses_ += tables_.erase(place);
   }
 }
 

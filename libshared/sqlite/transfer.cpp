@@ -1,6 +1,5 @@
 #include "sqlite/transfer.hpp"
 
-#include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/connection.hpp"
 
@@ -8,7 +7,7 @@ namespace ddb::sqlite {
 
 namespace {
 
-sql::SqlError error_at(sqlite3* outer) { return sql::to_sql_error(sql::sqlite_error(outer), sqlite3_extended_errcode(outer)); }
+sql::SqlError error_at(sqlite3* outer) { return to_error(trouble_at(outer)); }
 
 sql::SqlResult<sql::StatementResult> run_without_rows(Connection& connection, const std::string& sql,
                                                       std::span<const sql::Parameter> values = {}) {

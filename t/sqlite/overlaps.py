@@ -2,6 +2,7 @@
 import sqlite3
 import subprocess
 import sys
+import threading
 import unittest
 
 PATH = sys.argv.pop(1)
@@ -58,6 +59,59 @@ class Overlaps(unittest.TestCase):
         self.one.executescript("ATTACH ':memory:' AS aux; CREATE TABLE aux.far AS SELECT 1")
         self.one.create_function("create_table", 0, lambda: self.one.execute("CREATE TABLE astray (a)").rowcount)
         self.assertRaises(sqlite3.OperationalError, self.one.execute, "SELECT create_table() FROM aux.far")
+
+    def test_no_view_or_trigger_uses_a_virtual_table(self):
+        self.one.executescript("CREATE TABLE plain (id); CREATE VIRTUAL TABLE boxes USING rtree(id, a, b)")
+        for sql in ("CREATE VIEW all_boxes AS SELECT * FROM boxes", "DELETE FROM plain WHERE id IN (SELECT id FROM boxes)",
+                    "CREATE TRIGGER grows AFTER INSERT ON plain BEGIN UPDATE OR IGNORE boxes SET a = 0; END"):
+            self.assertRaisesRegex(sqlite3.OperationalError, "virtual table", self.one.execute, sql)
+        self.one.executescript("CREATE TRIGGER early AFTER INSERT ON plain BEGIN DELETE FROM late; END; CREATE VIRTUAL TABLE late USING fts4")
+        self.assertRaises(sqlite3.OperationalError, self.one.execute, "INSERT INTO plain VALUES (1)")
+        self.one.execute("DROP TRIGGER early")
+
+    def test_a_module_writes_after_its_snapshot_is_outdated(self):
+        self.one.executescript("""CREATE TABLE aside (a); CREATE VIRTUAL TABLE words USING fts4(a);
+            BEGIN; INSERT INTO aside VALUES (1); SELECT * FROM aside""")
+        self.other.execute("INSERT INTO words VALUES ('all other')")
+        self.one.execute("INSERT INTO words VALUES ('all one')")
+        self.one.execute("COMMIT")
+        self.other.execute("INSERT INTO words (words) VALUES ('integrity-check')")
+        self.assertEqual(self.other.execute("SELECT count(*) FROM aside, words WHERE words MATCH 'all'").fetchall(), [(2,)])
+
+    def test_a_search_that_is_outdated_ends_the_transaction(self):
+        self.one.executescript("CREATE VIRTUAL TABLE free USING rtree(id, a, b); BEGIN; SELECT * FROM free WHERE a < 5")
+        self.other.execute("INSERT INTO free VALUES (1, 1, 2)")
+        with self.assertRaises(sqlite3.OperationalError) as caught:
+            self.one.execute("INSERT INTO free VALUES (2, 1, 2)")
+        self.assertEqual(caught.exception.sqlite_errorname, "SQLITE_BUSY_SNAPSHOT")
+        self.assert_commit_is_busy()
+        self.assertEqual(self.one.execute("SELECT id FROM free").fetchall(), [(1,)])
+
+    def test_who_waits_for_a_virtual_table_gives_up_its_rows(self):
+        self.one.executescript("""CREATE TABLE counter (id INTEGER PRIMARY KEY, n); INSERT INTO counter VALUES (1, 0);
+            CREATE VIRTUAL TABLE crossed USING rtree(id, a, b); BEGIN; UPDATE counter SET n = n + 1""")
+        locked = threading.Event()
+
+        def in_the_other_order():
+            db = connect()
+            db.executescript("BEGIN; INSERT INTO crossed VALUES (1, 1, 2)")
+            locked.set()
+            db.execute("UPDATE counter SET n = n + 1")
+            db.execute("COMMIT")
+
+        other = threading.Thread(target=in_the_other_order)
+        other.start()
+        locked.wait()
+        self.one.execute("INSERT INTO crossed VALUES (2, 1, 2)")
+        self.one.execute("COMMIT")
+        other.join()
+        self.assertEqual(self.one.execute("SELECT n, count(*) FROM counter, crossed").fetchall(), [(2, 2)])
+
+    def test_a_module_that_draws_an_id_replaces_no_row(self):
+        self.one.execute("CREATE VIRTUAL TABLE drawn USING rtree(id, a, b)")
+        rowid = self.one.execute("INSERT INTO drawn VALUES (NULL, 1, 2)").lastrowid
+        subprocess.run(["sqlite3", PATH, f"INSERT INTO drawn VALUES ({rowid + 1}, 3, 4)"], check=True)
+        self.assertGreater(self.one.execute("INSERT INTO drawn VALUES (NULL, 5, 6)").lastrowid, rowid + 1)
 
 
 unittest.main()

@@ -113,7 +113,8 @@ class Adoption {
     shell::DatabaseImport import{**file,
                                  {.tables = {},
                                   .report = [&](std::string_view line) { ++left_out, meter_.clear(), context_.note(line); },
-                                  .progress = [&](const auto& done, const auto& all) { meter_.update(done, all); }}};
+                                  .progress = [&](const auto& done, const auto& all) { meter_.update(done, all); },
+                                  .module_tables = true}};
     if (auto planned = import.plan(**first); !planned) return planned;
     if (left_out > 0 && !arguments_.leave_out)
       return fail(Code::refused, file_ + " has objects that ddb does not take", "--leave-out goes on without them");

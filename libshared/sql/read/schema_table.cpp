@@ -4,6 +4,7 @@
 
 #include "sql/parse/lexer.hpp"
 #include "sql/read/list_table.hpp"
+#include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql {
 
@@ -15,6 +16,10 @@ int register_schema_table(ReadContext* context) {
                                const auto hidden = context->hidden ? context->hidden() : nullptr;
                                for (SchemaRow& row : schema_rows(*context->schema)) {
                                  if (hidden && hidden->contains(to_lower(row.tbl_name))) continue;
+                                 if (auto table = row.type == "view" ? find_module_table(*context->schema, row.name) : std::nullopt) {
+                                   row.type = "table";
+                                   row.sql = std::move(table->sql);
+                                 }
                                  rows.push_back({std::move(row.type), std::move(row.name), std::move(row.tbl_name),
                                                  static_cast<int64_t>(row.id), row.sql ? codec::Value{*std::move(row.sql)} : codec::Value{}});
                                }

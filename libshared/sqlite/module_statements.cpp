@@ -1,0 +1,263 @@
+#include "sqlite/module_statements.hpp"
+
+#include "shell/sqlite_file.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/read/virtual_table.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::sqlite {
+
+namespace {
+
+using Ran = sql::SqlResult<sql::StatementResult>;
+
+std::unexpected<sql::SqlError> failed(std::string message) {
+  return std::unexpected(to_error({SQLITE_ERROR, std::move(message)}));
+}
+
+/// Where a CREATE TRIGGER names the tables that it is on, and that it writes to.
+void add_trigger_tables(const sql::ParsedStatement& s, std::vector<std::pair<std::string, std::string>>& tables) {
+  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+  for (size_t i = on; i < s.tokens.size(); ++i) {
+    if (i != on && !s.is(i, "INTO") && !s.is(i, "UPDATE")) continue;
+    const size_t name = s.is(i + 1, "OR") ? i + 3 : i + 1;
+    if (s.symbol(name + 1, ".")) tables.emplace_back(s.name(name), s.name(name + 2));
+    else tables.emplace_back("", s.name(name));
+  }
+}
+
+/// The tables that a statement names, each behind its database; that may be empty.
+std::vector<std::pair<std::string, std::string>> tables_of(const sql::ParsedStatement& s) {
+  const sql::Head& head = s.head;
+  std::vector<std::pair<std::string, std::string>> tables;
+  for (const sql::SourceName& source : sql::sources_of(s))
+    tables.emplace_back(source.schema == source.name ? "" : s.name(source.schema), s.name(source.name));
+  if (changes_rows(head.kind)) tables.emplace_back(head.dml.schema, head.dml.table);
+  const bool changes_table = head.tag == "DROP TABLE" || head.tag == "DROP VIEW" || head.tag == "ALTER TABLE";
+  if (changes_table && !head.object.empty())
+    tables.emplace_back(head.object.size() == 2 ? head.object.front() : "", head.object.back());
+  if (head.pragma.name == "table_info" || head.pragma.name == "table_xinfo")
+    tables.emplace_back(head.pragma.schema, head.pragma.value);
+  if (head.tag == "CREATE TRIGGER") add_trigger_tables(s, tables);
+  return tables;
+}
+
+/// The first that the statement names.
+std::optional<sql::ModuleTable> module_table_in(Connection& connection, const sql::ParsedStatement& s) {
+  const auto tables = tables_of(s);
+  const auto schema = tables.empty() ? nullptr : connection.schema_for(s.text);
+  if (!schema) return std::nullopt;
+  for (const auto& [database, name] : tables) {
+    auto table = sql::find_module_table(*schema, name);
+    if (table && (database.empty() ? !connection.is_temporary(name) : is_main(database.c_str()))) return table;
+  }
+  return std::nullopt;
+}
+
+Ran run_in_session(Connection& connection, const std::string& sql) {
+  Answer none;
+  return connection.run(sql, {}, none);
+}
+
+std::vector<std::string> columns_at_outer(const Connection& connection, const std::string& table) {
+  const Inside inside;
+  return shell::columns_of(connection.outer(), table);
+}
+
+bool has_name(const sql::Schema& schema, const std::string& name) {
+  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+}
+
+Ran create_table(Connection& connection, const sql::Schema& schema, const sql::ParsedStatement& s) {
+  const sql::ModuleTable table = *sql::parse_module_table(s);
+  if (has_name(schema, table.name)) return s.is(3, "IF") ? Ran{} : failed("table " + table.name + " already exists");
+  if (const auto made = connection.beside.shown().show(connection, table, true); !made) return failed(made.error().message);
+  return run_in_session(connection, sql::stand_in(table, columns_at_outer(connection, table.name)));
+}
+
+Ran drop_table(Connection& connection, const sql::ModuleTable& table) {
+  const Modules::Intends intends{connection.modules, Modules::Intent::destroy};
+  const std::string name = "main." + sql::quote_name(table.name);
+  if (!run_outer(connection.outer(), "DROP TABLE " + name)) return std::unexpected(to_error(trouble_at(connection.outer())));
+  return run_in_session(connection, "DROP VIEW " + name);
+}
+
+Ran rename_table(Connection& connection, const sql::Schema& schema, const sql::ModuleTable& table, const std::string& name) {
+  if (has_name(schema, name)) return failed("there is already another table or index with this name: " + name);
+  const std::string create =
+      "CREATE VIRTUAL TABLE " + sql::quote_name(name) + " USING " + sql::quote_name(table.module) + table.arguments;
+  const std::string stand_in =
+      sql::stand_in({name, table.module, table.arguments, create}, columns_at_outer(connection, table.name));
+  const std::string before = "main." + sql::quote_name(table.name);
+  if (!run_outer(connection.outer(), "ALTER TABLE " + before + " RENAME TO " + sql::quote_name(name)))
+    return std::unexpected(to_error(trouble_at(connection.outer())));
+  // The session may yet undo the change.
+  if (const auto dropped = drop_shown(connection, "main", name); !dropped) return failed(dropped.error().message);
+  const Ran gone = run_in_session(connection, "DROP VIEW " + before);
+  return gone ? run_in_session(connection, stand_in) : gone;
+}
+
+/// CREATE VIRTUAL TABLE, DROP TABLE or ALTER TABLE ... RENAME TO.
+Ran define(Connection& connection, const sql::ParsedStatement& s) {
+  const auto schema = connection.schema();
+  if (!schema) return std::unexpected(sql::to_sql_error(schema.error()));
+  connection.beside.keep_up(connection);
+  connection.beside.look_again();
+  if (s.head.kind == sql::StatementKind::create) return create_table(connection, **schema, s);
+  const auto table = sql::find_module_table(**schema, s.head.object.back());
+  if (!table) return run_in_session(connection, std::string{s.text});  // it has gone since the statement was prepared
+  if (const auto shown = connection.beside.shown().show(connection, *table, false); !shown) return failed(shown.error().message);
+  if (s.head.kind == sql::StatementKind::drop) return drop_table(connection, *table);
+  return rename_table(connection, **schema, *table, s.name(s.tokens.size() - 1));
+}
+
+/// The statement sets the program's counts, and not those that modules have run for it.
+Ran run_counted(Connection& connection, bool writes, const std::function<Ran()>& body) {
+  const int64_t changes = connection.changes(), rowid = connection.last_insert_rowid();
+  const bool alone = !connection.in_transaction();
+  connection.beside.join(connection);
+  Ran result = connection.run_as_one(writes, body);
+  const bool changed = result && changes_rows(result->kind);
+  connection.set_changes(changed ? result->changes : changes);
+  const bool inserted = changed && result->kind == sql::StatementKind::insert && result->changes > 0;
+  connection.set_last_insert_rowid(inserted ? result->last_insert_rowid : rowid);
+  if (!result || !alone) return result;
+  const auto stored = connection.numbers.follow(connection, "COMMIT", sql::StatementKind::commit);
+  return stored ? result : std::unexpected(stored.error());
+}
+
+std::vector<sql::ColumnInfo> columns_of(const sql::Query& query) {
+  std::vector<sql::ColumnInfo> columns;
+  for (int i = 0; i < query.columns(); ++i) {
+    const char* const type = own.sqlite3_column_decltype(query.get(), i);
+    columns.push_back({own.sqlite3_column_name(query.get(), i), type != nullptr ? type : ""});
+  }
+  return columns;
+}
+
+/// A query or a change of rows. It is prepared anew for each run: a program may finalize all statements that it finds on its connection.
+class RowStatement {
+ public:
+  explicit RowStatement(const sql::ParsedStatement& parsed)
+      : text_{with_shown_schema(parsed)}, kind_{parsed.head.kind}, on_conflict_{parsed.head.dml.on_conflict} {}
+
+  /// Shows its tables, unless they still are.
+  sql::SqlResult<void> plan(Connection& connection) {
+    const auto schema = connection.schema();
+    if (!schema) return std::unexpected(sql::to_sql_error(schema.error()));
+    connection.beside.keep_up(connection);
+    if (*schema == schema_ && connection.beside.shown().losses() == losses_) return {};
+    const auto parsed = sql::parse_statement(text_);
+    auto transfer = connection.beside.plan(connection, parsed);
+    if (!transfer) return std::unexpected(to_error(transfer.error()));
+    transfer_ = *std::move(transfer);
+    writes_ = transfer_ || aims_at_module_table(connection, parsed, **schema);
+    schema_ = *schema;
+    losses_ = connection.beside.shown().losses();
+    return {};
+  }
+
+  std::vector<sql::ColumnInfo> columns(const Connection& connection) const {
+    const Inside inside;
+    const auto query = transfer_ ? Result<sql::Query>{} : sql::Query::prepare(connection.outer(), text_);
+    return query ? columns_of(*query) : std::vector<sql::ColumnInfo>{};
+  }
+
+  Ran operator()(const Statement& statement, Answer& answer) {
+    Connection& connection = statement.connection;
+    std::optional<sql::SqlError> broken;  // a constraint, by a statement that keeps its earlier rows
+    Ran result = run_counted(connection, writes_, [&]() -> Ran {
+      broken.reset();
+      answer.clear();
+      if (const auto planned = plan(connection); !planned) return std::unexpected(planned.error());
+      Ran ran = transfer_ ? transfer(statement) : step(statement, answer);
+      if (on_conflict_ != sql::OnConflict::fail || !breaks_constraint(ran)) return ran;
+      broken = ran.error();
+      return {};
+    });
+    if (on_conflict_ == sql::OnConflict::rollback && breaks_constraint(result) && connection.in_transaction())
+      (void)run_in_session(connection, "ROLLBACK");
+    return result && broken ? std::unexpected(*broken) : result;
+  }
+
+ private:
+  static bool breaks_constraint(const Ran& ran) { return !ran && (trouble_of(ran.error()).code & 0xff) == SQLITE_CONSTRAINT; }
+
+  Ran transfer(const Statement& statement) const {
+    Ran result = run_transfer(statement.connection, *transfer_, statement.arguments);
+    if (result) result->last_insert_rowid = statement.connection.last_insert_rowid();
+    return result;
+  }
+
+  Ran step(const Statement& statement, Answer& answer) const {
+    const Inside inside;
+    sqlite3* const outer = statement.connection.outer();
+    const auto query = sql::Query::prepare(outer, text_);
+    if (!query) return std::unexpected(to_error(trouble_at(outer)));
+    for (int i = 0; i < query->parameters() && static_cast<size_t>(i) < statement.arguments.size(); ++i)
+      query->bind(i + 1, codec::to_view(statement.arguments[static_cast<size_t>(i)].value));
+    (void)answer.columns(columns_of(*query));
+    std::vector<sql::ValueView> row(answer.columns().size());
+    int code = query->step();
+    for (; code == SQLITE_ROW; code = query->step()) {
+      for (size_t i = 0; i < row.size(); ++i) row[i] = query->column(static_cast<int>(i));
+      (void)answer.row(row);
+    }
+    if (code != SQLITE_DONE) return std::unexpected(to_error(trouble_at(outer)));
+    const int64_t changes = changes_rows(kind_) ? own.sqlite3_changes64(outer) : 0;
+    statement.connection.count_attached(changes, changes);
+    return sql::StatementResult{
+        .kind = kind_, .tag = "", .changes = changes, .last_insert_rowid = own.sqlite3_last_insert_rowid(outer)};
+  }
+
+  std::string text_;
+  sql::StatementKind kind_;
+  sql::OnConflict on_conflict_;
+  std::shared_ptr<const sql::Schema> schema_;  // of what follows
+  uint64_t losses_ = 0;
+  std::optional<Transfer> transfer_;
+  bool writes_ = false;
+};
+
+/// Why a definition cannot name the table; empty: it can.
+std::string objection(const sql::ParsedStatement& s, const std::string& table) {
+  const size_t last = s.tokens.size();
+  if (s.head.tag == "DROP TABLE") return "";
+  if (s.head.tag == "DROP VIEW") return "use DROP TABLE to delete table " + table;
+  if (s.head.tag == "ALTER TABLE")
+    return s.is(last - 3, "RENAME") && s.is(last - 2, "TO") ? "" : "virtual tables may not be altered";
+  return "views and triggers of an adopted database cannot use the virtual table " + table +
+         ": name it in a statement, or use fts5";
+}
+
+}  // namespace
+
+bool is_about_module_table(Connection& connection, const sql::ParsedStatement& statement) {
+  const auto& object = statement.head.object;
+  if (sql::parse_module_table(statement)) return object.size() == 1 || (object.size() == 2 && is_main(object.front().c_str()));
+  return module_table_in(connection, statement).has_value();
+}
+
+std::optional<Trouble> describe_for_module(Statement& statement, const sql::ParsedStatement& parsed) {
+  Connection& connection = statement.connection;
+  statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
+  if (!may_write(parsed.head.kind) || changes_rows(parsed.head.kind) || !parsed.head.create_as.select.empty()) {
+    RowStatement rows{parsed};
+    if (const auto planned = rows.plan(connection); !planned) return trouble_of(planned.error());
+    statement.about.columns = rows.columns(connection);
+    statement.instead = std::move(rows);
+    return std::nullopt;
+  }
+  if (const auto table = parsed.is(1, "VIRTUAL") ? std::nullopt : module_table_in(connection, parsed)) {
+    if (std::string why = objection(parsed, table->name); !why.empty()) return Trouble{SQLITE_ERROR, std::move(why)};
+  }
+  statement.instead = [](const Statement& self, Answer&) {
+    const auto definition = sql::parse_statement(self.sql);
+    return run_counted(self.connection, true, [&] { return define(self.connection, definition); });
+  };
+  return std::nullopt;
+}
+
+}  // namespace ddb::sqlite
