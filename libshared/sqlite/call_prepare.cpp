@@ -28,6 +28,13 @@ int prepare_utf16(Connection& connection, const void* sql, int bytes, unsigned f
   return code;
 }
 
+void finalize_spares(sqlite3* db) {
+  auto* const connection = Connection::find(db);
+  if (connection == nullptr) return;
+  const Guard guard{db};
+  for (const Spares::Spare& spare : connection->spares.close()) call::sqlite3_finalize(spare.stmt);
+}
+
 }  // namespace
 
 int sqlite3_prepare(sqlite3* db, const char* sql, int bytes, sqlite3_stmt** stmt, const char** tail) {
@@ -64,9 +71,32 @@ int sqlite3_prepare16_v3(sqlite3* db, const void* sql, int bytes, unsigned flags
 int sqlite3_finalize(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_finalize(stmt);
+  Connection& connection = statement->connection;
+  {
+    const Guard guard{connection.outer()};
+    if (connection.spares.keep({stmt, statement->shown, statement->flags}, statement->about.kind)) return ::sqlite3_reset(stmt);
+  }
   // A connection that was closed before ends with its last statement.
-  auto forgotten = statement->connection.remove(stmt);
+  auto forgotten = connection.remove(stmt);
   return own.sqlite3_finalize(stmt);
+}
+
+sqlite3_stmt* sqlite3_next_stmt(sqlite3* db, sqlite3_stmt* stmt) {
+  const auto* const connection = Connection::find(db);
+  if (connection == nullptr) return own.sqlite3_next_stmt(db, stmt);
+  const Guard guard{db};
+  stmt = own.sqlite3_next_stmt(db, stmt);
+  while (connection->spares.has(stmt)) stmt = own.sqlite3_next_stmt(db, stmt);
+  return stmt;
+}
+
+int sqlite3_close(sqlite3* db) {
+  finalize_spares(db);
+  return own.sqlite3_close(db);
+}
+int sqlite3_close_v2(sqlite3* db) {
+  finalize_spares(db);
+  return own.sqlite3_close_v2(db);
 }
 
 int sqlite3_error_offset(sqlite3* db) {

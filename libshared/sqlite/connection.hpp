@@ -25,6 +25,7 @@
 #include "sqlite/modules.hpp"
 #include "sqlite/numbers.hpp"
 #include "sqlite/row_log.hpp"
+#include "sqlite/spares.hpp"
 #include "sqlite/stub.hpp"
 
 namespace ddb::sqlite {
@@ -41,6 +42,7 @@ struct Statement {
   std::vector<sql::Parameter> arguments{};  // of the run that begins
   /// What the library does itself, in place of the session; empty: the session runs `sql`.
   std::function<sql::SqlResult<sql::StatementResult>(const Statement&, Answer&)> instead{};
+  unsigned flags = 0;                            // that it was prepared with
   unsigned authorizer = 0;                       // Hooks::authorizers when it was judged
   bool ignored = false;                          // the authorizer wants it to do nothing
   size_t width = 0;                              // columns that the SELECT has
@@ -186,6 +188,7 @@ class Connection {
   Beside beside;
   Modules modules;
   Numbers numbers;
+  Spares spares;
   int functions_running = 0;  // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;

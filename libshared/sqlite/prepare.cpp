@@ -200,6 +200,13 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
   const auto limit = connection.limits.find(SQLITE_LIMIT_SQL_LENGTH);
   if (limit != connection.limits.end() && script.size() > static_cast<size_t>(limit->second))
     return set_error(connection.outer(), {SQLITE_TOOBIG, "statement too long"});
+  if (sqlite3_stmt* const spare =
+          connection.hooks.authorizer.authorize == nullptr ? connection.spares.take(script, flags) : nullptr) {
+    const int code = prepare_own(connection, "", flags, stmt);  // which clears the connection's error
+    *stmt = spare;
+    taken = script.size();
+    return code;
+  }
   const Cut cut = first_statement(script);
   taken = cut.end;
   const std::string_view text = script.substr(cut.begin, cut.end - cut.begin);
@@ -209,6 +216,7 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
                                                          .sql = std::string{text},
                                                          .shown = std::string{script.substr(0, cut.end)},
                                                          .about = {},
+                                                         .flags = flags,
                                                          .authorizer = connection.hooks.authorizers});
   if (const auto code = prepare_for(*statement, cut.begin, flags, stmt)) return *code;
   const size_t parameters = statement->about.parameters.size();

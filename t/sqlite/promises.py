@@ -230,6 +230,12 @@ class Statements(Case):
         for copy in backup, bytes_:
             self.assertEqual(copy.execute("SELECT b FROM copied").fetchall(), [(b"abc",)])
 
+    def test_a_finalized_statement_is_gone(self):
+        db = capi.Database(PATH)
+        self.assertEqual([db.execute(sql)[0] for sql in ("COMMIT", "BEGIN", "COMMIT", "COMMIT", "BEGIN", "BEGIN")], [1, 0, 0, 1, 0, 1])
+        self.assertEqual(db.call("next_stmt", None), 0)
+        self.assertEqual(db.call("close"), 0)
+
 
 class Hooks(Case):
     def test_update_and_preupdate_hooks(self):

@@ -34,7 +34,7 @@ constexpr Group as_they_are[] = {
      "bind_blob bind_blob64 bind_double bind_int bind_int64 bind_null bind_parameter_count bind_pointer "
      "bind_text bind_text16 bind_text64 bind_value bind_zeroblob bind_zeroblob64 clear_bindings column_blob "
      "column_bytes column_bytes16 column_double column_int column_int64 column_text column_text16 column_type "
-     "column_value db_handle expired next_stmt normalized_sql reset stmt_busy stmt_scanstatus "
+     "column_value db_handle expired normalized_sql reset stmt_busy stmt_scanstatus "
      "stmt_scanstatus_reset stmt_status transfer_bindings"},
     {"of values and contexts, wherever a function runs",
      "aggregate_context aggregate_count get_auxdata result_blob result_blob64 result_double "
@@ -48,7 +48,7 @@ constexpr Group as_they_are[] = {
      "declare_vtab vtab_collation vtab_config vtab_distinct vtab_in vtab_in_first vtab_in_next vtab_nochange "
      "vtab_on_conflict vtab_rhs_value"},
     {"of SQLite's own connection: its errors, mutex and settings are the program's",
-     "backup_pagecount backup_remaining backup_step close close_v2 db_cacheflush db_mutex db_name "
+     "backup_pagecount backup_remaining backup_step db_cacheflush db_mutex db_name "
      "db_release_memory db_status enable_load_extension errcode errmsg errmsg16 extended_errcode "
      "extended_result_codes file_control get_table system_errno unlock_notify"},
     {"of a file's log and pages, which an adopted database has not: they succeed, and nothing is to be done",
