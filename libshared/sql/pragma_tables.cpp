@@ -98,16 +98,16 @@ ListSource one_number(std::function<Result<int64_t>()> number) {
 
 /// What there is to say about rows, as the transaction sees them: of those that the role may read.
 Result<std::shared_ptr<const ListRows>> violations(Executor& executor) {
-  const auto query = foreign_key_check_query(executor.schema(), nullptr);
-  if (!query) return std::unexpected(query.error());
-  auto rows = read_rows(executor.connection(), "SELECT *, \"table\" FROM (" + *query + ")");
-  if (!rows) return std::unexpected(rows.error());
-  std::erase_if(*rows, [&](const auto& row) {
-    const auto* const name = std::get_if<std::string>(&row.back());
-    const Table* const table = name == nullptr ? nullptr : executor.schema().find_table(*name);
-    return table != nullptr && !executor.may(Right::select, table->id);
-  });
-  return list_of(*std::move(rows));
+  ListRows all;
+  for (const auto& [id, table] : executor.schema().tables) {
+    if (!executor.may(Right::select, id)) continue;
+    const auto query = foreign_key_check_query(executor.schema(), &table);
+    if (!query) return std::unexpected(query.error());
+    const auto rows = read_rows(executor.connection(), "SELECT *, \"table\" FROM (" + *query + ")");
+    if (!rows) return std::unexpected(rows.error());
+    all.insert(all.end(), rows->begin(), rows->end());
+  }
+  return list_of(std::move(all));
 }
 Result<std::shared_ptr<const ListRows>> findings(Executor& executor) {
   ListRows rows;

@@ -27,6 +27,28 @@ SqlResult<const Table*> table_of(const PragmaHead& pragma, const Schema& schema)
   return refuse("no such table: " + pragma.value);
 }
 
+/// Those of PRAGMA foreign_key_check; `only`: nullptr for all tables. One query cannot have the SELECTs of hundreds of keys.
+Result<std::vector<std::string>> check_queries(const Schema& schema, const Table* only) {
+  constexpr size_t keys_max = 150;
+  std::vector<const Table*> tables{only};
+  if (only == nullptr && foreign_keys(schema).size() > keys_max) {
+    tables.clear();
+    for (const auto& [id, table] : schema.tables) tables.push_back(&table);
+  }
+  std::vector<std::string> queries;
+  size_t keys = 0;  // of the last one
+  for (const Table* table : tables) {
+    const size_t more = table != nullptr ? foreign_keys(schema, *table).size() : 0;
+    if (more == 0 && !queries.empty()) continue;
+    const auto query = foreign_key_check_query(schema, table);
+    if (!query) return std::unexpected(query.error());
+    if (queries.empty() || keys + more > keys_max) queries.push_back(*query), keys = 0;
+    else queries.back() += " UNION ALL " + *query;
+    keys += more;
+  }
+  return queries;
+}
+
 }  // namespace
 
 SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Delivery& delivery) {
@@ -52,9 +74,18 @@ SqlResult<StatementResult> Session::Impl::foreign_key_check(const ParsedStatemen
   const auto schema = executor.present_schema();
   const auto table = table_of(s.head.pragma, *schema);
   if (!table) return std::unexpected(table.error());
-  const auto query = foreign_key_check_query(*schema, *table);
-  if (!query) return std::unexpected(to_sql_error(query.error()));
-  auto ran = run({*query, {}, nullptr}, delivery);
+  const auto queries = check_queries(*schema, *table);
+  if (!queries) return std::unexpected(to_sql_error(queries.error()));
+  const bool begins = !open && queries->size() > 1;  // for one snapshot
+  if (begins) {
+    const auto at = time_of(as_of_setting);
+    if (!at) return std::unexpected(at.error());
+    as_of = *at;
+    open = true;
+  }
+  SqlResult<StatementResult> ran;
+  for (size_t i = 0; ran && i < queries->size(); ++i) ran = run({(*queries)[i], {}, nullptr}, delivery);
+  if (begins) close();
   if (!ran) return ran;
   return result_of(s);
 }

@@ -42,6 +42,23 @@ TEST_CASE("foreign_key_check names child, rowid, parent and constraint") {
   same_script(text + "PRAGMA foreign_key_check(c); PRAGMA foreign_key_check(e); PRAGMA foreign_key_check(p);");
 }
 
+TEST_CASE("foreign_key_check looks at hundreds of keys") {
+  Database database;
+  const auto session = database.session();
+  script(*session, "PRAGMA foreign_keys = OFF; CREATE TABLE p(id INTEGER PRIMARY KEY);");
+  std::string columns = "id";
+  for (int i = 0; i < 20; ++i) columns += ", c" + std::to_string(i) + " REFERENCES p";
+  for (int i = 0; i < 30; ++i) CHECK(run(*session, "CREATE TABLE t" + std::to_string(i) + "(" + columns + ")") == "");
+  script(*session, "INSERT INTO t0(c19) VALUES(1); INSERT INTO t29(c0) VALUES(1);");
+  const std::string expected = "t0|1|p|0\nt29|1|p|19\n";
+  CHECK(run(*session, "PRAGMA foreign_key_check") == expected);
+  CHECK_FALSE(session->in_transaction());
+  CHECK(run(*session, "SELECT * FROM pragma_foreign_key_check") == expected);
+  run(*session, "BEGIN");
+  CHECK(run(*session, "PRAGMA foreign_key_check") == expected);
+  CHECK(session->in_transaction());
+}
+
 TEST_CASE("DROP TABLE does to children what deleting the rows would") {
   const std::string drop = "DROP TABLE p; SELECT * FROM c; SELECT name FROM sqlite_schema WHERE type = 'table';";
   for (const char* action : {"", "ON DELETE CASCADE", "ON DELETE SET NULL", "ON DELETE RESTRICT", "ON DELETE SET DEFAULT"}) {
