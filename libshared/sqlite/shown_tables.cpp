@@ -44,8 +44,11 @@ constexpr int key_plans = 2;
 
 /// SQLite checks each row again, so a lookup may give more rows than match.
 int plan_shown(sqlite3_vtab* where, sqlite3_index_info* plan) {
-  const auto& keys = static_cast<ShownTable*>(where)->about.keys;
-  plan->estimatedCost = 1e6;
+  const auto& table = *static_cast<ShownTable*>(where);
+  // Another statement may run outside of a transaction, where each lookup would have a snapshot of its own.
+  if (!table.connection->modules.in_statement()) return SQLITE_OK;
+  const auto& keys = table.about.keys;
+  plan->estimatedCost = 1e12;  // more than a lookup for each of the million rows that a module may expect
   for (int i = 0; i < plan->nConstraint; ++i) {
     const auto& one = plan->aConstraint[i];
     const auto key = one.usable != 0 && one.op == SQLITE_INDEX_CONSTRAINT_EQ ? keys.find(one.iColumn) : keys.end();
@@ -53,6 +56,7 @@ int plan_shown(sqlite3_vtab* where, sqlite3_index_info* plan) {
     plan->aConstraintUsage[i].argvIndex = 1;
     plan->idxNum = one.iColumn + key_plans;
     plan->estimatedCost = 100;
+    plan->estimatedRows = 1;
     break;
   }
   return SQLITE_OK;
@@ -71,8 +75,7 @@ int filter_shown(sqlite3_vtab_cursor* where, int plan, const char*, int, sqlite3
   auto& table = *static_cast<ShownTable*>(where->pVtab);
   cursor.row = 0;
   if (cursor.has_all) return SQLITE_OK;
-  // Outside of a transaction each lookup would have a snapshot of its own.
-  const auto* const key = plan != 0 && table.connection->in_transaction() ? &table.about.keys.at(plan - key_plans) : nullptr;
+  const auto* const key = plan != 0 ? &table.about.keys.at(plan - key_plans) : nullptr;
   std::string query = table.about.query;
   std::vector<sql::Parameter> wanted;
   if (key != nullptr && finds_all(*key, values[0])) {

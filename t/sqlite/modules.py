@@ -136,6 +136,7 @@ class Modules(unittest.TestCase):
         self.assertEqual(self.rows("SELECT code FROM item WHERE id IN (SELECT id FROM at) ORDER BY 1"), [("1.0",), ("b",)])
         self.assertEqual(self.rows("SELECT code FROM at CROSS JOIN item ON item.code = at.a"), [("1.0",)])
         self.assertEqual(self.rows("SELECT id FROM found CROSS JOIN item ON item.name = upper(found.name) ORDER BY 1"), [(1,), (2,)])
+        self.assertIn(" at ", self.rows("EXPLAIN QUERY PLAN SELECT code FROM item JOIN at USING (id) WHERE a > 1 AND a < 3")[0][3] + " ")
         self.db.executescript("""ATTACH ':memory:' AS aux; CREATE TABLE aux.far (id);
             BEGIN; INSERT INTO far SELECT id FROM at; ROLLBACK; INSERT INTO far SELECT id + 5 FROM at; INSERT INTO at SELECT id, 0, 0 FROM far""")
         self.assertEqual(self.rows("SELECT id FROM at WHERE a = 0 ORDER BY 1"), [(6,), (7,)])
