@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sql/access/read_columns.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/parse/lexer.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -259,10 +262,53 @@ struct Judge::Impl {
     }
     for (const Trigger* trigger : schema->triggers_of(name)) {
       const ParsedStatement s = parse_statement(trigger->sql);
-      if (fired_by(s) != right) continue;
+      if (fired_by(s) != right || SecurityNote::of(*trigger)) continue;
       const auto inside = touched_by_trigger(s, *trigger, name);
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       if (auto done = allowed(*inside, roles, *rights, depth); !done) return done;
+    }
+    return {};
+  }
+
+  using Visits = std::set<std::tuple<uint64_t, Right, std::string>>;  // by role
+
+  /// SE13. As in PostgreSQL, policies are those of a view's owner within the view, and the caller's within a trigger.
+  SqlResult<void> free_of_policies(const std::set<Touch>& all, const Access& roles, const Rights& rights, Visits& visits) {
+    for (const Touch& touch : all) {
+      if (!visits.emplace(rights.role(), touch.right, to_lower(touch.object)).second) continue;
+      const Table* const table = schema->find_table(touch.object);
+      const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
+      if (table == nullptr && view == nullptr) continue;
+      if (table != nullptr && RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
+        return std::unexpected(SqlError{{Code::refused,
+                                         "permission denied for table " + table->name +
+                                             ": row-level security applies to this role, and policies are not supported",
+                                         "use a superuser, or the table's owner without FORCE ROW LEVEL SECURITY",
+                                         {}},
+                                        "42501",
+                                        std::nullopt});
+      auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
+                   : view != nullptr            ? query_free_of_policies(query_of(*view), view->id, roles, visits)
+                                     : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
+      if (!inner) return inner;
+    }
+    return {};
+  }
+
+  SqlResult<void> query_free_of_policies(const std::string& query, uint64_t object, const Access& roles, Visits& visits) {
+    const auto owner = self->has_made(object) ? std::optional{*self} : Rights::of(roles, grants, grants->owner_of(object));
+    if (query.empty() || !owner || owner->everything()) return {};  // allowed() has refused an owner that was dropped
+    const auto inside = touched_by(query);
+    return inside ? free_of_policies(*inside, roles, *owner, visits) : std::unexpected(to_sql_error(inside.error()));
+  }
+
+  SqlResult<void> triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
+    for (const Trigger* trigger : schema->triggers_of(touch.object)) {
+      const ParsedStatement s = parse_statement(trigger->sql);
+      if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
+      const auto inside = touched_by_trigger(s, *trigger, trigger->table);
+      if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      if (auto done = free_of_policies(*inside, roles, rights, visits); !done) return done;
     }
     return {};
   }
@@ -333,7 +379,9 @@ SqlResult<void> Judge::permits(const ParsedStatement& s, const std::shared_ptr<c
   auto touched = impl_->touched_by(std::string{s.cut({0, s.tokens.size()})});
   if (!touched) return std::unexpected(to_sql_error(touched.error()));
   Impl::complete(s, *schema, *touched);
-  return impl_->allowed(*touched, roles, rights, 0);
+  if (auto may = impl_->allowed(*touched, roles, rights, 0); !may || !has_security_notes(*schema)) return may;
+  Impl::Visits visits;
+  return impl_->free_of_policies(*touched, roles, rights, visits);
 }
 
 }  // namespace ddb::sql

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/row_security.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/row/hashes.hpp"
 
 namespace ddb::sql {
 
@@ -24,12 +27,28 @@ bool has_tokens(const Table& table) {
   return calls_text_search(table.sql) || std::ranges::any_of(table.indexes, searches);
 }
 
+/// In an index, a generated column or a CHECK. A DEFAULT is only evaluated by the session that inserts.
+bool stores_hash(const Table& table) {
+  const ParsedStatement s = parse_statement(calls_hash(table.sql) ? std::string_view{table.sql} : std::string_view{});
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const bool computes = (s.is(i, "AS") || s.is(i, "CHECK")) && s.symbol(i + 1, "(");
+    if (computes && calls_hash(s.cut({i + 1, skip_parentheses(s, i + 1, s.tokens.size())}))) return true;
+  }
+  return std::ranges::any_of(table.indexes, [](const Index& index) { return index.has_expressions() && calls_hash(index.sql); });
+}
+
+bool opens_level_7(const OpenMigration& open) {
+  const auto secures = [](const Trigger& trigger) { return SecurityNote::of(trigger).has_value(); };
+  return std::ranges::any_of(open.next.tables, stores_hash) || std::ranges::any_of(open.next.triggers, secures);
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  if (has_security_notes(schema) || any(stores_hash) || std::ranges::any_of(schema.open, opens_level_7)) return {7, "0.2.0"};
   const bool opens_tokens = std::ranges::any_of(
       schema.open, [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, has_tokens); });
   if (opens_tokens || any(has_tokens)) return {6, "0.2.0"};

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "codec/decimal_order.hpp"
+#include "sql/row/hashes.hpp"
 #include "sql/row/regexp.hpp"
 #include "sql/tsearch/functions.hpp"
 
@@ -126,6 +127,7 @@ void add_functions(sqlite3* db) {
   add("regexpi", 2, &fold, regexp);
   add("unistr", 1, nullptr, unistr);
   tsearch::add_functions(db);
+  add_hashes(db);
   add("set_new", 2, nullptr, [](sqlite3_context*, int, sqlite3_value**) {});  // write/new_values.hpp
   // As if it told something new each time: SQLite calls others before it knows whether they are wanted.
   sqlite3_create_function_v2(

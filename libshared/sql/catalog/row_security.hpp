@@ -1,0 +1,44 @@
+// Row-level security as the schema stores it: in triggers that never fire, and whose bodies hold texts. So only the owner of a table can
+// change it, and it is renamed, rebuilt, dumped and dropped with the table.
+//
+//   CREATE TRIGGER "row security on note" AFTER UPDATE OF row_security_note ON note BEGIN SELECT 'enabled'; END
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sql {
+
+struct SecurityNote {
+  enum class Kind : uint8_t { enabled, forced, policy };
+  Kind kind = Kind::enabled;
+  std::vector<std::string> texts = {};  // of a policy
+  std::string trigger = {};             // the name of the trigger that stores it
+  uint64_t id = 0;                      // and its id
+
+  /// nullopt: it is an ordinary trigger.
+  static std::optional<SecurityNote> of(const Trigger& trigger);
+  /// CREATE TRIGGER, with a name that is free in `schema`.
+  std::string create_text(const Schema& schema, std::string_view table) const;
+};
+
+/// In order of creation.
+std::vector<SecurityNote> security_notes(const Schema& schema, std::string_view table, SecurityNote::Kind kind);
+/// Whether any table has one.
+bool has_security_notes(const Schema& schema);
+
+struct RowSecurity {
+  bool enabled = false;
+  bool forced = false;
+
+  static RowSecurity of(const Schema& schema, std::string_view table);
+  /// Whether policies decide which rows a role gets that is no superuser.
+  bool applies(bool is_owner) const { return enabled && (forced || !is_owner); }
+};
+
+}  // namespace ddb::sql
