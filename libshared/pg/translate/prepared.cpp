@@ -182,6 +182,10 @@ SqlResult<std::shared_ptr<Statement>> Statement::make(std::string_view text, con
   return std::shared_ptr<Statement>{new Statement{std::string{text}, *std::move(translation), *std::move(command)}};
 }
 
+std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command command) {
+  return std::shared_ptr<Statement>{new Statement{std::string{text}, Translation::none(text), std::move(command)}};
+}
+
 std::shared_ptr<Statement> Statement::of_sql(std::string_view sql) {
   return std::shared_ptr<Statement>{new Statement{std::string{sql}, Translation::none(sql), SqlCommand{}}};
 }

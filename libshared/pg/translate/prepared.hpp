@@ -22,6 +22,8 @@ struct Statement {
                                                     const std::optional<std::vector<std::string>>& path);
   /// Of a text that has been translated.
   static std::shared_ptr<Statement> of_sql(std::string_view sql);
+  /// Of a text that needs no translation.
+  static std::shared_ptr<Statement> of_command(std::string_view text, Command command);
   Statement(const Statement&) = delete;
   Statement& operator=(const Statement&) = delete;
 

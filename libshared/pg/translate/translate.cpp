@@ -132,7 +132,7 @@ size_t Translator::qualifier(size_t i) {
   if (named(i, "pg_temp")) return replace(i, i + 1, "temp"), 2;
   if (!named(i, "information_schema")) return 0;
   const std::string name = sql::to_lower(sql::unquote(at(i + 2)));
-  const bool table = !symbol(i + 3, ".");  // else it names the table of a column, which then has this alias
+  const bool table = !symbol(i + 3, ".") && !symbol(i + 3, "(");  // else a function, or the table of a column, which then has this alias
   const bool alias = table && begins_source(i) && alias_of(i + 2) == i + 2;
   replace(i, i + 3, (table ? sql::quote_name("information_schema." + name) : name) + (alias ? " AS " + name : ""));
   return 3;
