@@ -39,6 +39,13 @@ CREATE TABLE shop.sale (id serial PRIMARY KEY, item bigint REFERENCES item (id),
 CREATE VIEW shop.sold AS SELECT s.id, i.size FROM shop.sale s JOIN item i ON i.id = s.item;
 INSERT INTO shop.sale (item) VALUES (2);
 REFRESH MATERIALIZED VIEW all_kinds;
+CREATE TABLE visit (year int, id serial, size int CHECK (size > 0), PRIMARY KEY (year, id)) PARTITION BY RANGE (year);
+CREATE TABLE old_visit PARTITION OF visit FOR VALUES FROM (MINVALUE) TO (2024);
+CREATE TABLE visit_rest PARTITION OF visit DEFAULT;
+CREATE UNIQUE INDEX old_size ON old_visit (size);
+INSERT INTO visit (year, size) VALUES (2023, 1), (2024, 1);
+ALTER TABLE visit ENABLE ROW LEVEL SECURITY;
+CREATE POLICY recent ON visit FOR SELECT USING (year > 2020);
 EOF
 
 test_expect_success 'a cluster, and tables of all sorts' '
@@ -73,6 +80,23 @@ test_expect_success 'also by parts: the schema, the rows as INSERTs, one table, 
 	pg_dump --schema-only >schema.sql && ! grep "^COPY" schema.sql && pg_dump --data-only --inserts --table=kind >kind.sql && grep "INSERT INTO public.kind" kind.sql &&
 	pg_dump --format=custom --file=all.dump && sql --command="CREATE DATABASE third" && pg_restore --dbname=third all.dump &&
 	test "$(sql --dbname=third -At --command="SELECT count(*) FROM item JOIN kind ON kind.id = kind")" = 2
+'
+
+# Runs $2 while a transaction that has run $1 is still open.
+beside() {
+	rm -f begun &&
+	{ sql --command=BEGIN --command="$1" --command='\! touch begun' --command='SELECT pg_sleep(1)' --command=COMMIT & } &&
+	test_within 30 test -e begun && sql --command="$2" && wait $!
+}
+
+test_expect_success 'rows of open transactions follow a partition that is detached, attached or dropped' '
+	sql --command="DROP TABLE visit_rest" &&
+	beside "INSERT INTO visit (year, size) VALUES (2022, 2)" "ALTER TABLE visit DETACH PARTITION old_visit" &&
+	test "$(sql -At --command="SELECT count(*), (SELECT count(*) FROM visit) FROM old_visit")" = "2|0" &&
+	beside "INSERT INTO old_visit (year, size) VALUES (2021, 3)" "ALTER TABLE visit ATTACH PARTITION old_visit FOR VALUES FROM (0) TO (2024)" &&
+	test "$(sql -At --command="SELECT count(*) FROM visit")" = 3 &&
+	beside "INSERT INTO visit (year, size) VALUES (2020, 4)" "DROP TABLE old_visit" &&
+	test "$(sql -At --command="SELECT count(*) FROM visit")" = 0
 '
 
 test_expect_success 'the cluster ends' 'kill "$pg_pid" && wait "$pg_pid"; cluster_down'

@@ -6,6 +6,12 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/violation.hpp"
+#include "pg/define/definition.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/define/plain_table.hpp"
+#include "pg/define/source.hpp"
+#include "pg/parse/tree.hpp"
 #include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/namespaces.hpp"
@@ -98,9 +104,14 @@ std::shared_ptr<const sql::Schema> Backend::with_temporaries() {
 }
 
 std::shared_ptr<const sql::Schema> Backend::joined(std::shared_ptr<const sql::Schema> all) {
-  if (temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
+  if (searched_ != all) {
+    searched_ = all;
+    partitioned_ = has_partitioned_tables(*all);
+  }
+  if (!partitioned_ && temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
   if (with_ && without_ == all) return with_;
   sql::Schema with = *all;
+  if (partitioned_) add_partition_tables(with);
   uint64_t id = UINT64_MAX;  // of no table that is stored
   for (sql::Table one : temporaries_) {
     if (one.id > 0) continue;
@@ -131,15 +142,32 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
     if (auto known = session_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
   if (nests_too_deeply(text)) return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
   const auto schema = with_temporaries();
+  if (partitioned_)
+    if (auto whole = reads_all_partitions(text, *schema, search_path(*schema)); !whole) return std::unexpected(whole.error());
+  const sql::Token first = sql::Lexer{text}.next();
+  const auto is_verb = [&](std::string_view word) { return sql::equal_nocase(text.substr(first.offset, first.size), word); };
+  if (is_verb("CREATE") || is_verb("ALTER") || is_verb("DROP")) return make_definition(std::string{text}, *schema);
+  return Statement::make(text, *schema, settings_.zone(), search_path(*schema));
+}
+
+/// What PostgreSQL's grammar refuses may be SQLite's.
+SqlResult<std::shared_ptr<Statement>> Backend::make_definition(std::string text, const sql::Schema& schema) {
+  if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
+  const auto path = search_path(schema);
+  if (const auto tree = Tree::of(text)) {
+    const DefinitionSource source{text, schema, path};
+    auto read = read_definition(tree->root(), source);
+    if (!read) return std::unexpected(read.error());
+    if (*read) return Statement::of_command(text, DefineCommand{std::make_shared<const Definition>(**std::move(read))});
+    auto plain = plain_table(tree->root(), source);
+    if (!plain) return std::unexpected(plain.error());
+    text = *std::move(plain);
+  }
   const auto is_domain = [](const auto& entry) { return entry.second.sql.contains("domain_definition"); };
-  const size_t verb = text.find_first_not_of(" \t\r\n");
-  const bool defines = verb != text.npos && (sql::equal_nocase(text.substr(verb, 6), "CREATE") || sql::equal_nocase(text.substr(verb, 5), "ALTER"));
-  const bool creates = defines && (sql::to_lower(text).contains("like") || std::ranges::any_of(schema->views, is_domain));
-  auto whole = creates ? written_out(text, *schema) : SqlResult<std::string>{};
+  const bool abridged = sql::to_lower(text).contains("like") || std::ranges::any_of(schema.views, is_domain);
+  const auto whole = abridged ? written_out(text, schema) : text;
   if (!whole) return std::unexpected(whole.error());
-  if (!creates && defines) *whole = text;
-  if (defines) *whole = with_present(*whole, surroundings_.unix_microseconds());
-  return Statement::make(defines ? std::string_view{*whole} : text, *schema, settings_.zone(), search_path(*schema));
+  return Statement::make(with_present(*whole, surroundings_.unix_microseconds()), schema, settings_.zone(), path);
 }
 
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.

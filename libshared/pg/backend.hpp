@@ -22,6 +22,7 @@
 
 #include "gateway/all_gateways.hpp"
 #include "gateway/log_ins.hpp"
+#include "pg/affected_rows.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/catalog/settings.hpp"
 #include "pg/copy.hpp"
@@ -111,6 +112,7 @@ class Backend {
   struct Query;    // the rest of a Query message
   struct CopyIn;   // a COPY FROM STDIN under way
   class BlockRun;  // of DO
+  class Definer;   // of definitions that take several statements
   using Tag = SqlResult<std::string>;  // of CommandComplete
 
   // Messages (backend.cpp).
@@ -164,7 +166,7 @@ class Backend {
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
   Tag run_block(const Block& block, bool alone);  // backend_block.cpp
   /// In a transaction: again after a conflict, if that is all there is in it, and none of `rows` has gone to the client.
-  Tag in_transaction(bool alone, const std::function<Tag()>& run, const Rows* rows = nullptr);
+  Tag in_transaction(bool alone, const std::function<Tag()>& run, const sql::RowSink* rows = nullptr);
   /// A statement once the functions that it calls have run: their results are parameters behind its own (backend_call.cpp).
   struct Called {
     std::shared_ptr<Statement> statement;
@@ -190,9 +192,13 @@ class Backend {
   SqlResult<std::vector<codec::Value>> numbered(const sql::Table& table, std::vector<codec::Value> row);
   SqlResult<std::optional<std::vector<codec::Value>>> fire(const Firing& firing);
   SqlResult<void> describe_calls(Statement& statement, const CallsCommand& command);
-  Tag run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
+  /// One that is SQL, with its locks, its changing parts of WITH, and its triggers.
+  Tag perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
+  /// Whether the client has been sent some of them.
+  static bool has_sent(const sql::RowSink& rows);
+  Tag run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   /// One whose rows are locked before it reads them (backend_locking.cpp).
-  Tag run_minding_locks(const Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
+  Tag run_minding_locks(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   SqlResult<std::string> choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters);
   void follow_savepoint(const Statement& statement);
   Tag lock_tables(const LockCommand& command, bool alone);
@@ -219,10 +225,11 @@ class Backend {
   Tag scroll(const FetchCommand& command, Portal& portal);
   /// That the next statement will see: with what its transaction has defined, and for the client's migration.
   std::shared_ptr<const sql::Schema> schema();
-  /// With the session's temporary tables, whose columns have types, too.
+  /// With the session's temporary tables, whose columns have types, too, and with partitions as tables.
   std::shared_ptr<const sql::Schema> with_temporaries();
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);  // with those that are known
   SqlResult<std::shared_ptr<Statement>> make_statement(std::string_view text);
+  SqlResult<std::shared_ptr<Statement>> make_definition(std::string text, const sql::Schema& schema);
   std::shared_ptr<Statement> shared_statement(std::string_view text, std::vector<sql::Parameter>& values);
   std::shared_ptr<Statement> make_shared_statement(const LiftedStatement& one);
   SqlResult<std::string> written_out(std::string_view text, const sql::Schema& schema) const;
@@ -237,6 +244,11 @@ class Backend {
   sql::SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                                    sql::RowSink& rows);
   SqlResult<void> describe_statement(Statement& statement);
+
+  // Changes that are checked as in PostgreSQL (backend_change.cpp).
+  SqlResult<std::optional<std::string>> with_checks(const std::string& sql);
+  SqlResult<sql::StatementResult> execute_change(const std::string& sql, std::span<const sql::Parameter> parameters, sql::RowSink& rows);
+  SqlResult<sql::Session::Description> describe_sql(const std::string& sql);
 
   // Definitions (backend_define.cpp).
   SqlResult<void> run_together(const std::vector<std::string>& statements, bool alone);
@@ -358,6 +370,7 @@ class Backend {
   std::unique_ptr<sql::Session> scout_;
   std::optional<TableFunctions> scout_functions_;
   Firings firings_;                          // triggers that wait for their statement's end
+  AffectedRows affected_;
   bool fires_ = false;                       // the schema has such
   std::vector<sql::View> temporary_routines_;     // CREATE FUNCTION pg_temp.f
   std::vector<sql::View> routines_at_begin_;      // what a rollback returns to
@@ -366,6 +379,13 @@ class Backend {
   std::set<std::string> channels_;           // that the client listens to
   std::vector<Notification> notifications_;  // of the transaction
   Bytes heard_;                              // messages that wait for its end
+  /// A partition that the transaction has dropped or detached.
+  struct RemovedPartition {
+    std::string parent;
+    std::string condition;
+    std::string table;  // that it has become; empty: none
+  };
+  std::vector<RemovedPartition> removed_partitions_;
   std::vector<std::string> at_commit_;       // statements, for temporary tables
   std::shared_ptr<const sql::Schema> known_views_;  // whose functions are there
   bool materialized_ = false;                       // some of them are queries of materialized ones
@@ -378,6 +398,8 @@ class Backend {
   bool temporaries_sure_ = true;                    // none of them has gone since
   std::shared_ptr<const sql::Schema> without_;      // temporaries
   std::shared_ptr<const sql::Schema> with_;         // the same with them
+  std::shared_ptr<const sql::Schema> searched_;     // for partitioned tables
+  bool partitioned_ = false;                        // it has some
   int64_t connected_at_ = 0;  // microseconds since 1970
   std::set<std::string> asked_;  // settings that the client began with, in lower case
   int64_t statement_at_ = 0;

@@ -29,6 +29,7 @@ SqlResult<Flow> done(const SqlResult<void>& result, Flow then) {
 
 SqlResult<Backend::BlockRun::Flow> Backend::BlockRun::run(const Block& block) {
   const size_t outer = variables_.size();
+  if (block.conflicts != Block::Conflicts::error) conflicts_ = block.conflicts;
   for (const Block::Variable& variable : block.variables) {
     const std::string type = declared(variable.type);
     if (const sql::Table* const table = backend_.with_temporaries()->find_table(sql::unquote(type)); table != nullptr) {
@@ -274,6 +275,23 @@ SqlResult<void> Backend::BlockRun::raise(const BlockStep& step) {
   return {};
 }
 
+/// The variable that a trigger's RETURN comes to, as in coalesce(NEW, OLD); empty: NULL. Rows are evaluated as their names.
+SqlResult<std::string> Backend::BlockRun::chosen_row(const std::string& expression) {
+  if (std::string name = sql::to_lower(sql::unquote(expression)); find(name) != nullptr) return name;
+  const auto named = [&](const std::string& name, const std::string& field, size_t) -> std::optional<std::string> {
+    const Variable* const row = field.empty() ? find(name) : nullptr;
+    if (row == nullptr || !row->type.empty()) return std::nullopt;
+    const bool missing = std::ranges::all_of(row->fields, [](const codec::Value& value) { return value.index() == 0; });
+    return missing ? "NULL" : sql::quote_text(name);
+  };
+  const auto value = value_of(with_variables(expression, named), "text");
+  if (!value) return std::unexpected(value.error());
+  const auto* const name = std::get_if<std::string>(&*value);
+  if (name != nullptr && find(*name) == nullptr)
+    return refuse("0A000", "a trigger that returns anything but a row variable or NULL is not supported");
+  return name == nullptr ? std::string{} : *name;
+}
+
 /// What RETURN, or RETURN NEXT, says: a row, if it names one, or a value of the function's type.
 SqlResult<void> Backend::BlockRun::give(const std::string& expression) {
   const auto add = [&](std::vector<std::string> names, std::vector<std::string> types, std::vector<codec::Value> values) {
@@ -287,8 +305,11 @@ SqlResult<void> Backend::BlockRun::give(const std::string& expression) {
     take_columns(row);
     return add(std::move(row.columns), std::move(row.types), std::move(row.rows.front()));
   }
-  if (const Variable* const row = find(sql::to_lower(sql::unquote(expression))); row != nullptr && row->type.empty())
+  const auto chosen = routine_->returns == "trigger" ? chosen_row(expression) : sql::to_lower(sql::unquote(expression));
+  if (!chosen) return std::unexpected(chosen.error());
+  if (const Variable* const row = find(*chosen); row != nullptr && row->type.empty())
     return add(row->names, row->types, row->fields);
+  if (chosen->empty()) return add({routine_->name}, {""}, {codec::Value{}});
   const std::string& type = routine_->returns;
   const bool typed = !type.empty() && type != "record" && type != "void" && type != "trigger" &&
                      backend_.with_temporaries()->find_table(type) == nullptr;
@@ -359,7 +380,7 @@ Backend::Tag Backend::run_block(const Block& block, bool alone) {
   });
 }
 
-Backend::Tag Backend::in_transaction(bool alone, const std::function<Tag()>& run, const Rows* rows) {
+Backend::Tag Backend::in_transaction(bool alone, const std::function<Tag()>& run, const sql::RowSink* rows) {
   const bool own = alone && !block_ && !implicit_;
   const size_t said = out_.size();
   for (int attempt = 1;; ++attempt) {
@@ -369,7 +390,7 @@ Backend::Tag Backend::in_transaction(bool alone, const std::function<Tag()>& run
     const auto ended = tag && own ? end_implicit() : SqlResult<void>{};
     if (tag && ended) return tag;
     const SqlError error = tag ? ended.error() : tag.error();
-    const bool told = rows != nullptr && rows->sent() > 0;
+    const bool told = rows != nullptr && has_sent(*rows);
     if (!own || error.sqlstate != "40001" || attempt == attempts_max || told) return std::unexpected(error);
     failed();
     out_.resize(std::min(said, out_.size()));  // its notices come again
@@ -378,6 +399,7 @@ Backend::Tag Backend::in_transaction(bool alone, const std::function<Tag()>& run
 
 /// The last statement's rows are what it returns.
 SqlResult<void> Backend::BlockRun::run_statements(std::string_view body) {
+  conflicts_ = Block::Conflicts::use_column;
   const std::vector<std::string_view> parts = split(body);
   for (size_t i = 0; i < parts.size(); ++i) {
     const bool last = i + 1 == parts.size() && routine_->returns != "void";

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "pg/block_run.hpp"
+#include "pg/translate/column_names.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/types.hpp"
 
@@ -83,11 +85,16 @@ std::string Backend::BlockRun::declared(const std::string& type) const {
   return column == nullptr ? type : words_of(declared_type(declaration_of(*table, *column)), *schema);
 }
 
+/// Without its schema.
+bool Backend::BlockRun::is_routine_name(std::string_view name) const {
+  return routine_ != nullptr && sql::same_name(name, routine_->name.substr(routine_->name.find('.') + 1));
+}
+
 /// A variable as the statement has it: a parameter of its type. nullopt: it is none.
 std::optional<std::string> Backend::BlockRun::written(const std::string& name, const std::string& field,
                                                       std::vector<sql::Parameter>& parameters) {
   const Variable* const variable = find(name);
-  const bool qualified = variable == nullptr && routine_ != nullptr && !field.empty() && sql::same_name(name, routine_->name);
+  const bool qualified = variable == nullptr && !field.empty() && is_routine_name(name);
   if (qualified) return find(field) == nullptr ? std::nullopt : written(field, {}, parameters);
   const auto put = [&](const codec::Value& value, const std::string& type) {
     parameters.push_back({.name = {}, .value = value});
@@ -96,6 +103,10 @@ std::optional<std::string> Backend::BlockRun::written(const std::string& name, c
   if (variable == nullptr) return std::nullopt;
   if (!variable->type.empty() && field == "{}") return std::nullopt;
   if (!variable->type.empty()) return field.empty() ? std::optional{put(variable->value, variable->type)} : std::nullopt;
+  if (field == "?" || field == "!") {
+    const auto fits = [&](const codec::Value& value) { return (value.index() == 0) == (field == "?"); };
+    return put(int64_t{std::ranges::all_of(variable->fields, fits) && (field == "?" || !variable->fields.empty())}, "boolean");
+  }
   const bool all = field.empty() || field == "*" || field == "{}";
   std::string list;
   for (size_t i = 0; i < variable->names.size(); ++i) {
@@ -108,6 +119,29 @@ std::optional<std::string> Backend::BlockRun::written(const std::string& name, c
   return field.empty() ? "(" + list + ")" : list;
 }
 
+/// 42702: a name is both a variable and a column.
+SqlResult<std::string> Backend::BlockRun::with_parameters(const std::string& text, std::vector<sql::Parameter>& parameters) {
+  std::optional<std::map<size_t, ColumnUse>> columns;  // found when the first variable is
+  std::string ambiguous;
+  const auto is_column = [&](const std::string& name, size_t offset) {
+    if (!columns) {
+      const auto schema = backend_.with_temporaries();
+      columns = column_names(text, *schema, backend_.search_path(*schema).value_or(std::vector<std::string>{}));
+    }
+    const auto found = columns->find(offset);
+    if (found == columns->end()) return false;
+    if (found->second == ColumnUse::input && conflicts_ == Block::Conflicts::error) ambiguous = name;
+    return found->second == ColumnUse::output || conflicts_ != Block::Conflicts::use_variable;
+  };
+  std::string out = with_variables(text, [&](const std::string& name, const std::string& field, size_t offset) {
+    return field.empty() && find(name) != nullptr && is_column(name, offset) ? std::nullopt : written(name, field, parameters);
+  });
+  if (ambiguous.empty()) return out;
+  auto error = refuse("42702", "column reference \"" + ambiguous + "\" is ambiguous");
+  error.error().error.detail = "It could refer to either a PL/pgSQL variable or a table column.";
+  return error;
+}
+
 SqlResult<Backend::BlockRun::Bound> Backend::BlockRun::bind(std::string_view text, const std::vector<codec::Value>* given) {
   Bound out;
   std::string said{text};
@@ -116,8 +150,9 @@ SqlResult<Backend::BlockRun::Bound> Backend::BlockRun::bind(std::string_view tex
        at = sql::to_lower(said).find("tg_argv[", at + 1))
     said.insert(at + 8, "1 + ");  // it counts from 0
   if (given == nullptr) {
-    said = with_variables(
-        said, [&](const std::string& name, const std::string& field) { return written(name, field, out.parameters); });
+    auto numbered = with_parameters(said, out.parameters);
+    if (!numbered) return std::unexpected(numbered.error());
+    said = *std::move(numbered);
   } else {
     for (const codec::Value& value : *given) out.parameters.push_back({.name = {}, .value = value});
   }
@@ -141,7 +176,7 @@ SqlResult<RoutineRows> Backend::BlockRun::rows_of(std::string_view text, const s
   }
   if (!bound->statement->is_sql()) return refuse("42601", "this returns no rows: " + std::string{text});
   ReturnedRows sink;
-  auto tag = backend_.run_sql(*bound->statement, bound->parameters, sink, false);
+  auto tag = backend_.perform_sql(*bound->statement, bound->parameters, sink, false);
   if (!tag) return tag.error().position.reset(), std::unexpected(tag.error());
   changes_ = changes_of(*tag);
   RoutineRows out{std::move(sink.kept.columns), {}, std::move(sink.kept.rows)};
@@ -200,8 +235,7 @@ SqlResult<std::vector<codec::Value>> Backend::BlockRun::values_of(const std::vec
 SqlResult<void> Backend::BlockRun::assign(const std::string& name, codec::Value value, bool cast) {
   const size_t dot = name.find('.');
   Variable* variable = find(name.substr(0, dot));
-  const bool qualified =
-      variable == nullptr && dot != name.npos && routine_ != nullptr && sql::same_name(name.substr(0, dot), routine_->name);
+  const bool qualified = variable == nullptr && dot != name.npos && is_routine_name(name.substr(0, dot));
   if (qualified) return assign(name.substr(dot + 1), std::move(value), cast);
   if (variable == nullptr) return refuse("42601", "\"" + name + "\" is not a known variable");
   if (dot != name.npos) {

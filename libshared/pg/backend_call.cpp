@@ -85,16 +85,18 @@ SqlResult<std::string> without_calls(std::string_view text, const std::vector<Ro
 std::string record_of(const std::vector<codec::Value>& values) { return record_text(texts_of(values)); }
 
 SqlResult<RoutineRows> Backend::call_routine(const Routine& routine, std::vector<codec::Value> arguments) {
+  if (routine.strict && std::ranges::any_of(arguments, [](const codec::Value& value) { return value.index() == 0; }))
+    return RoutineRows{.columns = {}, .types = {}, .rows = std::vector<std::vector<codec::Value>>(routine.rows ? 0 : 1)};
   BlockRun run{*this, &routine};
   const auto schema = with_temporaries();
-  for (const Routine::Column& column : routine.columns) {
+  for (const Routine::Column& column : routine.language == "sql" ? std::vector<Routine::Column>{} : routine.columns) {
     const sql::Table* const row = schema->find_table(sql::unquote(column.type));
     if (row == nullptr) run.define({sql::to_lower(column.name), column.type, {}}, {});
     else run.define_row(sql::to_lower(column.name), *row, {});
   }
   for (size_t i = 0; i < routine.arguments.size(); ++i) {
     const Routine::Column& argument = routine.arguments[i];
-    if (!argument.name.empty()) run.define({sql::to_lower(argument.name), argument.type, {}}, arguments[i]);
+    if (!argument.name.empty() && !routine.numbered) run.define({sql::to_lower(argument.name), argument.type, {}}, arguments[i]);
     run.define({"$" + std::to_string(i + 1), argument.type, {}}, arguments[i]);
   }
   return run_routine(run, routine);

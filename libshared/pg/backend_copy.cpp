@@ -156,9 +156,11 @@ SqlResult<void> Backend::insert_copied() {
   if (auto minded = relieves() ? mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   const Firings::Pass pass{firings_, copy.triggers};
-  auto inserted = session_->execute(insert_text(copy.command.table, copy.columns, copy.waiting), copy.values, none);
+  auto inserted = execute_change(insert_text(copy.command.table, copy.columns, copy.waiting), copy.values, none);
   if (!inserted) {
     inserted.error().position.reset();
+    changed_ = copy.command.table;
+    if (!environment_.raised.empty()) inserted.error().sqlstate = std::exchange(environment_.raised, {});
     return std::unexpected(inserted.error());
   }
   if (firings_.any()) {

@@ -3,6 +3,8 @@
 
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/session_defaults.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/definer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -152,7 +154,8 @@ Backend::Tag Backend::drop_schemas(const SchemaCommand& command, bool alone) {
     }
     DropCommand views{.kind = "VIEW", .names = {}}, tables{.kind = "TABLE", .names = {}, .cascades = true};
     for (const auto& [id, view] : schema->views)
-      if (namespace_of(view).empty() && place_of(*schema, view.name).schema == name) views.names.push_back(view.name);
+      if (namespace_of(view).empty() && place_of(*schema, view.name).schema == name)
+        (Partition::of(view) ? tables : views).names.push_back(view.name);
     for (const auto& [id, table] : schema->tables) {
       const auto sequence = sql::Sequence::of(table);
       const bool goes = sequence && sequence->owned && !sql::drawn_from(*schema, table).empty();  // with its table
@@ -169,7 +172,7 @@ Backend::Tag Backend::drop_schemas(const SchemaCommand& command, bool alone) {
       notice(Severity::notice, "00000", fmt::format("drop cascades to {} other objects", others));
     if (name != "public") views.names.push_back(name + ".");
     for (const DropCommand& all : {views, tables}) {
-      if (auto done = all.names.empty() ? Tag{} : drop(all, false); !done) return std::unexpected(done.error());
+      if (auto done = all.names.empty() ? Tag{} : Definer{*this}.drop(all, false); !done) return std::unexpected(done.error());
       dropped = dropped || !all.names.empty();
     }
   }

@@ -6,6 +6,8 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/definer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 
@@ -66,6 +68,8 @@ SqlResult<void> Backend::run_together(const std::vector<std::string>& statements
 }
 
 Backend::Tag Backend::run_script(const ScriptCommand& command, bool alone) {
+  const bool comments = partitioned_ && command.tag == "COMMENT";
+  if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   if (auto done = run_together(command.statements, alone); !done) return std::unexpected(done.error());
   return command.tag;
 }
@@ -290,6 +294,7 @@ SqlResult<void> Backend::lock_for_alter(const AlterCommand& command, bool own) {
 }
 
 Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& command, bool alone) {
+  if (partitioned_ && Partition::find(*schema(), command.table)) return Definer{*this}.alter_partition(command, alone);
   if (command.if_exists && schema()->find_table(command.table) == nullptr) {
     notice(Severity::notice, "00000", "relation \"" + command.table + "\" does not exist, skipping");
     return "ALTER TABLE";
@@ -302,6 +307,7 @@ Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& comm
   if (followed) return "ALTER TABLE";
   const bool own = alone && !block_ && !implicit_;
   if (auto locked = lock_for_alter(command, own); !locked) return std::unexpected(locked.error());
+  if (auto may = Definer{*this}.may_alter(command); !may) return std::unexpected(may.error());
   if (!statement.translation.sequences().empty()) {  // rows that are there draw from them
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto made = define_sequences(statement); !made) return std::unexpected(made.error());
@@ -342,6 +348,11 @@ Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& comm
     }
     if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
       return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
+    const bool sole = own && triggers->empty() && command.actions.size() == 1;
+    const auto keyed = !constraint.empty() && new_name.empty() ? Definer{*this}.drop_numbering_key(sql, command.table, constraint)
+                                                               : Definer{*this}.add_key(sql, sole);
+    if (!keyed) return std::unexpected(keyed.error());
+    if (*keyed) continue;
     std::vector<std::string> statements;
     if (!dropped.empty() && table != nullptr) statements = what_goes_with(*table, dropped);
     if (!makes.empty()) {
@@ -353,8 +364,7 @@ Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& comm
       statements.push_back("DROP INDEX " + sql::quote_name(constraint));
     }
     if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
-    if (auto done = run_together(statements, own && triggers->empty() && command.actions.size() == 1); !done)
-      return std::unexpected(done.error());
+    if (auto done = run_together(statements, sole); !done) return std::unexpected(done.error());
   }
   if (auto given = give_triggers(*triggers); !given) return std::unexpected(given.error());
   if (own) {

@@ -4,6 +4,7 @@
 
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
@@ -173,6 +174,8 @@ SqlResult<bool> Backend::lock_row(const LockingQuery& query, const Bytes& place,
 SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::LockMode mode,
                                             std::vector<sql::Parameter>& parameters) {
   const auto known = with_temporaries();
+  const auto partition = query.table().id < temporary_ids ? Partition::find(*known, query.table().name) : std::nullopt;
+  const sql::Table& stored = partition ? *known->find_table(partition->parent) : query.table();
   const size_t own = parameters.size();
   const size_t size = query.key_size();
   auto candidates = Statement::make(query.candidates(), *known, settings_.zone(), search_path(*known));
@@ -189,7 +192,7 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
   const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
     const auto [wanted, key] = wanted_of(row, size);
     if (found >= wanted) return false;
-    const auto place = place_of(query.table(), key);
+    const auto place = place_of(stored, key);
     if (!place) return std::unexpected(place.error());
     if (!seen.insert(*place).second) return true;
     if (query.waits()) {
@@ -214,7 +217,7 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
 
   // What the transaction itself has changed nobody else can see.
   const bool changed =
-      session_->has_changed(sql::row_prefix(query.table())) ||
+      session_->has_changed(sql::row_prefix(stored)) ||
       std::ranges::any_of(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, query.table().name); });
   auto scout = changed ? SqlResult<sql::Session*>{session_.get()} : open_scout();
   if (!scout) return std::unexpected(scout.error());
@@ -273,11 +276,12 @@ std::string Backend::named_whole(std::string_view statement) {
 /// The rows of a mere FOR UPDATE, if they are not named by their keys, and it can be told which they are. Else all that is looked at is locked.
 std::optional<LockingQuery> Backend::found_first(const std::string& text, const sql::Schema& known) const {
   auto query = LockingQuery::of(text, known, true);
-  return query && *query && !(*query)->by_key() ? *std::move(query) : std::nullopt;
+  return query && *query && !(*query)->by_key() && !Partition::find(known, (*query)->table().name) ? *std::move(query)
+                                                                                                   : std::nullopt;
 }
 
-Backend::Tag Backend::run_minding_locks(const Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows,
-                                        bool alone) {
+Backend::Tag Backend::run_minding_locks(const Statement& statement, std::span<const sql::Parameter> parameters,
+                                        sql::RowSink& rows, bool alone) {
   const bool own = alone && !block_ && !implicit_;
   const auto once = [&]() -> Tag {
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
@@ -306,7 +310,7 @@ Backend::Tag Backend::run_minding_locks(const Statement& statement, std::span<co
     auto tag = once();
     if (tag) return tag;
     tag.error().position.reset();  // the client has not written what it is in
-    if (!own || tag.error().sqlstate != "40001" || rows.sent() > 0 || attempt == lock_attempts_max) return tag;
+    if (!own || tag.error().sqlstate != "40001" || has_sent(rows) || attempt == lock_attempts_max) return tag;
     failed();
   }
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/block_run.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/plpgsql.hpp"
 #include "pg/translate/scan.hpp"
@@ -44,6 +45,31 @@ std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view na
       out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
   }
   return out;
+}
+
+/// In a trigger of SQLite's, the table that a statement changes can have no alias, and is no partition.
+bool fits_trigger(std::string_view create, const sql::Schema& schema) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  for (size_t i = sql::find_word(s, {0, s.tokens.size()}, "BEGIN") + 1; i < s.tokens.size(); ++i) {
+    const bool updates = s.is(i, "UPDATE") && !s.is(i - 1, "DO") && !s.is(i - 1, "FOR"),
+               deletes = s.is(i, "FROM") && s.is(i - 1, "DELETE");
+    if (!updates && !deletes && !s.is(i, "INTO")) continue;
+    const size_t name = s.symbol(i + 2, ".") ? i + 3 : i + 1;
+    const bool alias = updates   ? !s.is(name + 1, "SET")
+                       : deletes ? s.is_name(name + 1) && !s.is(name + 1, "WHERE") && !s.is(name + 1, "USING")
+                                 : s.is(name + 1, "AS");
+    if (alias || Partition::find(schema, s.name(name))) return false;
+  }
+  return true;
+}
+
+/// nullptr: none has its name and the types of its arguments, however these are spelled.
+const sql::View* stored_as(const Routine& routine, const sql::Schema& schema) {
+  for (const auto& [id, view] : schema.views) {
+    const auto other = sql::same_name(view.name.substr(0, view.name.find('(')), routine.name) ? Routine::of(view) : std::nullopt;
+    if (other && other->signature() == routine.signature()) return &view;
+  }
+  return nullptr;
 }
 
 bool gives_rows(std::string_view statement) {
@@ -181,11 +207,12 @@ Backend::Tag Backend::define_routine(const FunctionCommand& command, bool alone)
     if (auto fits = check_result(routine, *with_temporaries()); !fits) return std::unexpected(fits.error());
   if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
   const auto schema = this->schema();
-  const bool exists = schema->find_view(routine.stored_name()) != nullptr;
+  const sql::View* const stored = stored_as(routine, *schema);
+  const bool exists = stored != nullptr;
   if (exists && !command.replaces)
     return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
   std::vector<std::string> statements;
-  if (exists) statements.push_back("DROP VIEW " + sql::quote_name(routine.stored_name()));
+  if (exists) statements.push_back("DROP VIEW " + sql::quote_name(stored->name));
   statements.push_back(routine.create_text());
   for (const TriggerCommand& trigger : exists ? triggers_calling(*schema, routine.name) : std::vector<TriggerCommand>{}) {
     std::ranges::move(drops_of(*schema, trigger.name, trigger.table), std::back_inserter(statements));
@@ -209,7 +236,7 @@ Backend::Tag Backend::define_routine(const DropFunctionCommand& command, bool al
     std::vector<std::string> found;
     for (const auto& [id, view] : schema->views) {
       const auto routine = Routine::of(view);
-      if (routine && sql::same_name(routine->name, name) && (!types || routine->stored_name() == name + "(" + *types + ")"))
+      if (routine && sql::same_name(routine->name, name) && (!types || routine->signature() == *types))
         found.push_back(view.name);
     }
     if (found.size() > 1)
@@ -242,19 +269,26 @@ SqlResult<std::vector<std::string>> Backend::trigger_statements(const TriggerCom
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
   if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  if (table->id < temporary_ids && Partition::find(*schema, command.table))
+    return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
   std::vector<std::string> out;
   for (const std::string& event : command.events) {
     const std::string operation = sql::equal_nocase(event.substr(0, 6), "INSERT")   ? "INSERT"
                                   : sql::equal_nocase(event.substr(0, 6), "UPDATE") ? "UPDATE"
                                                                                     : "DELETE";
     const bool temporary = table->id >= temporary_ids;  // whose triggers are this session's, with its functions
-    auto text = !command.each_row ? SqlResult<std::string>{statement_trigger_text({command, operation, *table})}
-                : temporary || routine.minds_settings() ? refuse("0A000", "")
-                                                        : trigger_text(routine, {command, operation, *table});
-    if (!text && text.error().sqlstate == "0A000") text = fired_trigger_text(routine, {command, operation, *table});
+    const TriggerRun run{command, operation, *table, place_of(*schema, table->name)};
+    const auto qualified = [&](SqlResult<std::string> text) {
+      const auto path = search_path(*schema);
+      auto edits = text && path ? qualified_names(*text, *schema, *path) : std::nullopt;
+      return edits ? edits->apply() : text;
+    };
+    auto text = qualified(!command.each_row                       ? SqlResult<std::string>{statement_trigger_text(run)}
+                          : temporary || routine.minds_settings() ? refuse("0A000", "")
+                                                                  : trigger_text(routine, run));
+    if (text ? !fits_trigger(*text, *schema) : text.error().sqlstate == "0A000")
+      text = qualified(fired_trigger_text(routine, run));
     if (!text) return std::unexpected(text.error());
-    if (const auto path = search_path(*schema))
-      if (auto qualified = qualified_names(*text, *schema, *path)) text = qualified->apply();
     auto translation = Translation::of(*text, schema.get());
     if (!translation) return translation.error().position.reset(), std::unexpected(translation.error());
     if (!translation->quote_as_names()) return refuse("0A000", "a quoted name with both ` and ] in it is not supported");

@@ -53,9 +53,13 @@ SqlResult<void> Backend::open_session() {
     }
     auto added = add_functions(db, &environment_);
     if (added) added = firings_.add_to(db);
+    if (added) added = affected_.add_to(db);
     return added ? add_catalogs(db, &environment_) : added;
   };
-  options.triggers_run = [this](sql::TriggerPass pass) { firings_.begin(pass); };
+  options.triggers_run = [this](sql::TriggerPass pass) {
+    firings_.begin(pass);
+    affected_.begin(pass);
+  };
   auto opened = surroundings_.open_session(std::move(options));
   if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
   session_ = *std::move(opened);

@@ -7,6 +7,7 @@
 #include "base/overloaded.hpp"
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/definer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -34,7 +35,8 @@ bool writes(const Statement& statement) {
     return s.is(what, "INSERT") || s.is(what, "UPDATE") || s.is(what, "DELETE") || s.is(what, "REPLACE");
   }
   return changes_data(statement.kind) || std::holds_alternative<ScriptCommand>(statement.command) || std::holds_alternative<TruncateCommand>(statement.command) ||
-         std::holds_alternative<CreateAsCommand>(statement.command) || std::holds_alternative<TypeCommand>(statement.command) || std::holds_alternative<MaterializedCommand>(statement.command);
+         std::holds_alternative<CreateAsCommand>(statement.command) || std::holds_alternative<TypeCommand>(statement.command) || std::holds_alternative<MaterializedCommand>(statement.command) ||
+         std::holds_alternative<DefineCommand>(statement.command);
 }
 
 bool is_setting(const Command& command) {
@@ -195,6 +197,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
       if (!started) return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = static_cast<Rows&>(*pausing).sent()};
     }
+    if (changes) return execute_change(statement.sql(), parameters, rows);
     return session_->execute(statement.sql(), parameters, explains(statement) ? lines : rows);
   }();
   auto fired = result && firings_.any() ? run_fired(statement, parameters, rows, *result, around) : SqlResult<void>{};
@@ -206,6 +209,9 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   changed_ = sql::parse_statement(statement.sql()).head.dml.table;
   if (error.position) error.position->offset = statement.translation.original_offset(error.position->offset);
   reword(error, late_);
+  if (statement.kind == StatementKind::create && error.error.message.starts_with("no such function: pg_"))
+    return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
+                  "an index can have SQLite's functions, md5(), digest() and sha256() of columns");
   if (!environment_.raised.empty()) error.sqlstate = std::exchange(environment_.raised, {});
   return result;
 }
@@ -230,7 +236,7 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   std::string sql = statement.sql();
   if (const auto changing = ChangingWith::of(sql)) {
     auto rest = changing->rest([&](const std::string& part) -> SqlResult<ChangedRows> {
-      auto described = session_->describe(part);
+      auto described = describe_sql(part);
       if (!described) return std::unexpected(described.error());
       ChangedRows none;
       for (const auto& column : described->columns) none.columns.push_back(column.name);
@@ -239,7 +245,7 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
     if (!rest) return std::unexpected(rest.error());
     sql = *std::move(rest);
   }
-  auto description = session_->describe(sql);
+  auto description = describe_sql(sql);
   if (!description) {
     SqlError& error = description.error();
     if (error.position) error.position->offset = statement.translation.original_offset(error.position->offset);
@@ -247,7 +253,8 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   }
   statement.columns = std::move(description->columns);
   if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
-  statement.parameter_types.resize(description->parameters.size());
+  // Parts of WITH that change rows were left out, with their parameters.
+  statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size() : sql::parameter_names(sql::parse_statement(statement.sql())).size());
   for (const auto& [number, type] : statement.translation.parameter_types()) {
     if (number <= statement.parameter_types.size() && statement.parameter_types[number - 1] == oid::unknown) statement.parameter_types[number - 1] = type;
   }
@@ -279,17 +286,8 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
 Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone) {
   return std::visit(
       Overloaded{
-          [&](const SqlCommand&) {
-            const bool begins = statement.kind == StatementKind::select && !block_ && !implicit_;  // only a transaction waits for locks
-            const bool finds_first = statement.translation.minds_locks() ||
-                                     (statement.translation.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
-            if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
-            const auto changing = ChangingWith::of(statement.sql());
-            const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
-            if (changes && add_functions_for(statement.sql()) && fires_)
-              return in_transaction(alone, [&] { return run_sql(statement, parameters, rows, false); }, &rows);
-            return changing ? run_changing(*changing, parameters, rows, alone) : run_sql(statement, parameters, rows, alone);
-          },
+          [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
+          [&](const DefineCommand& command) { return Definer{*this}.run(*command.definition, alone); },
           [&](const CreateAsCommand& command) { return create_as(command, parameters, alone); },
           [&](const PrepareCommand& command) -> Tag {
             if (statements_.contains(command.name)) return refuse("42P05", "prepared statement \"" + command.name + "\" already exists");
@@ -319,8 +317,8 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
             return command.all ? "DISCARD ALL" : "DISCARD";
           },
           [&](const ScriptCommand& command) { return run_script(command, alone); },
-          [&](const TruncateCommand& command) { return truncate(command, alone); },
-          [&](const DropCommand& command) { return drop(command, alone); },
+          [&](const TruncateCommand& command) { return Definer{*this}.truncate(command, alone); },
+          [&](const DropCommand& command) { return Definer{*this}.drop(command, alone); },
           [&](const SequenceCommand& command) { return define_sequence(command, alone); },
           [&](const RenameIndexCommand& command) { return rename_index(command); },
           [&](const AlterCommand& command) { return alter(statement, command, alone); },
@@ -368,15 +366,29 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
       statement.command);
 }
 
-Backend::Tag Backend::run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, Rows& rows, bool alone) {
+Backend::Tag Backend::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone) {
+  const bool begins = statement.kind == StatementKind::select && !block_ && !implicit_;  // only a transaction waits for locks
+  const bool finds_first = statement.translation.minds_locks() ||
+                           (statement.translation.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
+  if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
+  const auto changing = ChangingWith::of(statement.sql());
+  const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
+  if (changes && add_functions_for(statement.sql()) && fires_)
+    return in_transaction(alone, [&] { return run_sql(statement, parameters, rows, false); }, &rows);
+  return changing ? run_changing(*changing, parameters, rows, alone) : run_sql(statement, parameters, rows, alone);
+}
+
+bool Backend::has_sent(const sql::RowSink& rows) {
+  const auto* const sending = dynamic_cast<const Rows*>(&rows);
+  return sending != nullptr && sending->sent() > 0;
+}
+
+Backend::Tag Backend::run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone) {
   const bool own = alone && !block_ && !implicit_;
   const auto execute = [&](const std::string& sql, sql::RowSink& sink) {
     const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
-    auto done = session_->execute(sql, parameters.first(std::min(taken, parameters.size())), sink);
-    if (done) return done;
-    changed_ = sql::parse_statement(sql).head.dml.table;
-    done.error().position.reset();
-    reword(done.error(), late_);
+    auto done = execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), sink);
+    if (!done) done.error().position.reset();
     return done;
   };
   // The session cannot repeat it with other rows, because the text of its last part depends on the rows of the others.
@@ -397,7 +409,7 @@ Backend::Tag Backend::run_changing(const ChangingWith& with, std::span<const sql
     auto ended = result && own ? end_implicit() : SqlResult<void>{};
     if (result && ended) return tag_of(*result);
     const SqlError& error = result ? ended.error() : result.error();
-    if (!own || error.sqlstate != "40001" || rows.sent() > 0 || attempt == attempts_max) return std::unexpected(error);
+    if (!own || error.sqlstate != "40001" || has_sent(rows) || attempt == attempts_max) return std::unexpected(error);
     failed();
   }
 }
@@ -446,6 +458,10 @@ Backend::Tag Backend::run_sql(const Statement& statement, std::span<const sql::P
   const bool several = alone && !indexes.empty() && !block_ && !implicit_;
   if ((!alone || several) && !savepoints) {
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
+  }
+  if (partitioned_ && statement.kind == StatementKind::create) {
+    const auto indexed = Definer{*this}.index_partition(statement.sql());
+    if (!indexed || *indexed) return indexed ? Tag{"CREATE INDEX"} : std::unexpected(indexed.error());
   }
   if (auto made = define_sequences(statement); !made) return std::unexpected(made.error());
   const bool there = !indexes.empty() && is_there(statement.sql());  // IF NOT EXISTS

@@ -1,5 +1,6 @@
 // Transaction blocks, and the implicit transactions between them (TB1, TB3).
 #include "pg/backend_inside.hpp"
+#include "pg/definer.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -31,6 +32,7 @@ sql::SqlResult<sql::StatementResult> Backend::commit_session() {
   auto committed = session_->execute("COMMIT");
   if (committed)
     for (std::string& warning : committed->warnings) notice(Severity::warning, "01000", std::move(warning));
+  if (committed && !removed_partitions_.empty()) Definer{*this}.remove_late_rows();
   return committed;
 }
 
@@ -55,6 +57,7 @@ void Backend::forget_transaction(bool committed) {
   temporaries_sure_ = temporaries_sure_ && committed;
   (void)locks_.end_transaction();
   at_commit_.clear();
+  removed_partitions_.clear();
   send_notifications(committed);
   settings_.end(committed);
   if (!committed) temporary_routines_ = routines_at_begin_, with_.reset();

@@ -8,6 +8,7 @@
 #include "pg/translate/plpgsql.hpp"
 #include "pg/translate/sequence_command.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -119,14 +120,15 @@ SqlResult<std::optional<std::vector<Value>>> Backend::fire(const Firing& firing)
       return refuse("55000", "trigger " + command->name + " was made when table " + table->name + " had other columns",
                     "make it anew");
   const std::string arguments = array_text({command->arguments.begin(), command->arguments.end()});
+  const Place place = place_of(*schema, table->name);
   BlockRun run{*this, &*routine};
   for (const auto& [name, value] : {std::pair<const char*, std::string>{"tg_op", operation_of(firing.trigger)},
                                     {"tg_name", command->name},
                                     {"tg_when", command->timing},
                                     {"tg_level", firing.each_row ? "ROW" : "STATEMENT"},
-                                    {"tg_table_name", table->name},
-                                    {"tg_relname", table->name},
-                                    {"tg_table_schema", "public"}})
+                                    {"tg_table_name", std::string{place.name}},
+                                    {"tg_relname", std::string{place.name}},
+                                    {"tg_table_schema", std::string{place.schema}}})
     run.define({name, "text", {}}, value);
   run.define({"tg_nargs", "int", {}}, static_cast<int64_t>(command->arguments.size()));
   run.define({"tg_argv", "text[]", {}}, arguments);

@@ -5,6 +5,7 @@
 
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/plain_table.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range_type.hpp"
@@ -30,6 +31,11 @@ bool loses_labels(const Enumeration& type) {
     return !label.empty() && label.find_first_not_of("0123456789+-.eE ") == std::string::npos;
   };
   return sql::to_lower(type.name).contains("int") && std::ranges::any_of(type.labels, number);
+}
+
+bool lists_labels(const sql::Table& table) {
+  return table.sql.contains(label_order_mark) ||
+         std::ranges::any_of(table.indexes, [](const sql::Index& index) { return index.sql.contains(label_order_mark); });
 }
 
 }  // namespace
@@ -89,6 +95,14 @@ Backend::Tag Backend::define_type(const TypeCommand& command, bool alone) {
     const std::string& known = command.kind == Change::rename ? command.labels.front() : command.neighbour;
     auto at = known.empty() ? type->labels.end() : place(known);
     if (!known.empty() && at == type->labels.end()) return refuse("22023", "\"" + known + "\" is not an existing enum label");
+    const bool appends = command.kind == Change::add && (known.empty() || (!command.before && at + 1 == type->labels.end()));
+    for (const auto& [table, column] :
+         appends ? std::vector<std::pair<std::string, std::string>>{} : columns_of_type(*schema, type->type()))
+      if (lists_labels(*schema->find_table(table)))
+        return refuse("0A000",
+                      "this change of type " + type->name + " is not supported: a CHECK or an index of table " + table +
+                          " depends on the order of its labels",
+                      "drop that first, or add the label at the end");
     if (command.kind == Change::rename) *at = made;
     else type->labels.insert(known.empty() || command.before ? at : at + 1, made);
     if (auto done = replace(*type); !done) return std::unexpected(done.error());

@@ -68,6 +68,8 @@ class Backend::BlockRun {
   // Variables and expressions (backend_block_values.cpp).
   Variable* find(std::string_view name);
   std::optional<std::string> written(const std::string& name, const std::string& field, std::vector<sql::Parameter>& parameters);
+  bool is_routine_name(std::string_view name) const;
+  SqlResult<std::string> with_parameters(const std::string& text, std::vector<sql::Parameter>& parameters);
   SqlResult<Bound> bind(std::string_view text, const std::vector<codec::Value>* given = nullptr);
   SqlResult<codec::Value> value_of(std::string_view expression, const std::string& type = {});
   SqlResult<std::string> text_of(std::string_view expression);
@@ -89,6 +91,7 @@ class Backend::BlockRun {
   SqlResult<Flow> each_row(const BlockStep& step);
   SqlResult<Flow> each_element(const BlockStep& step);
   SqlResult<void> raise(const BlockStep& step);
+  SqlResult<std::string> chosen_row(const std::string& expression);
   SqlResult<void> give(const std::string& expression);
   SqlResult<void> diagnose(const BlockStep& step);
   SqlResult<Flow> run_guarded(const Block& block);
@@ -99,6 +102,7 @@ class Backend::BlockRun {
   RoutineRows returned_;
   std::string label_;  // of the loop that EXIT or CONTINUE is about; empty: the innermost
   std::optional<SqlError> caught_;
+  Block::Conflicts conflicts_ = Block::Conflicts::error;
   uint64_t changes_ = 0;
   uint64_t steps_ = 0;
   int guards_ = 0;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/pattern.hpp"
@@ -241,7 +242,8 @@ std::string constraint_text(const IndexView& index) {
 }
 
 bool is_relation(const sql::View& view) {
-  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty();
+  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
+         !Partition::of(view);
 }
 
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid) {

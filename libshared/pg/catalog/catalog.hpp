@@ -77,7 +77,7 @@ std::string generation_text(const sql::Table& table, const sql::Column& column);
 /// What COMMENT ON has said of a column, from 1, or of the table; empty: nothing.
 std::string description(const sql::Table& table, size_t position);
 
-/// Types, schemas and functions are views to SQL alone.
+/// Types, schemas, functions and partitions are views to SQL alone.
 bool is_relation(const sql::View& view);
 /// The last part of "database"."schema"."name", without quotes.
 std::string unqualified(std::string name);
@@ -94,6 +94,7 @@ struct CatalogTable {
 };
 /// By subject, each in a file of its own.
 std::span<const CatalogTable> object_catalogs();
+std::span<const CatalogTable> partition_catalogs();
 std::span<const CatalogTable> type_catalogs();
 std::span<const CatalogTable> system_views();
 std::span<const CatalogTable> role_catalogs();

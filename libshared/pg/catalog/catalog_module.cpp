@@ -6,6 +6,8 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/type/identifier.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -28,8 +30,9 @@ struct KeptRows {
 /// nullptr: it never has a row here.
 const CatalogTable* find_rows(std::string_view name) {
   for (const std::span<const CatalogTable> group :
-       {object_catalogs(), type_catalogs(), order_catalogs(), system_views(), role_catalogs(), statistics_views(), zone_views(),
-        information_objects(), information_constraints(), information_routines(), information_access()}) {
+       {object_catalogs(), partition_catalogs(), type_catalogs(), order_catalogs(), system_views(), role_catalogs(),
+        statistics_views(), zone_views(), information_objects(), information_constraints(), information_routines(),
+        information_access()}) {
     const auto found = std::ranges::find(group, name, &CatalogTable::name);
     if (found != group.end()) return &*found;
   }
@@ -60,13 +63,43 @@ int add(sqlite3* db, Environment* environment, const SystemRelation& relation) {
                                   table != nullptr && !table->changes);
 }
 
+Result<std::shared_ptr<const sql::ListRows>> keyword_rows() {
+  sql::ListRows rows;
+  for (const auto& [word, category, bare] : keywords()) {
+    const char* const kind = category == 'U'   ? "unreserved"
+                             : category == 'C' ? "unreserved (cannot be function or type name)"
+                             : category == 'T' ? "reserved (can be function or type name)"
+                                               : "reserved";
+    rows.push_back({std::string{word}, std::string{category}, int64_t{bare}, std::string{kind},
+                    std::string{bare ? "can be bare label" : "requires AS"}});
+  }
+  return sql::list_of(std::move(rows));
+}
+
+/// Each with the relation that is asked for. A partitioned table or a partition is its own first ancestor.
+Result<std::shared_ptr<const sql::ListRows>> ancestor_rows(const sql::Schema& schema) {
+  sql::ListRows rows;
+  for (const auto& [id, table] : schema.tables) {
+    const auto partition = Partition::find(schema, table.name);
+    const sql::Table* const parent = partition ? schema.find_table(partition->parent) : nullptr;
+    if (partition || PartitionKey::of(table)) rows.push_back({oid_of(id), oid_of(id)});
+    if (parent != nullptr) rows.push_back({oid_of(parent->id), oid_of(id)});
+  }
+  return sql::list_of(std::move(rows));
+}
+
 /// What PostgreSQL has as functions, or not at all: clients learn a type by pg_truths.
-int add_own(sqlite3* db) {
+int add_own(sqlite3* db, Environment* environment) {
   const auto truths = []() -> Result<std::shared_ptr<const sql::ListRows>> {
     return sql::list_of({{codec::Value{int64_t{0}}}, {codec::Value{int64_t{1}}}});
   };
   const auto none = []() -> Result<std::shared_ptr<const sql::ListRows>> { return sql::list_of({}); };
-  const int rc = sql::register_list_table(db, "pg_truths", "truth bool", truths);
+  int rc = sql::register_list_table(db, "pg_truths", "truth bool", truths);
+  if (rc == SQLITE_OK)
+    rc = sql::register_list_table(db, "pg_get_keywords", "word text, catcode text, barelabel bool, catdesc text, baredesc text",
+                                  keyword_rows);
+  const auto ancestors = [environment] { return ancestor_rows(*environment->schema()); };
+  if (rc == SQLITE_OK) rc = sql::register_list_table(db, "pg_partition_ancestors", "relid oid, relation HIDDEN int8", ancestors);
   return rc != SQLITE_OK ? rc
                          : sql::register_list_table(db, "pg_options_to_table",
                                                     "option_name text, option_value text, options HIDDEN text", none);
@@ -76,7 +109,7 @@ int add_own(sqlite3* db) {
 
 Result<void> add_catalogs(sqlite3* db, Environment* environment) {
   if (auto done = add_access_functions(db, environment); !done) return done;
-  int rc = add_own(db);
+  int rc = add_own(db, environment);
   for (const SystemRelation& relation : system_relations())
     if (rc == SQLITE_OK) rc = add(db, environment, relation);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));

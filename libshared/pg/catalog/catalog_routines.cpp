@@ -58,11 +58,17 @@ std::string trigger_action(const sql::Schema& schema, const TriggerCommand& trig
 std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, sqlite3*) {
   std::vector<CatalogRow> out;
   const auto add = [&](int64_t oid, std::string_view name, int64_t space, int64_t language, const Routine& routine) {
-    std::string types, names = "{";
-    for (const Routine::Column& argument : routine.arguments) {
+    std::string types;
+    for (const Routine::Column& argument : routine.arguments)
       types += (types.empty() ? "" : " ") + std::to_string(type_number(argument.type));
-      names += (names.size() > 1 ? "," : "") + (argument.name.empty() ? "\"\"" : argument.name);
+    Array all_types, modes, names;
+    for (const Routine::Column& one : routine.declared) {
+      all_types.emplace_back(std::to_string(type_number(one.type)));
+      modes.emplace_back(routine.modes.substr(modes.size(), 1));
+      names.emplace_back(one.name);
     }
+    const bool only_in = routine.modes.find_first_not_of('i') == std::string::npos;
+    const bool unnamed = std::ranges::all_of(routine.declared, &std::string::empty, &Routine::Column::name);
     out.push_back({number(oid),
                    text(name),
                    number(space),
@@ -75,7 +81,7 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
                    text(routine.procedure ? "p" : "f"),
                    boolean(false),
                    boolean(false),
-                   boolean(false),
+                   boolean(routine.strict),
                    boolean(routine.rows),
                    text("v"),
                    text("u"),
@@ -83,9 +89,9 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
                    number(0),
                    number(type_number(routine.returns)),
                    text(types),
-                   Value{},
-                   Value{},
-                   routine.arguments.empty() || names == "{\"\"" ? Value{} : text(names + "}"),
+                   only_in ? Value{} : text(array_text(all_types)),
+                   only_in ? Value{} : text(array_text(modes)),
+                   unnamed ? Value{} : text(array_text(names)),
                    Value{},
                    Value{},
                    text(routine.body),

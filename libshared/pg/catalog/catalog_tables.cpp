@@ -11,6 +11,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/names.hpp"
@@ -21,6 +22,7 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/types.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
 
@@ -96,6 +98,23 @@ Value sequence_access(const Environment& environment, const Schema& schema, cons
   return table == nullptr ? null() : shown_access(environment, schema, table->id);
 }
 
+/// What a table's row says of partitions and of row-level security.
+void add_partitioning(CatalogRow& row, const Schema& schema, const sql::Table& table) {
+  constexpr size_t relam = 6, relkind = 16, relhassubclass = 21, relrowsecurity = 22, relforcerowsecurity = 23,
+                   relispartition = 26, relpartbound = 32;
+  const auto [enabled, forced] = sql::RowSecurity::of(schema, table.name);
+  row[relrowsecurity] = boolean(enabled);
+  row[relforcerowsecurity] = boolean(forced);
+  if (const auto partition = Partition::find(schema, table.name)) {
+    row[relispartition] = boolean(true);
+    row[relpartbound] = text(partition->words);
+  }
+  if (!PartitionKey::of(table)) return;
+  row[relam] = number(0);
+  row[relkind] = text("p");
+  row[relhassubclass] = boolean(!partitions_of(schema, table.name).empty());
+}
+
 Rows pg_class(const Environment& environment, const Schema& schema, sqlite3*) {
   Rows out;
   const auto constraints = constraints_of(schema);
@@ -113,6 +132,7 @@ Rows pg_class(const Environment& environment, const Schema& schema, sqlite3*) {
     out.push_back(relation(schema, oid_of(id), table.name, table.name, find_query(schema, table.name) == nullptr ? "r" : "m",
                            heap, table.columns.size(), !indexes.empty(), has_keys || !schema.triggers_of(table.name).empty(),
                            checks, owner_oid(schema, id), shown_access(environment, schema, id)));
+    add_partitioning(out.back(), schema, table);
     for (const IndexView& index : indexes)
       out.push_back(relation(schema, index.oid, index.name, table.name, "i", method_named(index.method()), index.columns.size(),
                              false, false));
@@ -315,6 +335,16 @@ std::string number_array(const std::vector<size_t>& numbers) {
   return out + "}";
 }
 
+/// The unique index that a foreign key refers to; zero: none.
+int64_t referenced_index(const ConstraintView& key) {
+  for (const IndexView& index : key.parent == nullptr ? std::vector<IndexView>{} : indexes_of(*key.parent)) {
+    std::vector<size_t> columns;
+    for (size_t i = 0; i < index.keys; ++i) columns.push_back(key.parent->position(index.columns[i].column) + 1);
+    if (index.unique && index.where.empty() && std::ranges::is_permutation(columns, key.parent_columns)) return index.oid;
+  }
+  return 0;
+}
+
 Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
   Rows out;
   for (const ConstraintView& one : constraints_of(schema)) {
@@ -328,7 +358,7 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
                    boolean(true),
                    number(oid_of(one.table->id)),
                    number(0),
-                   number(0),
+                   number(referenced_index(one)),
                    number(0),
                    number(one.parent == nullptr ? 0 : oid_of(one.parent->id)),
                    text(std::string{one.on_update}),

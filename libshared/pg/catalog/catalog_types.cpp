@@ -122,7 +122,8 @@ void add_made_types(const Schema& schema, Rows& out) {
                             .writer = "array_out"}));
   };
   for (const auto& [id, view] : schema.views)
-    if (const auto made = made_type(schema, view.name)) add(id, view.name, made->type);
+    if (const auto made = schema.tables.contains(id) ? std::nullopt : made_type(schema, view.name))
+      add(id, view.name, made->type);
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table)) add(id, table.name, type_of_composite(table.name));
 }

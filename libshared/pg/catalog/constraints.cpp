@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
@@ -90,6 +91,8 @@ std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parenthese
                                                            .columns = columns_in(s, {open, end}, table), .parent_columns = {}});
     }
     for (size_t i = 0; i < own.size(); ++i) own[i].name = named[i].name;
+    for (size_t i = checks; i-- > 0;)
+      if (serves_partitions(s.cut(named[i].text))) own.erase(own.begin() + static_cast<ptrdiff_t>(i));
     if (own.size() > constraints_max) own.resize(constraints_max);
     for (size_t i = 0; i < own.size(); ++i) own[i].oid = constraint_oids + static_cast<int64_t>(id) * constraints_max + static_cast<int64_t>(i);
     std::ranges::move(own, std::back_inserter(out));

@@ -1,5 +1,7 @@
 #include "pg/catalog/information_types.hpp"
 
+#include <utility>
+
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
 
@@ -12,20 +14,6 @@ using namespace catalog;
 constexpr int64_t modifier_header = 4;  // of a modifier
 constexpr int64_t bytes_of_character = 4;
 constexpr int64_t bytes_of_text = 1 << 30;
-
-void describe_text(NamedRows& rows, const DeclaredType& type) {
-  const bool sized = type.modifier > modifier_header && (type.oid == oid::varchar || type.oid == oid::bpchar);
-  const int64_t length = type.modifier - modifier_header;
-  if (sized) rows.set("character_maximum_length", number(length));
-  rows.set("character_octet_length", number(sized ? length * bytes_of_character : bytes_of_text));
-}
-
-void describe_numeric(NamedRows& rows, const DeclaredType& type) {
-  rows.set("numeric_precision_radix", number(10));
-  if (type.modifier <= modifier_header) return;
-  rows.set("numeric_precision", number((type.modifier - modifier_header) >> 16));
-  rows.set("numeric_scale", number((type.modifier - modifier_header) & 0x7ff));
-}
 
 int64_t bits_of(uint32_t type) {
   switch (type) {
@@ -52,18 +40,35 @@ UserType user_type_of(const sql::Schema& schema, uint32_t type) {
   return {std::string{place.schema}, (made->array ? "_" : "") + std::string{place.name}};
 }
 
-void describe_type(NamedRows& rows, const Environment& environment, const sql::Schema& schema, const DeclaredType& type) {
-  rows.set("data_type", text(data_type_of(type.oid)));
-  if (type.oid == oid::text || type.oid == oid::varchar || type.oid == oid::bpchar) describe_text(rows, type);
-  if (type.oid == oid::numeric) describe_numeric(rows, type);
+TypeSizes sizes_of(const DeclaredType& type) {
+  TypeSizes out;
+  const int64_t given = type.modifier - modifier_header;
+  if (type.oid == oid::text || type.oid == oid::varchar || type.oid == oid::bpchar) {
+    if (given > 0 && type.oid != oid::text) out.characters = given;
+    out.octets = out.characters ? given * bytes_of_character : bytes_of_text;
+  }
+  if (type.oid == oid::numeric) out.radix = 10;
+  if (type.oid == oid::numeric && given > 0) out.precision = given >> 16, out.scale = given & 0x7ff;
   if (const int64_t bits = bits_of(type.oid); bits > 0) {
-    rows.set("numeric_precision", number(bits));
-    rows.set("numeric_precision_radix", number(2));
-    if (is_integer(type.oid)) rows.set("numeric_scale", number(0));
+    out.precision = bits;
+    out.radix = 2;
+    if (is_integer(type.oid)) out.scale = 0;
   }
   constexpr int64_t microseconds = 6;  // digits
-  if (is_time(type.oid))
-    rows.set("datetime_precision", number(type.oid == oid::date ? 0 : type.modifier >= 0 ? type.modifier : microseconds));
+  if (is_time(type.oid)) out.second_digits = type.oid == oid::date ? 0 : type.modifier >= 0 ? type.modifier : microseconds;
+  return out;
+}
+
+void describe_type(NamedRows& rows, const Environment& environment, const sql::Schema& schema, const DeclaredType& type) {
+  rows.set("data_type", text(data_type_of(type.oid)));
+  const TypeSizes sizes = sizes_of(type);
+  for (const auto& [column, size] : {std::pair{"character_maximum_length", sizes.characters},
+                                     {"character_octet_length", sizes.octets},
+                                     {"numeric_precision", sizes.precision},
+                                     {"numeric_precision_radix", sizes.radix},
+                                     {"numeric_scale", sizes.scale},
+                                     {"datetime_precision", sizes.second_digits}})
+    if (size) rows.set(column, number(*size));
   if (!type.collation.empty()) {
     rows.set("collation_catalog", text(environment.database));
     rows.set("collation_schema", text("pg_catalog"));

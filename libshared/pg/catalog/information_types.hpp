@@ -1,6 +1,8 @@
 // How information_schema tells a type, which it does in the same words of columns, functions and domains.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "pg/catalog/named_rows.hpp"
@@ -17,6 +19,14 @@ struct UserType {
   std::string name;    // int4, _int4
 };
 UserType user_type_of(const sql::Schema& schema, uint32_t type);
+
+/// Each is absent for a type that has no such size.
+struct TypeSizes {
+  std::optional<int64_t> characters, octets;
+  std::optional<int64_t> precision, radix, scale;
+  std::optional<int64_t> second_digits;
+};
+TypeSizes sizes_of(const DeclaredType& type);
 
 /// Fills data_type, lengths, precisions and udt_ of the last row.
 void describe_type(NamedRows& rows, const Environment& environment, const sql::Schema& schema, const DeclaredType& type);

@@ -90,6 +90,22 @@ Rows counted_database(const Environment& environment, const Schema&, sqlite3*) {
   return out.take();
 }
 
+Rows counted_conflicts(const Environment& environment, const Schema&, sqlite3*) {
+  constexpr std::string_view relation = "pg_stat_database_conflicts";
+  NamedRows out{relation};
+  add_counted(out, relation, {{"datid", number(open_database)}, {"datname", text(environment.database)}});
+  return out.take();
+}
+
+/// One row about a process of PostgreSQL's that ddb does not have. Monitoring needs a time since which it counts.
+template <bool archiver>
+Rows counted_process(const Environment&, const Schema&, sqlite3*) {
+  constexpr std::string_view relation = archiver ? "pg_stat_archiver" : "pg_stat_bgwriter";
+  NamedRows out{relation};
+  add_counted(out, relation, {{"stats_reset", text("1970-01-01 00:00:00+00")}});
+  return out.take();
+}
+
 }  // namespace
 
 std::span<const CatalogTable> statistics_views() {
@@ -107,6 +123,9 @@ std::span<const CatalogTable> statistics_views() {
       CatalogTable{"pg_statio_all_sequences", counted_sequences<Of::all>},
       CatalogTable{"pg_statio_user_sequences", counted_sequences<Of::user>},
       CatalogTable{"pg_stat_database", counted_database, true},
+      CatalogTable{"pg_stat_database_conflicts", counted_conflicts},
+      CatalogTable{"pg_stat_archiver", counted_process<true>},
+      CatalogTable{"pg_stat_bgwriter", counted_process<false>},
   };
   return views;
 }

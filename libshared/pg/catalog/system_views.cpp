@@ -13,6 +13,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/types.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
 
@@ -35,7 +36,7 @@ Rows pg_tables(const Environment& environment, const Schema& schema, sqlite3*) {
     if (sql::Sequence::of(table) || find_query(schema, table.name) != nullptr) continue;
     out.push_back({space(schema, table.name), own_name(schema, table.name), text(owner_of(environment, schema, id)), null(),
                    boolean(!indexes_of(table).empty()), boolean(false), boolean(!schema.triggers_of(table.name).empty()),
-                   boolean(false)});
+                   boolean(sql::RowSecurity::of(schema, table.name).enabled)});
   }
   return out;
 }

@@ -8,6 +8,8 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -77,10 +79,23 @@ std::optional<Violation> unique(std::string_view what, std::string_view hint, co
 }
 
 std::optional<Violation> check(std::string_view what, const sql::Schema& schema, std::string_view changed) {
+  if (what == PartitionKey{}.constraint() || what == PartitionKey{.list = true, .columns = {}}.constraint()) {
+    const auto partition = Partition::find(schema, changed);
+    const sql::Table* const table = schema.find_table(changed);
+    const std::string name{changed},
+        relation = table != nullptr && PartitionKey::of(*table) ? " of relation \"" + name + "\"" : "";
+    return Violation{.message = partition ? "new row for relation \"" + name + "\" violates partition constraint"
+                                          : "no partition" + relation + " found for row",
+                     .detail = {},
+                     .table = name,
+                     .column = {},
+                     .constraint = {}};
+  }
   std::optional<Violation> out;
   for (const ConstraintView& one : constraints_of(schema)) {
     if (!one.is_check()) continue;
-    if (!sql::same_name(one.name, what) && one.text != "CHECK (" + shown_expression(what, *one.table) + ")") continue;
+    if (!sql::same_name(one.name, partition_check_name(what)) && one.text != "CHECK (" + shown_expression(what, *one.table) + ")")
+      continue;
     const bool here = sql::same_name(one.table->name, changed);
     if (out && !here) continue;  // a trigger's table is another
     out = Violation{.message = "new row for relation \"" + one.table->name + "\" violates check constraint \"" + one.name + "\"",

@@ -730,7 +730,6 @@ constexpr std::array functions{
     Function{"pg_get_function_sqlbody", 1, entry<nothing>},
     Function{"pg_get_triggerdef", -1, entry<trigger_definition>},
     Function{"pg_get_ruledef", -1, entry<nothing>},
-    Function{"pg_get_partkeydef", 1, entry<nothing>},
     Function{"pg_partition_ancestors", 1, entry<nothing>},
     Function{"pg_size_pretty", 1, strict<size_words>},
     Function{"pg_notify", 2, entry<notify>},
@@ -763,13 +762,14 @@ constexpr std::array functions{
 }  // namespace
 
 /// Within a statement they make the same of the same text: a constant's is computed once, and not for each row.
-constexpr std::array<std::string_view, 28> casts{"pg_without_zone", "pg_bool",      "pg_bytea",       "pg_uuid",     "pg_inet",         "pg_cidr",     "pg_macaddr",  "pg_date",
+constexpr std::array<std::string_view, 34> casts{"pg_without_zone", "pg_bool",      "pg_bytea",       "pg_uuid",     "pg_inet",         "pg_cidr",     "pg_macaddr",  "pg_date",
                                                  "pg_time",      "pg_timetz",      "pg_timestamp", "pg_timestamptz", "pg_interval", "pg_regclass", "pg_regnamespace",
                                                  "pg_regtype",   "pg_relation",    "pg_vector",   "pg_type_words",   "to_regclass", "pg_numeric",  "format_type",
-                                                 "get_current_ts_config", "to_tsvector", "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery"};
+                                                 "get_current_ts_config", "to_tsvector", "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery",
+                                                 "md5", "sha224", "sha256", "sha384", "sha512", "digest"};
 
 Result<void> add_functions(sqlite3* db, Environment* environment) {
-  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
+  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
     for (const auto& [name, arguments, function] : group) {
       const int steady = std::ranges::count(casts, std::string_view{name}) > 0 ? SQLITE_DETERMINISTIC : 0;
       const int rc = sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8 | steady, environment, function, nullptr, nullptr, nullptr);

@@ -431,8 +431,19 @@ std::string_view state_of(std::string_view condition) {
 }
 
 SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
+  constexpr std::string_view option = "#variable_conflict";
+  const size_t first = sql::Lexer{body}.next().offset;
+  std::string said = "error";
+  if (sql::equal_nocase(body.substr(first, option.size()), option)) {
+    const sql::Token word = sql::Lexer{body, first + option.size()}.next();
+    said = sql::to_lower(body.substr(word.offset, word.size));
+    body.remove_prefix(word.end());
+  }
   auto block = Reader{body}.read();
   if (!block) return std::unexpected(block.error());
+  if (said == "use_variable") block->conflicts = Block::Conflicts::use_variable;
+  else if (said == "use_column") block->conflicts = Block::Conflicts::use_column;
+  else if (said != "error") return refuse("42601", "syntax error at or near \"" + said + "\"");
   return std::make_shared<const Block>(*std::move(block));
 }
 
@@ -481,7 +492,7 @@ std::string with_variables(std::string_view text, const VariableText& value) {
     if (list)
       while (names_until < last && (names_until < i || at(names_until) != ")")) ++names_until;
     if (tokens[i].form == Form::numbered) {
-      if (const auto said = value(std::string{at(i)}, {})) {
+      if (const auto said = value(std::string{at(i)}, {}, tokens[i].offset)) {
         out.append(text.substr(behind, tokens[i].offset - behind)).append(*said);
         behind = tokens[i].end();
       }
@@ -495,14 +506,24 @@ std::string with_variables(std::string_view text, const VariableText& value) {
     if (sets && at(i + 1) == "=" && (word(i - 1, "SET") || at(i - 1) == ",")) continue;
     // row_to_json(NEW): of an object with what it has
     const bool alone = i > 1 && at(i - 1) == "(" && at(i + 1) == ")" && sql::to_lower(at(i - 2)).contains("json");
-    if (const auto members = alone ? value(sql::to_lower(sql::unquote(at(i))), "{}") : std::nullopt) {
+    if (const auto members = alone ? value(sql::to_lower(sql::unquote(at(i))), "{}", tokens[i].offset) : std::nullopt) {
       out.append(text.substr(behind, tokens[i - 2].offset - behind));
       out.append("(SELECT ").append(at(i - 2)).append("(pg_row) FROM (SELECT ").append(*members).append(") AS pg_row)");
       behind = tokens[i + 1].end();
       continue;
     }
+    const bool negated = word(i + 2, "NOT");
+    const size_t null = i + (negated ? 3 : 2);
+    const bool tested = word(i + 1, "IS") && word(null, "NULL");
+    if (const auto truth =
+            tested ? value(sql::to_lower(sql::unquote(at(i))), negated ? "!" : "?", tokens[i].offset) : std::nullopt) {
+      out.append(text.substr(behind, tokens[i].offset - behind)).append(*truth);
+      behind = tokens[i = null].end();
+      continue;
+    }
     const bool field = at(i + 1) == "." && i + 2 < last;
-    const auto said = value(sql::to_lower(sql::unquote(at(i))), field ? sql::to_lower(sql::unquote(at(i + 2))) : std::string{});
+    const auto said = value(sql::to_lower(sql::unquote(at(i))), field ? sql::to_lower(sql::unquote(at(i + 2))) : std::string{},
+                            tokens[i].offset);
     if (!said) continue;
     out.append(text.substr(behind, tokens[i].offset - behind)).append(*said);
     if (field) i += 2;

@@ -36,6 +36,9 @@ struct Block {
   std::vector<Variable> variables;
   std::vector<BlockStep> steps;
   std::vector<Handler> handlers;
+  /// #variable_conflict, of the outermost one: what a name means that is both a variable and a column.
+  enum class Conflicts : uint8_t { error, use_variable, use_column };
+  Conflicts conflicts = Conflicts::error;
 };
 
 struct BlockStep {
@@ -86,8 +89,9 @@ SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body);
 std::string_view state_of(std::string_view condition);
 
 /// A text in which variables are written as `value` says them; nullopt: the name is no variable's. `field` is empty, or stands behind it;
-/// "*": all of them, "{}": the same with AS and their names. Parameters are variables called "$1".
-using VariableText = std::function<std::optional<std::string>(const std::string& name, const std::string& field)>;
+/// "*": all of them, "{}": the same with AS and their names, "?" and "!": whether a record IS NULL, and IS NOT NULL. Parameters are variables
+/// called "$1". `offset`: of the name in the text.
+using VariableText = std::function<std::optional<std::string>(const std::string& name, const std::string& field, size_t offset)>;
 std::string with_variables(std::string_view text, const VariableText& value);
 
 }  // namespace ddb::pg

@@ -1,6 +1,7 @@
 // What a statement asks for, where SQLite's grammar has not the words: transaction modes, settings, COPY, cursors, upkeep.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -209,10 +210,15 @@ struct ExecuteCommand {
 struct DeallocateCommand {
   std::string statement;  // empty: all
 };
+struct Definition;
+/// One of define/definition.hpp.
+struct DefineCommand {
+  std::shared_ptr<const Definition> definition;
+};
 
 using Command = std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
                              DiscardCommand, ScriptCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
-                             DeallocateCommand, DatabaseCommand, SchemaCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand>;
+                             DeallocateCommand, DatabaseCommand, SchemaCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
 
 /// PREPARE and EXECUTE, before they are translated. nullopt: it is neither. 42601, 42704.
 SqlResult<std::optional<Command>> prepared_command(std::string_view statement);

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "pg/translate/scan.hpp"
+#include "pg/translate/type_rules.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 
@@ -276,10 +277,14 @@ class Program {
     if (!live_) return {};
     if (run_ == nullptr) {
       results_.emplace_back(condition, value.empty() ? "NULL" : "(" + said(value) + ")");
-    } else if (run_->trigger.timing == "BEFORE" && sql::equal_nocase(value, "NULL")) {
-      note("SELECT RAISE(IGNORE)", condition);
-    } else if (!sql::equal_nocase(value, "NEW") && !sql::equal_nocase(value, "OLD") && !sql::equal_nocase(value, "NULL")) {
-      return refuse("0A000", "a trigger that returns anything but NEW, OLD and NULL is not supported");
+    } else if (run_->trigger.timing == "BEFORE") {  // what others return is ignored
+      std::string row = sql::to_lower(value);
+      std::erase_if(row, [](char c) { return c <= ' '; });
+      const bool deletes = run_->operation == "DELETE";
+      const std::string_view missing = deletes ? "new" : run_->operation == "INSERT" ? "old" : "null";
+      if (row == "null" || row == missing) note("SELECT RAISE(IGNORE)", condition);
+      else if (row != (deletes ? "old" : "new") && row != "coalesce(new,old)")
+        return refuse("0A000", "a trigger that returns another row runs as a program");
     }
     returned_ = condition.empty() ? "true" : returned_.empty() ? condition : "(" + returned_ + ") OR (" + condition + ")";
     return {};
@@ -357,6 +362,7 @@ class Program {
     };
     size_t depth = 0, where = 0, values = 0, conflict = 0;
     for (size_t i = 0; i < tokens.size(); ++i) {
+      if (is_word(i, "RETURNING")) return refuse("0A000", "a trigger with RETURNING runs as a program");
       const std::string_view one = std::string_view{text}.substr(tokens[i].offset, tokens[i].size);
       if (one == "(") ++depth;
       if (one == ")") --depth;
@@ -443,9 +449,11 @@ SqlResult<std::string> routine_value(const Routine& routine, const std::vector<s
   if (routine.minds_settings())
     return refuse("0A000", "function " + routine.name + " has settings of its own, and cannot be called here");
   Program program{routine, nullptr};
+  std::string filled;  // the condition under which a STRICT one is called
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string given = argument_value(arguments[i], routine.arguments[i].type);
-    if (!routine.arguments[i].name.empty()) program.define(routine.arguments[i].name, given);
+    if (routine.strict) filled += (filled.empty() ? "(" : " AND (") + given + ") IS NOT NULL";
+    if (!routine.arguments[i].name.empty() && !routine.numbered) program.define(routine.arguments[i].name, given);
     program.define("$" + std::to_string(i + 1), "(" + given + ")");
   }
   if (routine.language == "sql") {
@@ -454,10 +462,14 @@ SqlResult<std::string> routine_value(const Routine& routine, const std::vector<s
     const std::string_view sole = parts.size() == 1 ? parts.front() : std::string_view{};
     if (!sql::equal_nocase(sole.substr(0, 6), "SELECT") && !sql::equal_nocase(sole.substr(0, 4), "WITH"))
       return refuse("0A000", "function " + routine.name + " is not a single SELECT, and cannot be called");
-    return "(" + std::string{sole} + ")";
+    const std::string query = "(" + std::string{sole} + ")";
+    if (filled.empty()) return query;
+    if (!routine.rows && type_of_cast(routine.returns) != oid::unknown)
+      return "(SELECT CASE WHEN " + filled + " THEN " + query + " END)";
+    return "(SELECT * FROM " + query + " AS pg_strict WHERE " + filled + ")";
   }
   if (auto read = program.read(); !read) return std::unexpected(read.error());
-  return program.result();
+  return filled.empty() ? program.result() : "CASE WHEN " + filled + " THEN " + program.result() + " END";
 }
 
 bool is_program(const Routine& routine) {
@@ -584,12 +596,12 @@ SqlResult<std::string> trigger_text(const Routine& routine, const TriggerRun& ru
   if (is_program(routine)) return refuse("0A000", "function " + routine.name + " is a program");
   Program program{routine, &run};
   for (const auto& [name, value] : {std::pair<const char*, std::string_view>{"tg_op", run.operation},
-                                    {"tg_table_name", run.table.name},
-                                    {"tg_relname", run.table.name},
+                                    {"tg_table_name", run.place.name},
+                                    {"tg_relname", run.place.name},
                                     {"tg_name", run.trigger.name},
                                     {"tg_when", run.trigger.timing},
                                     {"tg_level", "ROW"},
-                                    {"tg_table_schema", "public"}})
+                                    {"tg_table_schema", run.place.schema}})
     program.define(name, sql::quote_text(value));
   program.define("tg_nargs", std::to_string(run.trigger.arguments.size()));
   const std::string when = run.trigger.condition.empty() ? "" : program.said(run.trigger.condition);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "pg/translate/routine.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
 
@@ -23,6 +24,7 @@ struct TriggerRun {
   const TriggerCommand& trigger;
   std::string_view operation;  // INSERT, UPDATE, DELETE
   const sql::Table& table;
+  Place place = {};  // of the table
 };
 /// CREATE TRIGGER as ddb has it (sql/write/new_values.hpp), but for PostgreSQL's functions; empty: it does nothing.
 SqlResult<std::string> trigger_text(const Routine& routine, const TriggerRun& run);

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/translate/block.hpp"
+#include "pg/translate/column_names.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/translate/type_rules.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 
@@ -34,7 +37,8 @@ class RoutineParser {
     if (creates) accept("CONSTRAINT");
     if (creates && accept("TRIGGER") && calls_function()) return trigger(replaces);
     if (!creates && accept("DROP")) {
-      if (accept("FUNCTION") || accept("PROCEDURE") || accept("ROUTINE")) return drop_functions();
+      if (accept("PROCEDURE")) return drop_functions(true);
+      if (accept("FUNCTION") || accept("ROUTINE")) return drop_functions(false);
       if (accept("TRIGGER")) return drop_trigger();
       if (accept("RULE")) return drop_rule();
     }
@@ -63,6 +67,8 @@ class RoutineParser {
                                       : ""} +
           shown_columns({{one.name, one.type}}) +
           (one.fallback.empty() ? "" : " DEFAULT " + one.fallback + (literal ? "::" + shown_columns({{"", one.type}}) : ""));
+      out.declared.push_back(one);
+      out.modes += gives ? 'o' : both ? 'b' : out.variadic ? 'v' : 'i';
       if (gives || both) out.columns.push_back(one);
       if (!gives || out.procedure) out.arguments.push_back(std::move(one));  // a procedure is given all
     }
@@ -72,6 +78,7 @@ class RoutineParser {
       if (accept("RETURNS")) {
         if (accept("NULL")) {  // ON NULL INPUT
           at_ += 3;
+          out.strict = true;
           continue;
         }
         out.rows = accept("SETOF");
@@ -81,20 +88,24 @@ class RoutineParser {
         }
         out.rows = out.table = true;
         if (!accept_symbol("(")) return error();
-        do out.columns.push_back(column());
-        while (accept_symbol(","));
+        do {
+          out.declared.push_back(out.columns.emplace_back(column()));
+          out.modes += 't';
+        } while (accept_symbol(","));
         if (!accept_symbol(")")) return error();
       } else if (accept("LANGUAGE")) {
         out.language = sql::to_lower(more() && tokens_[at_].kind == TokenKind::string ? literal(text_, tokens_[at_++]) : name());
       } else if (accept("AS")) {
         if (!more() || tokens_[at_].kind != TokenKind::string) return error();
         out.body = literal(text_, tokens_[at_++]);
+      } else if (accept("STRICT")) {
+        out.strict = true;
       } else if (is("SET")) {
         out.settings.push_back(setting());
       } else if (is("RETURN") || is("BEGIN")) {
         return refuse("0A000", "a function's body without quotes is not supported", "write AS $$ ... $$");
       } else {
-        ++at_;  // IMMUTABLE, STRICT, COST 100, SECURITY DEFINER, SET search_path ...
+        ++at_;  // IMMUTABLE, COST 100, SECURITY DEFINER, SET search_path ...
       }
     }
     if (out.procedure && out.columns.empty()) out.returns = "void";
@@ -241,14 +252,19 @@ class RoutineParser {
 
   bool if_exists() { return accept("IF") && accept("EXISTS"); }
 
-  SqlResult<std::optional<RoutineCommand>> drop_functions() {
+  SqlResult<std::optional<RoutineCommand>> drop_functions(bool procedures) {
     DropFunctionCommand out{.names = {}, .if_exists = if_exists()};
     do {
       DropFunctionCommand::Name one{name(), std::nullopt};
       if (accept_symbol("(")) {
-        one.types = "";
-        for (bool more = !symbol(")"); more; more = accept_symbol(","))
-          *one.types += (one.types->empty() ? "" : ", ") + column().type;
+        Routine named;
+        for (bool more = !symbol(")"); more; more = accept_symbol(",")) {
+          const bool gives = accept("OUT");
+          if (!accept("INOUT") && !accept("VARIADIC")) accept("IN");
+          const Routine::Column argument = column();
+          if (!gives || procedures) named.arguments.push_back(argument);
+        }
+        one.types = named.signature();
         if (!accept_symbol(")")) return error();
       }
       out.names.push_back(std::move(one));
@@ -313,7 +329,40 @@ class RoutineParser {
   size_t at_ = 0;
 };
 
+/// In a function in SQL a column hides an argument of its name, and the function's name before it says that it is the argument.
+void number_arguments(Routine& routine, const sql::Schema& schema) {
+  if (routine.language != "sql" || std::ranges::all_of(routine.arguments, &std::string::empty, &Routine::Column::name)) return;
+  const Place place = place_of(schema, routine.name);
+  std::string body;
+  bool needed = false;
+  for (const std::string_view statement : split(routine.body)) {
+    const auto columns = column_names(statement, schema, {std::string{place.schema}});
+    const auto number = [&](const std::string& name, const std::string& field, size_t offset) -> std::optional<std::string> {
+      if (!field.empty() && !sql::same_name(name, place.name)) return std::nullopt;
+      const auto is_it = [&](const Routine::Column& one) { return sql::same_name(one.name, field.empty() ? name : field); };
+      const auto argument = std::ranges::find_if(routine.arguments, is_it);
+      if (argument == routine.arguments.end()) return std::nullopt;
+      needed = needed || !field.empty() || columns.contains(offset);
+      if (columns.contains(offset)) return std::nullopt;
+      return "$" + std::to_string(argument - routine.arguments.begin() + 1);
+    };
+    body += with_variables(statement, number) + "\n;";
+  }
+  if (!needed) return;
+  routine.body = std::move(body);
+  routine.numbered = true;
+}
+
 }  // namespace
+
+std::string Routine::signature() const {
+  std::vector<Column> types;
+  for (const Column& argument : arguments) {
+    const size_t end = std::min(argument.type.find_first_of("(["), argument.type.size());
+    types.push_back({{}, shown_columns({{{}, argument.type.substr(0, end)}}) + (argument.type.ends_with(']') ? "[]" : "")});
+  }
+  return shown_columns(types);
+}
 
 std::string Routine::stored_name() const {
   std::string out = name + "(";
@@ -359,7 +408,8 @@ std::vector<Routine> Routine::all(const sql::Schema& schema, std::string_view na
     auto found = of(view);
     if (!found || (found->arguments.size() < arguments && !found->variadic)) continue;
     const auto wanted = std::ranges::count_if(found->arguments, [](const Column& one) { return one.fallback.empty(); });
-    if (static_cast<size_t>(wanted) <= arguments + (found->variadic ? 1 : 0)) out.push_back(*std::move(found));
+    if (static_cast<size_t>(wanted) <= arguments + (found->variadic ? 1 : 0))
+      number_arguments(out.emplace_back(*std::move(found)), schema);
   }
   return out;
 }

@@ -32,15 +32,21 @@ struct Routine {
   std::string body;
   std::string definition;                  // the whole CREATE FUNCTION
   std::vector<std::string> settings = {};  // that its calls run with, of SET clauses: "search_path TO app, public"
+  bool strict = false;                     // it returns NULL, or no rows, if an argument is NULL
+  std::vector<Column> declared = {};       // all arguments and result columns
+  std::string modes = {};                  // a letter for each of these, as pg_proc.proargmodes has it: i, o, b, v, t
+  bool numbered = false;                   // `body` refers to arguments only as $1, $2...
 
   /// "trim_title(text)"
   std::string stored_name() const;
   std::string create_text() const;
+  /// "integer, text": the same for all spellings of its arguments' types.
+  std::string signature() const;
   /// Some of its settings may change what it answers, so that it has to run by itself.
   bool minds_settings() const;
 
   static std::optional<Routine> of(const sql::View& view);
-  /// That may be given so many arguments, those that only their types tell apart too.
+  /// That may be given so many arguments, those that only their types tell apart too. One in SQL is `numbered` if a name in it is not what it seems.
   static std::vector<Routine> all(const sql::Schema& schema, std::string_view name, size_t arguments);
   /// The first of them; nullopt: there is none.
   static std::optional<Routine> find(const sql::Schema& schema, std::string_view name, size_t arguments);
@@ -63,7 +69,7 @@ struct FunctionCommand {
 struct DropFunctionCommand {
   struct Name {
     std::string name;
-    std::optional<std::string> types;  // "integer, text"; nullopt: the only one of that name
+    std::optional<std::string> types;  // as Routine::signature(); nullopt: the only one of that name
   };
   std::vector<Name> names;
   bool if_exists = false;

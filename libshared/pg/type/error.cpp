@@ -30,6 +30,7 @@ std::string_view sqlstate_of(std::string_view message) {
       Words{"too complex for text search", "54001"},
       Words{"division by zero", "22012"},
       Words{"more than one row returned", "21000"},
+      Words{"cannot affect row a second time", "21000"},
       Words{"canceling statement due to lock timeout", "55P03"},
       Words{"canceling statement", "57014"},
       Words{"deadlock detected", "40P01"},

@@ -1,7 +1,7 @@
 #include "pg/type/identifier.hpp"
 
 #include <algorithm>
-#include <array>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
@@ -10,165 +10,77 @@ namespace ddb::pg {
 
 namespace {
 
-/// Keywords of PostgreSQL 15 that are no names everywhere, in order: pg_get_keywords() without its 'U'.
-constexpr std::array<std::string_view, 151> keywords{"all",
-                                                     "analyse",
-                                                     "analyze",
-                                                     "and",
-                                                     "any",
-                                                     "array",
-                                                     "as",
-                                                     "asc",
-                                                     "asymmetric",
-                                                     "authorization",
-                                                     "between",
-                                                     "bigint",
-                                                     "binary",
-                                                     "bit",
-                                                     "boolean",
-                                                     "both",
-                                                     "case",
-                                                     "cast",
-                                                     "char",
-                                                     "character",
-                                                     "check",
-                                                     "coalesce",
-                                                     "collate",
-                                                     "collation",
-                                                     "column",
-                                                     "concurrently",
-                                                     "constraint",
-                                                     "create",
-                                                     "cross",
-                                                     "current_catalog",
-                                                     "current_date",
-                                                     "current_role",
-                                                     "current_schema",
-                                                     "current_time",
-                                                     "current_timestamp",
-                                                     "current_user",
-                                                     "dec",
-                                                     "decimal",
-                                                     "default",
-                                                     "deferrable",
-                                                     "desc",
-                                                     "distinct",
-                                                     "do",
-                                                     "else",
-                                                     "end",
-                                                     "except",
-                                                     "exists",
-                                                     "extract",
-                                                     "false",
-                                                     "fetch",
-                                                     "float",
-                                                     "for",
-                                                     "foreign",
-                                                     "freeze",
-                                                     "from",
-                                                     "full",
-                                                     "grant",
-                                                     "greatest",
-                                                     "group",
-                                                     "grouping",
-                                                     "having",
-                                                     "ilike",
-                                                     "in",
-                                                     "initially",
-                                                     "inner",
-                                                     "inout",
-                                                     "int",
-                                                     "integer",
-                                                     "intersect",
-                                                     "interval",
-                                                     "into",
-                                                     "is",
-                                                     "isnull",
-                                                     "join",
-                                                     "lateral",
-                                                     "leading",
-                                                     "least",
-                                                     "left",
-                                                     "like",
-                                                     "limit",
-                                                     "localtime",
-                                                     "localtimestamp",
-                                                     "national",
-                                                     "natural",
-                                                     "nchar",
-                                                     "none",
-                                                     "normalize",
-                                                     "not",
-                                                     "notnull",
-                                                     "null",
-                                                     "nullif",
-                                                     "numeric",
-                                                     "offset",
-                                                     "on",
-                                                     "only",
-                                                     "or",
-                                                     "order",
-                                                     "out",
-                                                     "outer",
-                                                     "overlaps",
-                                                     "overlay",
-                                                     "placing",
-                                                     "position",
-                                                     "precision",
-                                                     "primary",
-                                                     "real",
-                                                     "references",
-                                                     "returning",
-                                                     "right",
-                                                     "row",
-                                                     "select",
-                                                     "session_user",
-                                                     "setof",
-                                                     "similar",
-                                                     "smallint",
-                                                     "some",
-                                                     "substring",
-                                                     "symmetric",
-                                                     "table",
-                                                     "tablesample",
-                                                     "then",
-                                                     "time",
-                                                     "timestamp",
-                                                     "to",
-                                                     "trailing",
-                                                     "treat",
-                                                     "trim",
-                                                     "true",
-                                                     "union",
-                                                     "unique",
-                                                     "user",
-                                                     "using",
-                                                     "values",
-                                                     "varchar",
-                                                     "variadic",
-                                                     "verbose",
-                                                     "when",
-                                                     "where",
-                                                     "window",
-                                                     "with",
-                                                     "xmlattributes",
-                                                     "xmlconcat",
-                                                     "xmlelement",
-                                                     "xmlexists",
-                                                     "xmlforest",
-                                                     "xmlnamespaces",
-                                                     "xmlparse",
-                                                     "xmlpi",
-                                                     "xmlroot",
-                                                     "xmlserialize",
-                                                     "xmltable"};
+// PostgreSQL 15's keywords, each with a space behind it.
+constexpr std::string_view unreserved_words =
+    "abort absolute access action add admin after aggregate also alter always asensitive assertion assignment at atomic attach "
+    "attribute backward before begin breadth by cache call called cascade cascaded catalog chain characteristics checkpoint "
+    "class close cluster columns comment comments commit committed compression configuration conflict connection constraints "
+    "content continue conversion copy cost csv cube current cursor cycle data database day deallocate declare defaults deferred "
+    "definer delete delimiter delimiters depends depth detach dictionary disable discard document domain double drop each "
+    "enable encoding encrypted enum escape event exclude excluding exclusive execute explain expression extension external "
+    "family filter finalize first following force forward function functions generated global granted groups handler header "
+    "hold hour identity if immediate immutable implicit import include including increment index indexes inherit inherits "
+    "inline input insensitive insert instead invoker isolation key label language large last leakproof level listen load local "
+    "location lock locked logged mapping match matched materialized maxvalue merge method minute minvalue mode month move name "
+    "names new next nfc nfd nfkc nfkd no normalized nothing notify nowait nulls object of off oids old operator option options "
+    "ordinality others over overriding owned owner parallel parameter parser partial partition passing password plans policy "
+    "preceding prepare prepared preserve prior privileges procedural procedure procedures program publication quote range read "
+    "reassign recheck recursive ref referencing refresh reindex relative release rename repeatable replace replica reset "
+    "restart restrict return returns revoke role rollback rollup routine routines rows rule savepoint schema schemas scroll "
+    "search second security sequence sequences serializable server session set sets share show simple skip snapshot sql stable "
+    "standalone start statement statistics stdin stdout storage stored strict strip subscription support sysid system tables "
+    "tablespace temp template temporary text ties transaction transform trigger truncate trusted type types uescape unbounded "
+    "uncommitted unencrypted unknown unlisten unlogged until update vacuum valid validate validator value varying version view "
+    "views volatile whitespace within without work wrapper write xml year yes zone ";
+constexpr std::string_view column_words =
+    "between bigint bit boolean char character coalesce dec decimal exists extract float greatest grouping inout int integer "
+    "interval least national nchar none normalize nullif numeric out overlay position precision real row setof smallint "
+    "substring time timestamp treat trim values varchar xmlattributes xmlconcat xmlelement xmlexists xmlforest xmlnamespaces "
+    "xmlparse xmlpi xmlroot xmlserialize xmltable ";
+constexpr std::string_view type_and_function_words =
+    "authorization binary collation concurrently cross current_schema freeze full ilike inner is isnull join left like natural "
+    "notnull outer overlaps right similar tablesample verbose ";
+constexpr std::string_view reserved_words =
+    "all analyse analyze and any array as asc asymmetric both case cast check collate column constraint create current_catalog "
+    "current_date current_role current_time current_timestamp current_user default deferrable desc distinct do else end except "
+    "false fetch for foreign from grant group having in initially intersect into lateral leading limit localtime localtimestamp "
+    "not null offset on only or order placing primary references returning select session_user some symmetric table then to "
+    "trailing true union unique user using variadic when where window with ";
+constexpr std::string_view words_behind_as =
+    "array as char character create day except fetch filter for from grant group having hour intersect into isnull limit minute "
+    "month notnull offset on order over overlaps precision returning second to union varying where window with within without "
+    "year ";
+
+std::vector<Keyword> sorted_keywords() {
+  std::vector<Keyword> out;
+  const std::string labels = " " + std::string{words_behind_as};
+  for (auto [words, category] :
+       {std::pair{unreserved_words, 'U'}, {column_words, 'C'}, {type_and_function_words, 'T'}, {reserved_words, 'R'}}) {
+    for (; !words.empty(); words.remove_prefix(out.back().word.size() + 1)) {
+      const std::string_view word = words.substr(0, words.find(' '));
+      out.push_back({word, category, !labels.contains(" " + std::string{word} + " ")});
+    }
+  }
+  std::ranges::sort(out, {}, &Keyword::word);
+  return out;
+}
+
+bool is_reserved(std::string_view name) {
+  const auto found = std::ranges::lower_bound(keywords(), name, {}, &Keyword::word);
+  return found != keywords().end() && found->word == name && found->category != 'U';
+}
 
 }  // namespace
+
+const std::vector<Keyword>& keywords() {
+  static const std::vector<Keyword> all = sorted_keywords();
+  return all;
+}
 
 std::string shown_identifier(std::string_view name) {
   const bool plain = !name.empty() && !sql::is_digit(name.front()) &&
                      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == name.npos;
-  return plain && !std::ranges::binary_search(keywords, name) ? std::string{name} : sql::quote_name(name);
+  return plain && !is_reserved(name) ? std::string{name} : sql::quote_name(name);
 }
 
 std::string shown_literal(std::string_view text) {

@@ -3,8 +3,18 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ddb::pg {
+
+/// A row of pg_get_keywords().
+struct Keyword {
+  std::string_view word;
+  char category = 'U';  // U: a name anywhere; C: not of a function or a type; T: only of these; R: reserved
+  bool bare = true;     // it can name a result column without AS
+};
+/// Sorted. Made once; any thread.
+const std::vector<Keyword>& keywords();
 
 /// In quotes where PostgreSQL would read it otherwise: quote_ident().
 std::string shown_identifier(std::string_view name);

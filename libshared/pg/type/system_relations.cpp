@@ -210,6 +210,25 @@ constexpr std::array declared_relations{
         "int8, temp_bytes int8, deadlocks int8, checksum_failures int8, checksum_last_failure timestamptz, blk_read_time float8, "
         "blk_write_time float8, session_time float8, active_time float8, idle_in_transaction_time float8, sessions int8, "
         "sessions_abandoned int8, sessions_fatal int8, sessions_killed int8, stats_reset timestamptz"},
+    Declared{"pg_stat_database_conflicts", 0,
+             "datid oid, datname name, confl_tablespace int8, confl_lock int8, confl_snapshot int8, confl_bufferpin int8, "
+             "confl_deadlock int8"},
+    Declared{
+        "pg_stat_archiver", 0,
+        "archived_count int8, last_archived_wal text, last_archived_time timestamptz, failed_count int8, last_failed_wal text, "
+        "last_failed_time timestamptz, stats_reset timestamptz"},
+    Declared{
+        "pg_stat_bgwriter", 0,
+        "checkpoints_timed int8, checkpoints_req int8, checkpoint_write_time float8, checkpoint_sync_time float8, "
+        "buffers_checkpoint int8, buffers_clean int8, maxwritten_clean int8, buffers_backend int8, buffers_backend_fsync int8, "
+        "buffers_alloc int8, stats_reset timestamptz"},
+    Declared{"pg_stat_progress_vacuum", 0,
+             "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, heap_blks_scanned int8, "
+             "heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples int8, num_dead_tuples int8"},
+    Declared{"pg_stat_wal_receiver", 0,
+             "pid int4, status text, receive_start_lsn pg_lsn, receive_start_tli int4, written_lsn pg_lsn, flushed_lsn pg_lsn, "
+             "received_tli int4, last_msg_send_time timestamptz, last_msg_receipt_time timestamptz, latest_end_lsn pg_lsn, "
+             "latest_end_time timestamptz, slot_name text, sender_host text, sender_port int4, conninfo text"},
     Declared{"pg_stat_replication", 0,
              "pid int4, usesysid oid, usename name, application_name text, client_addr inet, client_hostname text, client_port "
              "int4, backend_start timestamptz, backend_xmin xid, state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn "

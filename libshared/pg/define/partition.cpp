@@ -1,0 +1,290 @@
+#include "pg/define/partition.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "codec/decimal_order.hpp"
+#include "pg/type/identifier.hpp"
+#include "pg/type/types.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using BoundValue = PartitionBound::Value;
+
+constexpr std::string_view key_mark_begin = "CONSTRAINT \"partition by ";
+constexpr std::string_view bound_mark = " AS WITH partition_bound AS (SELECT ";
+constexpr std::string_view condition_mark = " /* partition */)";
+
+std::string marked(const std::string& condition) { return "(" + condition + std::string{condition_mark}; }
+
+/// A balanced tree, because SQLite limits the depth of expressions.
+std::string any_of_conditions(std::span<const std::string> conditions) {
+  if (conditions.size() < 2) return conditions.empty() ? "0" : conditions.front();
+  const size_t half = conditions.size() / 2;
+  return "(" + any_of_conditions(conditions.first(half)) + " OR " + any_of_conditions(conditions.subspan(half)) + ")";
+}
+
+/// The list that begins at token `open`, which is moved behind it.
+std::vector<BoundValue> bound_values(const sql::ParsedStatement& s, size_t& open) {
+  std::vector<BoundValue> out;
+  const size_t behind = sql::skip_parentheses(s, open, s.tokens.size());
+  for (size_t i = open + 1; i + 1 < behind; i += 2) {
+    if (s.is(i, "MINVALUE")) out.push_back({BoundValue::Kind::minimum});
+    else if (s.is(i, "MAXVALUE")) out.push_back({BoundValue::Kind::maximum});
+    else if (s.is(i, "NULL")) out.push_back({BoundValue::Kind::null});
+    else out.push_back({.text = s.is(i, "true") ? "1" : s.is(i, "false") ? "0" : s.name(i)});
+  }
+  open = behind;
+  return out;
+}
+
+bool can_be_key(const DeclaredType& type, bool list) {
+  if (is_enumeration(type.oid) || !type.collation.empty()) return list;
+  return is_integer(type.oid) || type.oid == oid::numeric || type.oid == oid::text || type.oid == oid::varchar ||
+         type.oid == oid::boolean || type.oid == oid::uuid || type.oid == oid::date || type.oid == oid::time ||
+         type.oid == oid::timestamp || type.oid == oid::timestamptz;
+}
+
+}  // namespace
+
+std::optional<PartitionKey> PartitionKey::of(const sql::Table& table) {
+  const size_t mark = table.sql.find(key_mark_begin);
+  if (mark == std::string::npos) return std::nullopt;
+  const sql::ParsedStatement s = sql::parse_statement(std::string_view{table.sql}.substr(mark));
+  PartitionKey key{.list = s.name(1).ends_with("list"), .columns = {}};
+  constexpr size_t first = 11;  // CONSTRAINT name CHECK (CASE WHEN 0 THEN 0 IN (
+  for (size_t i = first; s.is_name(i) && !s.symbol(i - 1, ")"); i += 2) key.columns.push_back(s.name(i));
+  const auto exists = [&](const std::string& name) { return table.find_column(name) != nullptr; };
+  if (key.columns.empty() || !std::ranges::all_of(key.columns, exists)) return std::nullopt;
+  return key;
+}
+
+std::string PartitionKey::words() const {
+  std::string names;
+  for (const std::string& column : columns) names += (names.empty() ? "" : ", ") + shown_identifier(column);
+  return (list ? "LIST (" : "RANGE (") + names + ")";
+}
+
+std::optional<Partition> Partition::of(const sql::View& view) {
+  const size_t mark = view.sql.find(bound_mark);
+  if (mark == std::string::npos) return std::nullopt;
+  const sql::ParsedStatement s = sql::parse_statement(std::string_view{view.sql}.substr(mark + bound_mark.size()));
+  // 'words') SELECT * FROM parent WHERE (condition)
+  if (!s.is(4, "FROM") || !s.is(6, "WHERE") || !s.symbol(7, "(")) return std::nullopt;
+  return Partition{view.id, view.name, s.name(5), s.name(0), std::string{s.cut({7, s.tokens.size()})}};
+}
+
+std::optional<Partition> Partition::find(const sql::Schema& schema, std::string_view name) {
+  const sql::View* const view = schema.find_view(name);
+  return view == nullptr ? std::nullopt : of(*view);
+}
+
+PartitionBound Partition::bound() const {
+  const sql::ParsedStatement s = sql::parse_statement(words);
+  PartitionBound out;
+  size_t open = 3;
+  if (s.is(2, "IN")) out.listed = bound_values(s, open);
+  if (!s.is(2, "FROM")) return out;
+  out.from = bound_values(s, open);
+  out.to = bound_values(s, ++open);
+  return out;
+}
+
+std::string Partition::create_text() const {
+  return fmt::format("CREATE VIEW {}{}{}) SELECT * FROM {} WHERE {}", sql::quote_name(name), bound_mark, sql::quote_text(words),
+                     sql::quote_name(parent), condition);
+}
+
+/// The condition of the default partition changes with the others.
+std::string Partition::mark() const { return words == "DEFAULT" ? marked("1") : condition; }
+
+std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent) {
+  std::vector<Partition> out;
+  for (const auto& [id, view] : schema.views)
+    if (auto one = Partition::of(view); one && sql::same_name(one->parent, parent)) out.push_back(*std::move(one));
+  return out;
+}
+
+bool has_partitioned_tables(const sql::Schema& schema) {
+  return std::ranges::any_of(schema.tables, [](const auto& entry) { return entry.second.sql.contains(key_mark_begin); });
+}
+
+bool serves_partitions(std::string_view sql) { return sql.starts_with(key_mark_begin) || sql.contains(condition_mark); }
+
+Partitioning::Partitioning(const sql::Table& table, PartitionKey key) : table_{&table}, key_{std::move(key)} {
+  for (const std::string& name : key_.columns)
+    types_.push_back(declared_type(declaration_of(table, *table.find_column(name))).oid);
+}
+
+SqlResult<Partitioning> Partitioning::of(const sql::Schema& schema, const std::string& table) {
+  const sql::Table* const found = schema.find_table(table);
+  if (found == nullptr && schema.find_view(table) == nullptr) return refuse("42P01", "relation \"" + table + "\" does not exist");
+  auto key = found == nullptr ? std::nullopt : PartitionKey::of(*found);
+  if (!key) return refuse("42P17", "table \"" + table + "\" is not partitioned");
+  Partitioning out{*found, *std::move(key)};
+  out.partitions_ = partitions_of(schema, table);
+  return out;
+}
+
+SqlResult<Partitioning> Partitioning::by(const sql::Table& table, PartitionKey key) {
+  if (key.list && key.columns.size() > 1)
+    return refuse("42P17", "cannot use \"list\" partition strategy with more than one column");
+  for (const std::string& name : key.columns) {
+    const sql::Column* const column = table.find_column(name);
+    if (column == nullptr) return refuse("42703", "column \"" + name + "\" named in partition key does not exist");
+    if (column->generated != sql::Generated::no) return refuse("42P17", "cannot use generated column in partition key");
+    if (!can_be_key(declared_type(declaration_of(table, *column)), key.list))
+      return refuse(
+          "0A000", "the type of column \"" + name + "\" is not supported in a partition key",
+          "use an integer, numeric, text, boolean, uuid, date or time, or leave the table whole: ddb divides it anyway");
+  }
+  return Partitioning{table, std::move(key)};
+}
+
+const Partition* Partitioning::default_partition() const {
+  const auto found = std::ranges::find(partitions_, "DEFAULT", &Partition::words);
+  return found == partitions_.end() ? nullptr : &*found;
+}
+
+/// Below zero, zero or above it.
+int Partitioning::compare(const Values& a, const Values& b) const {
+  for (size_t i = 0; i < std::min({a.size(), b.size(), types_.size()}); ++i) {
+    if (a[i].kind != b[i].kind) return a[i].kind < b[i].kind ? -1 : 1;
+    const bool number = is_integer(types_[i]) || types_[i] == oid::numeric;
+    const int order = number ? codec::compare_decimals(a[i].text, b[i].text) : a[i].text.compare(b[i].text);
+    if (order != 0) return order;
+  }
+  return 0;
+}
+
+bool Partitioning::overlap(const PartitionBound& a, const PartitionBound& b) const {
+  if (a.is_default() || b.is_default()) return false;
+  if (!key_.list) return compare(a.from, b.to) < 0 && compare(b.from, a.to) < 0;
+  const auto same = [&](const BoundValue& one, const BoundValue& other) { return compare({one}, {other}) == 0; };
+  return std::ranges::find_first_of(a.listed, b.listed, same) != a.listed.end();
+}
+
+std::string Partitioning::literal(const BoundValue& value, size_t column) const {
+  const bool digits = value.text.find_first_not_of("0123456789", value.text.starts_with('-') ? 1 : 0) == std::string::npos;
+  return digits && (is_integer(types_.at(column)) || types_.at(column) == oid::boolean) ? value.text
+                                                                                        : sql::quote_text(value.text);
+}
+
+/// As PostgreSQL shows them.
+std::string Partitioning::shown(const Values& values) const {
+  std::string out;
+  for (size_t i = 0; i < values.size(); ++i) {
+    const auto& [kind, text] = values[i];
+    const uint32_t type = types_.at(key_.list ? 0 : i);
+    const bool bare = (type == oid::int4 || (type == oid::numeric && text.contains('.'))) && !text.starts_with('-');
+    out += i == 0 ? "" : ", ";
+    if (kind == BoundValue::Kind::null) out += "NULL";
+    else if (kind != BoundValue::Kind::given) out += kind == BoundValue::Kind::minimum ? "MINVALUE" : "MAXVALUE";
+    else if (type == oid::boolean) out += text == "0" ? "false" : "true";
+    else out += bare ? text : sql::quote_text(text);
+  }
+  return "(" + out + ")";
+}
+
+/// One end of a range. MINVALUE or MAXVALUE decides whether the values before it are included.
+std::string Partitioning::limit(const Values& values, bool lower) const {
+  std::string columns, literals;
+  size_t given = 0;
+  for (; given < values.size() && values[given].kind == BoundValue::Kind::given; ++given) {
+    columns += (given == 0 ? "" : ", ") + sql::quote_name(key_.columns.at(given));
+    literals += (given == 0 ? "" : ", ") + literal(values[given], given);
+  }
+  if (given == 0) return sql::quote_name(key_.columns.front()) + " IS NOT NULL";
+  const bool behind = given < values.size() && values[given].kind == BoundValue::Kind::maximum;
+  const std::string_view comparison = lower ? (behind ? ">" : ">=") : (behind ? "<=" : "<");
+  return fmt::format(fmt::runtime(given == 1 ? "{} {} {}" : "({}) {} ({})"), columns, comparison, literals);
+}
+
+/// It may be NULL for rows that do not fit.
+std::string Partitioning::condition(const PartitionBound& bound) const {
+  if (!key_.list) {
+    std::string out = limit(bound.from, true) + " AND " + limit(bound.to, false);
+    for (size_t i = 1; i < key_.columns.size(); ++i) out += " AND " + sql::quote_name(key_.columns[i]) + " IS NOT NULL";
+    return out;
+  }
+  const std::string column = sql::quote_name(key_.columns.front());
+  std::vector<std::string> literals, conditions;
+  for (const BoundValue& value : bound.listed) {
+    if (value.kind == BoundValue::Kind::null) conditions = {column + " IS NULL"};
+    else literals.push_back(literal(value, 0));
+  }
+  if (literals.size() == 1) conditions.push_back(column + " = " + literals.front());
+  if (literals.size() > 1) conditions.push_back(fmt::format("{} IN ({})", column, fmt::join(literals, ", ")));
+  return any_of_conditions(conditions);
+}
+
+/// Of the rows that fit a partition other than the default one. Each written row is tested, so neighbours are joined.
+std::string Partitioning::any_bound() const {
+  std::vector<PartitionBound> bounds, joined;
+  for (const Partition& one : partitions_)
+    if (&one != default_partition()) bounds.push_back(one.bound());
+  std::ranges::stable_sort(bounds, [&](const auto& a, const auto& b) { return compare(a.from, b.from) < 0; });
+  for (PartitionBound& bound : bounds) {
+    if (joined.empty() || compare(joined.back().to, bound.from) != 0) {
+      joined.push_back(std::move(bound));
+      continue;
+    }
+    joined.back().to = std::move(bound.to);
+    joined.back().listed.insert(joined.back().listed.end(), bound.listed.begin(), bound.listed.end());
+  }
+  std::vector<std::string> conditions;
+  conditions.reserve(joined.size());
+  for (const PartitionBound& bound : joined) conditions.push_back(condition(bound));
+  return "coalesce(" + any_of_conditions(conditions) + ", 0)";
+}
+
+std::string Partitioning::default_condition() const { return marked("NOT " + any_bound()); }
+
+SqlResult<Partition> Partitioning::add(const std::string& name, const PartitionBound& bound) {
+  if (const Partition* const other = default_partition(); other != nullptr && bound.is_default())
+    return refuse("42P17", fmt::format("partition \"{}\" conflicts with existing default partition \"{}\"", name, other->name));
+  if (!bound.from.empty() && compare(bound.from, bound.to) >= 0)
+    return refuse("42P17", "empty range bound specified for partition \"" + name + "\"");
+  for (const Partition& other : partitions_)
+    if (overlap(bound, other.bound()))
+      return refuse("42P17", fmt::format("partition \"{}\" would overlap partition \"{}\"", name, other.name));
+  const std::string words = bound.is_default() ? "DEFAULT"
+                            : key_.list        ? "FOR VALUES IN " + shown(bound.listed)
+                                               : "FOR VALUES FROM " + shown(bound.from) + " TO " + shown(bound.to);
+  return partitions_.emplace_back(0, name, table_->name, words,
+                                  bound.is_default() ? default_condition() : marked(condition(bound)));
+}
+
+void Partitioning::remove(std::string_view name) {
+  std::erase_if(partitions_, [&](const Partition& one) { return sql::same_name(one.name, name); });
+}
+
+/// The CHECK comes with the column's type, as key_mark() does: ADD CONSTRAINT would read all rows.
+std::vector<std::string> Partitioning::statements() const {
+  const std::string alter = "ALTER TABLE " + sql::quote_name(table_->name), name = sql::quote_name(key_.constraint());
+  const sql::Column& first = *table_->find_column(key_.columns.front());
+  const bool sized = declaration_of(*table_, first) != first.type;
+  const std::string order = sql::is_decimal_column(first) ? " COLLATE decimal" : "";
+  std::vector<std::string> columns, out;
+  for (const std::string& column : key_.columns) columns.push_back(sql::quote_name(column));
+  if (PartitionKey::of(*table_)) out.push_back(alter + " DROP CONSTRAINT " + name);
+  const Partition* const rest = default_partition();
+  out.push_back(fmt::format("{} ALTER COLUMN {} TYPE {}{} CONSTRAINT {} CHECK (CASE WHEN 0 THEN 0 IN ({}) ELSE {} END)", alter,
+                            columns.front(), first.type, sized ? key_mark(types_.front()) : order, name, fmt::join(columns, ", "),
+                            rest == nullptr ? any_bound() : "1"));
+  if (rest == nullptr || rest->condition == default_condition()) return out;
+  Partition changed = *rest;
+  changed.condition = default_condition();
+  out.push_back("DROP VIEW " + sql::quote_name(rest->name));
+  out.push_back(changed.create_text());
+  return out;
+}
+
+}  // namespace ddb::pg

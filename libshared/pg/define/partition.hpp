@@ -1,0 +1,112 @@
+// Partitioned tables. All rows are stored in the parent table, which ddb's ranges divide anyway; a partition is a view of some of them.
+//
+//   CREATE TABLE log (day date CONSTRAINT "partition by range" CHECK (<its key, and the bounds of all partitions>), what text)
+//   CREATE VIEW log_24 AS WITH partition_bound AS (SELECT 'FOR VALUES FROM ...') SELECT * FROM log WHERE (<bound> /* partition */)
+//   CREATE INDEX i ON log (what) WHERE (<bound> /* partition */)
+//
+// So clients of any protocol, and earlier releases, read partitions and are refused rows that fit none.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/type/error.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg {
+
+struct PartitionKey {
+  bool list = false;  // else by range
+  std::vector<std::string> columns;
+
+  /// nullopt: the table is not partitioned.
+  static std::optional<PartitionKey> of(const sql::Table& table);
+  /// The name of the CHECK that stores it.
+  std::string constraint() const { return list ? "partition by list" : "partition by range"; }
+  /// "RANGE (day)"
+  std::string words() const;
+};
+
+/// Which rows a partition has. Without any values it is the default partition.
+struct PartitionBound {
+  struct Value {
+    enum class Kind : uint8_t { minimum, given, maximum, null };
+    Kind kind = Kind::given;
+    std::string text = {};  // as its column stores it
+
+    bool operator==(const Value&) const = default;
+  };
+  std::vector<Value> listed = {};
+  std::vector<Value> from = {};  // inclusive; one for each column of the key
+  std::vector<Value> to = {};    // exclusive
+
+  bool is_default() const { return listed.empty() && from.empty(); }
+};
+
+struct Partition {
+  uint64_t id = 0;  // of its view
+  std::string name;
+  std::string parent;
+  std::string words;      // "FOR VALUES IN ('a')", "DEFAULT"
+  std::string condition;  // SQL in parentheses, with columns in double quotes
+
+  /// nullopt: the view is another.
+  static std::optional<Partition> of(const sql::View& view);
+  static std::optional<Partition> find(const sql::Schema& schema, std::string_view name);
+
+  PartitionBound bound() const;
+  std::string create_text() const;
+  /// With what the conditions of its own indexes and CHECKs begin.
+  std::string mark() const;
+};
+
+/// In order of creation.
+std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent);
+bool has_partitioned_tables(const sql::Schema& schema);
+/// Whether the text of a CHECK or an index belongs to the key or to a partition, and not to the parent table itself.
+bool serves_partitions(std::string_view sql);
+
+/// A partitioned table with its partitions, while some are added or removed. It refers to the schema.
+class Partitioning {
+ public:
+  /// 42P01; 42P17: the table is not partitioned.
+  static SqlResult<Partitioning> of(const sql::Schema& schema, const std::string& table);
+  /// Of a new table. 42703, 42P17; 0A000: values of a column's type do not sort, or compare, as they are stored.
+  static SqlResult<Partitioning> by(const sql::Table& table, PartitionKey key);
+
+  const sql::Table& table() const { return *table_; }
+  const PartitionKey& key() const { return key_; }
+  const std::vector<Partition>& partitions() const { return partitions_; }
+  /// nullptr: there is none.
+  const Partition* default_partition() const;
+
+  /// 42P17: the bound is empty or overlaps another one.
+  SqlResult<Partition> add(const std::string& name, const PartitionBound& bound);
+  void remove(std::string_view name);
+  /// Statements that store the key, and make the parent's CHECK and the default partition fit the other partitions. They read no rows.
+  std::vector<std::string> statements() const;
+  /// SQL that holds for the rows that only a default partition takes.
+  std::string default_condition() const;
+
+ private:
+  using Values = std::vector<PartitionBound::Value>;
+  Partitioning(const sql::Table& table, PartitionKey key);
+
+  int compare(const Values& a, const Values& b) const;
+  bool overlap(const PartitionBound& a, const PartitionBound& b) const;
+  std::string literal(const PartitionBound::Value& value, size_t column) const;
+  std::string shown(const Values& values) const;
+  std::string limit(const Values& values, bool lower) const;
+  std::string condition(const PartitionBound& bound) const;
+  std::string any_bound() const;
+
+  const sql::Table* table_;
+  PartitionKey key_;
+  std::vector<uint32_t> types_;  // of the key's columns
+  std::vector<Partition> partitions_;
+};
+
+}  // namespace ddb::pg

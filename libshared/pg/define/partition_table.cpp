@@ -1,0 +1,227 @@
+#include "pg/define/partition_table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "pg/define/source.hpp"
+#include "pg/parse/tree.hpp"
+#include "pg/translate/sequence_command.hpp"
+#include "pg/translate/translate.hpp"
+#include "pg/type/types.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr uint64_t first_copied_index = uint64_t{1} << 26;  // above the ids of stored objects, below those that catalogs derive
+
+struct OwnCheck {
+  std::string stored;      // its name in the parent
+  std::string expression;  // in parentheses
+};
+
+std::string check_begin(const Partition& partition) { return "CHECK (" + partition.mark() + " IS NOT TRUE OR "; }
+
+std::vector<OwnCheck> own_checks(const sql::Table& parent, const Partition& partition) {
+  std::vector<OwnCheck> out;
+  const std::string begin = check_begin(partition);
+  for (size_t at = parent.sql.find(begin); at != std::string::npos; at = parent.sql.find(begin, at + 1)) {
+    const std::string_view text = parent.sql;
+    const sql::Token name = sql::Lexer{text, text.rfind("CONSTRAINT \"", at) + std::string_view{"CONSTRAINT"}.size()}.next();
+    sql::Lexer lexer{text, at + begin.size()};
+    int depth = 0;
+    for (sql::Token token = lexer.next(); token.kind != sql::TokenKind::end; token = lexer.next()) {
+      if (token.kind == sql::TokenKind::symbol) depth += text[token.offset] == '(' ? 1 : text[token.offset] == ')' ? -1 : 0;
+      if (depth == 0) break;
+    }
+    out.push_back({sql::unquote(text.substr(name.offset, name.size)),
+                   std::string{text.substr(at + begin.size(), lexer.offset() - at - begin.size())}});
+  }
+  return out;
+}
+
+/// From the opening to the closing parenthesis of the parent's CREATE TABLE, exclusive, without what serves partitions.
+std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, bool with_foreign_keys) {
+  const sql::ParsedStatement s = sql::parse_statement(parent.sql);
+  sql::Edits edits{parent.sql};
+  const auto remove = [&](sql::TokenSpan span) {
+    const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
+    edits.replace(s.tokens[first - 1].end(), s.tokens[span.last - 1].end(), "");
+  };
+  for (const auto& [name, text] : sql::named_constraints(s, parent, {})) {
+    if (serves_partitions(s.cut(text))) remove(text);
+    else if (s.is(text.first, "CHECK")) edits.insert(s.tokens[text.first].offset, "CONSTRAINT " + sql::quote_name(name) + " ");
+  }
+  for (const sql::ForeignKey& key : with_foreign_keys ? std::vector<sql::ForeignKey>{} : sql::foreign_keys(schema, parent))
+    if (key.child == &parent) remove(key.text);
+  size_t open = 0;
+  while (!s.symbol(open, "(")) ++open;
+  for (size_t i = open; i < s.tokens.size(); ++i)
+    if (s.is(i, "CONSTRAINT") && s.is(i + 2, "PRIMARY")) edits.replace(s.tokens[i].offset, s.tokens[i + 2].offset, "");
+  return edits.apply(s.tokens[open].end(), s.tokens[sql::skip_parentheses(s, open, s.tokens.size()) - 1].offset);
+}
+
+std::string partition_text(const sql::Table& parent, const Partition& partition, std::string columns) {
+  for (const auto& [stored, expression] : own_checks(parent, partition))
+    columns += fmt::format(", CONSTRAINT {} CHECK {}", sql::quote_name(partition_check_name(stored)), expression);
+  return "CREATE TABLE " + sql::quote_name(partition.name) + " (" + columns + ")";
+}
+
+/// The index under this name on that table, with another condition.
+std::string moved_index(std::string_view create, const std::string& name, const std::string& table, const std::string& where) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+  const size_t end = sql::find_word(s, {on, s.tokens.size()}, "WHERE");
+  return fmt::format("{} {} ON {} {}{}", s.cut({0, on - 1}), sql::quote_name(name), sql::quote_name(table), s.cut({on + 2, end}),
+                     where.empty() ? "" : " WHERE " + where);
+}
+
+std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& partition) {
+  std::vector<sql::Index> out;
+  const std::string mark = partition.mark(), joined = mark + " AND (";
+  for (const sql::Index& index : parent.indexes) {
+    if (!index.where.starts_with(mark)) continue;
+    sql::Index& own = out.emplace_back(index);
+    own.where = index.where.starts_with(joined) ? index.where.substr(joined.size(), index.where.size() - joined.size() - 1) : "";
+    own.sql = moved_index(index.sql, index.name, partition.name, own.where);
+  }
+  return out;
+}
+
+/// As PostgreSQL names a partition's part of an index of the parent.
+std::string copy_name(const sql::Table& parent, const sql::Index& index, const Partition& partition) {
+  std::string name = partition.name;
+  for (const sql::KeyColumn& key : index.columns)
+    name += "_" + (parent.column(key.column) == nullptr ? "expr" : parent.column(key.column)->name);
+  return name + (index.sql.contains(constraint_mark) ? "_key" : "_idx");
+}
+
+std::unexpected<SqlError> not_on_default(std::string_view what) {
+  return refuse("0A000", std::string{what} + " is not supported on a default partition", "put it on the partitioned table");
+}
+
+/// The first partitioned table below a node that has ONLY before it; empty: none.
+std::string parent_alone(const Node& node, const DefinitionSource& source) {
+  if (node["relname"] && !node["inh"]) {
+    const sql::Table* const table = source.schema().find_table(source.existing(node));
+    if (table != nullptr && PartitionKey::of(*table)) return table->name;
+  }
+  for (const Node& child : node)
+    if (std::string found = parent_alone(child, source); !found.empty()) return found;
+  return {};
+}
+
+}  // namespace
+
+SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Schema& schema,
+                                     const std::optional<std::vector<std::string>>& path) {
+  if (!sql::to_lower(statement).contains("only")) return {};
+  const auto tree = Tree::of(statement);
+  if (!tree || tree->root().is("AlterTableStmt") || tree->root().is("RenameStmt") || tree->root().is("IndexStmt") ||
+      tree->root().is("LockStmt"))
+    return {};
+  const std::string table = parent_alone(tree->root(), {statement, schema, path});
+  if (table.empty()) return {};
+  return refuse("0A000", "ONLY is not supported for partitioned table \"" + table + "\"", "leave it out, or name a partition");
+}
+
+void add_partition_tables(sql::Schema& schema) {
+  std::vector<sql::Table> made;
+  uint64_t copied = first_copied_index;
+  for (auto& [id, parent] : schema.tables) {
+    if (!PartitionKey::of(parent)) continue;
+    const std::string columns = shared_columns(schema, parent, false);
+    sql::Table shared = parent;
+    shared.sql.clear();
+    shared.stage_sql.clear();
+    if (const uint32_t numbered = std::exchange(shared.rowid_alias, 0); numbered != 0) {  // by the parent's sequence
+      sql::Column& column = shared.columns[parent.position(numbered)];
+      column.type = declaration_of(parent, *parent.column(numbered));
+      column.not_null = true;
+      column.default_sql = nextval_text(sequence_name(parent.name, column.name));
+    }
+    std::erase_if(shared.indexes, [](const sql::Index& one) { return !one.sql.contains(constraint_mark) || !one.where.empty(); });
+    for (const Partition& partition : partitions_of(schema, parent.name)) {
+      sql::Table& table = made.emplace_back(shared);
+      table.id = partition.id;
+      table.name = partition.name;
+      table.sql = partition_text(parent, partition, columns);
+      for (sql::Index& index : table.indexes) {
+        index.id = copied++;
+        index.name = copy_name(parent, index, partition);
+      }
+      for (sql::Index& index : own_indexes(parent, partition)) table.indexes.push_back(std::move(index));
+    }
+    std::erase_if(parent.indexes, [](const sql::Index& one) { return serves_partitions(one.where); });
+  }
+  for (sql::Table& table : made) {
+    const uint64_t id = table.id;
+    schema.tables.emplace(id, std::move(table));
+  }
+}
+
+std::vector<std::string> partition_as_table(const sql::Schema& schema, const Partition& partition) {
+  const sql::Table& parent = *schema.find_table(partition.parent);
+  std::vector<std::string> out{partition_text(parent, partition, shared_columns(schema, parent, true))}, names;
+  for (const sql::Index& index : own_indexes(parent, partition)) out.push_back(index.sql);
+  for (const sql::Index& index : parent.indexes) {
+    if (index.sql.empty() || serves_partitions(index.where)) continue;
+    const std::string base = copy_name(parent, index, partition);
+    std::string name = base;
+    for (int number = 1; schema.find_table_of_index(name) != nullptr || std::ranges::count(names, name) > 0; ++number)
+      name = base + std::to_string(number);
+    out.push_back(moved_index(index.sql, names.emplace_back(name), partition.name, index.where));
+  }
+  return out;
+}
+
+std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Partition& partition) {
+  const sql::Table& parent = *schema.find_table(partition.parent);
+  std::vector<std::string> out;
+  for (const sql::Index& index : own_indexes(parent, partition)) out.push_back("DROP INDEX " + sql::quote_name(index.name));
+  for (const OwnCheck& check : own_checks(parent, partition))
+    out.push_back("ALTER TABLE " + sql::quote_name(parent.name) + " DROP CONSTRAINT " + sql::quote_name(check.stored));
+  return out;
+}
+
+SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  if (s.is(1, "UNIQUE") && partition.bound().is_default()) return not_on_default("a unique index");
+  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+  const size_t where = sql::find_word(s, {on, s.tokens.size()}, "WHERE");
+  const std::string own = where < s.tokens.size() ? fmt::format(" AND ({})", s.cut({where + 1, s.tokens.size()})) : "";
+  return moved_index(create, s.name(on - 1), partition.parent, partition.mark() + own);
+}
+
+SqlResult<std::string> check_on_parent(const sql::Table& parent, const Partition& partition, const std::string& name,
+                                       std::string_view expression) {
+  if (partition.bound().is_default()) return not_on_default("a CHECK");
+  if (!stored_check(parent, partition, name).empty())
+    return refuse("42710", fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, partition.name));
+  int number = 1;
+  const auto stored = [&] { return sql::quote_name(std::to_string(number) + "$" + name); };
+  while (parent.sql.contains(stored())) ++number;
+  return fmt::format("ALTER TABLE {} ADD CONSTRAINT {} {}{})", sql::quote_name(parent.name), stored(), check_begin(partition),
+                     expression);
+}
+
+std::string stored_check(const sql::Table& parent, const Partition& partition, std::string_view name) {
+  for (const OwnCheck& check : own_checks(parent, partition))
+    if (sql::same_name(partition_check_name(check.stored), name)) return check.stored;
+  return {};
+}
+
+std::string_view partition_check_name(std::string_view stored) {
+  const size_t end = stored.find_first_not_of("0123456789");
+  return end > 0 && end != std::string_view::npos && stored[end] == '$' ? stored.substr(end + 1) : stored;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,71 @@
+#include "pg/define/source.hpp"
+
+#include <algorithm>
+
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg {
+
+DefinitionSource::DefinitionSource(std::string_view statement, const sql::Schema& schema,
+                                   const std::optional<std::vector<std::string>>& path)
+    : statement_{statement}, schema_{schema}, path_{path}, tokens_{scan(statement)} {}
+
+size_t DefinitionSource::token_at(size_t offset) const {
+  return static_cast<size_t>(std::ranges::lower_bound(tokens_, offset, {}, &Token::offset) - tokens_.begin());
+}
+
+size_t DefinitionSource::next_outside(size_t token) const {
+  int depth = 0;
+  do depth += at(token) == "(" || at(token) == "[" ? 1 : at(token) == ")" || at(token) == "]" ? -1 : 0;
+  while (++token + 1 < tokens_.size() && depth > 0);
+  return token;
+}
+
+std::vector<DefinitionSource::Part> DefinitionSource::items(size_t offset) const {
+  std::vector<Part> out;
+  for (size_t first = token_at(offset), i = first;; i = next_outside(i)) {
+    const bool ends = i + 1 >= tokens_.size() || at(i) == ")" || at(i) == ";";
+    if (!ends && at(i) != ",") continue;
+    if (i > first) out.push_back({tokens_[first].offset, tokens_[i - 1].end()});
+    if (ends) return out;
+    first = i + 1;
+  }
+}
+
+std::vector<DefinitionSource::Part> DefinitionSource::list_at(size_t offset) const { return items(find(offset, "(") + 1); }
+
+size_t DefinitionSource::behind_list(size_t offset) const { return tokens_[next_outside(token_at(find(offset, "("))) - 1].end(); }
+
+size_t DefinitionSource::behind_name(size_t offset) const {
+  size_t last = token_at(offset);
+  while (at(last + 1) == ".") last += 2;
+  return tokens_[last].end();
+}
+
+size_t DefinitionSource::find(size_t offset, std::string_view word) const {
+  for (size_t i = token_at(offset); i + 1 < tokens_.size(); i = next_outside(i))
+    if (sql::equal_nocase(at(i), word)) return tokens_[i].offset;
+  return statement_.size();
+}
+
+std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
+  if (!schema.empty()) return stored_name(schema, name);
+  for (const std::string& one : path_.value_or(std::vector<std::string>{})) {
+    std::string stored = stored_name(one, name);
+    if (schema_.find_table(stored) != nullptr || schema_.find_view(stored) != nullptr ||
+        schema_.find_table_of_index(stored) != nullptr)
+      return stored;
+  }
+  return std::string{name};
+}
+
+SqlResult<std::string> DefinitionSource::created(const Node& relation) const {
+  std::string schema{relation["schemaname"].text()};
+  if (schema.empty()) schema = path_ && !path_->empty() ? path_->front() : "public";
+  if (schema != "public" && find_namespace(schema_, schema) == nullptr)
+    return refuse("3F000", "schema \"" + schema + "\" does not exist");
+  return stored_name(schema, relation["relname"].text());
+}
+
+}  // namespace ddb::pg

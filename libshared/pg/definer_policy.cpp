@@ -1,0 +1,95 @@
+// Row-level security and its policies.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/define/policy.hpp"
+#include "pg/definer.hpp"
+#include "pg/translate/materialized.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/row_security.hpp"
+#include "sql/catalog/sequence.hpp"
+
+namespace ddb::pg {
+
+SqlResult<void> Backend::Definer::may_secure(const std::string& table) {
+  const auto schema = backend_.with_temporaries();
+  const sql::Table* const found = schema->find_table(table);
+  if (found == nullptr && schema->find_view(table) == nullptr)
+    return refuse("42P01", "relation \"" + table + "\" does not exist");
+  if (found == nullptr || sql::Sequence::of(*found) || find_query(*schema, table) != nullptr)
+    return refuse("42809", "\"" + table + "\" is not a table");
+  if (found->id >= temporary_ids || Partition::find(*schema, table))
+    return refuse("0A000", "row-level security is not supported for temporary tables and partitions");
+  return lock(table);
+}
+
+SqlResult<void> Backend::Definer::step(const std::string& table, const SwitchRowSecurity& change) {
+  if (auto may = may_secure(table); !may) return may;
+  const auto schema = backend_.schema();
+  const sql::SecurityNote wanted{change.of_force ? sql::SecurityNote::Kind::forced : sql::SecurityNote::Kind::enabled};
+  std::vector<std::string> statements;
+  for (const sql::SecurityNote& one : sql::security_notes(*schema, table, wanted.kind))
+    statements.push_back("DROP TRIGGER " + sql::quote_name(one.trigger));
+  if (change.on) statements.push_back(wanted.create_text(*schema, table));
+  return execute(statements);
+}
+
+/// With the names of its roles, if these exist and its expressions make sense.
+SqlResult<Policy> Backend::Definer::checked(const std::string& table, Policy policy) {
+  if (policy.command == "insert" && !policy.visible.empty())
+    return refuse("42601", "only WITH CHECK expression allowed for INSERT");
+  if ((policy.command == "select" || policy.command == "delete") && !policy.check.empty())
+    return refuse("42601", "WITH CHECK cannot be applied to SELECT or DELETE");
+  if (policy.roles.empty() || std::ranges::count(policy.roles, "public") > 0) policy.roles = {"public"};
+  const Environment& environment = backend_.environment_;
+  for (std::string& role : policy.roles) {
+    if (role.empty()) role = environment.user;
+    if (role != "public" && role != environment.user && roles_of(environment).find(role) == nullptr)
+      return refuse("42704", "role \"" + role + "\" does not exist");
+  }
+  for (const std::string& expression : {policy.visible, policy.check}) {
+    if (expression.empty()) continue;
+    const auto query =
+        backend_.make_statement("SELECT 1 FROM " + sql::quote_name(table) + " AS " +
+                                sql::quote_name(place_of(*backend_.schema(), table).name) + " WHERE (" + expression + "\n)");
+    auto planned = query ? backend_.describe_statement(**query) : std::unexpected(query.error());
+    // It is never run, so neither rights nor what ddb lacks matter.
+    if (planned || planned.error().sqlstate == "42501" || planned.error().sqlstate == "0A000") continue;
+    planned.error().position.reset();
+    return std::unexpected(planned.error());
+  }
+  return policy;
+}
+
+SqlResult<void> Backend::Definer::step(const std::string& table, const ChangePolicy& change) {
+  using Change = ChangePolicy::Kind;
+  if (auto may = may_secure(table); !may) return may;
+  const auto schema = backend_.schema();
+  const auto all = policies_of(*schema, table);
+  const auto words = [&](const std::string& name) { return fmt::format("policy \"{}\" for table \"{}\"", name, table); };
+  const Policy& said = change.policy;
+  const std::string& made = change.kind == Change::create ? said.name : change.new_name;
+  if (std::ranges::count(all, made, &Policy::name) > 0) return refuse("42710", words(made) + " already exists");
+  const auto old = std::ranges::find(all, said.name, &Policy::name);
+  if (change.kind != Change::create && old == all.end()) {
+    if (!change.if_exists) return refuse("42704", words(said.name) + " does not exist");
+    return backend_.notice(Severity::notice, "00000", words(said.name) + " does not exist, skipping"), SqlResult<void>{};
+  }
+  std::vector<std::string> statements;
+  if (old != all.end()) statements.push_back("DROP TRIGGER " + sql::quote_name(old->trigger));
+  if (change.kind == Change::drop) return execute(statements);
+  Policy next = old == all.end() ? said : *old;
+  if (!change.new_name.empty()) next.name = change.new_name;
+  if (!said.roles.empty()) next.roles = said.roles;
+  if (!said.visible.empty()) next.visible = said.visible;
+  if (!said.check.empty()) next.check = said.check;
+  const auto policy = checked(table, std::move(next));
+  if (!policy) return std::unexpected(policy.error());
+  statements.push_back(policy->create_text(*schema, table));
+  return execute(statements);
+}
+
+}  // namespace ddb::pg

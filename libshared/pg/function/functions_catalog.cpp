@@ -1,0 +1,65 @@
+// Functions with which tools read the catalogs, and that information_schema is built on.
+#include <array>
+#include <cstdint>
+#include <optional>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/catalog/information_types.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/function/call.hpp"
+#include "pg/type/types.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Of kinds of objects that lie only in pg_catalog here.
+void always_visible(const Call& call) { call.give(int64_t{1}); }
+
+/// Of a type's number and a modifier.
+template <std::optional<int64_t> TypeSizes::*size>
+void size_of_type(const Call& call) {
+  const auto found =
+      pg::sizes_of(DeclaredType{static_cast<uint32_t>(call.integer(0)), static_cast<int32_t>(call.integer(1))}).*size;
+  if (found) call.give(*found);
+}
+
+void partition_key_words(const Call& call) {
+  const auto schema = call.environment().schema();
+  for (const auto& [id, table] : schema->tables)
+    if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words());
+}
+
+/// Monitoring names these in queries of views that have no rows here.
+void log_position(const Call& call) {
+  call.fail("positions in the write-ahead log are not supported: each range has a log of its own");
+}
+void no_log_position(const Call&) {}
+
+constexpr std::array catalog_function_table{
+    Function{"pg_collation_is_visible", 1, strict<always_visible>},
+    Function{"pg_conversion_is_visible", 1, strict<always_visible>},
+    Function{"pg_opclass_is_visible", 1, strict<always_visible>},
+    Function{"pg_operator_is_visible", 1, strict<always_visible>},
+    Function{"pg_opfamily_is_visible", 1, strict<always_visible>},
+    Function{"pg_ts_config_is_visible", 1, strict<always_visible>},
+    Function{"_pg_char_max_length", 2, strict<size_of_type<&TypeSizes::characters>>},
+    Function{"_pg_char_octet_length", 2, strict<size_of_type<&TypeSizes::octets>>},
+    Function{"_pg_numeric_precision", 2, strict<size_of_type<&TypeSizes::precision>>},
+    Function{"_pg_numeric_precision_radix", 2, strict<size_of_type<&TypeSizes::radix>>},
+    Function{"_pg_numeric_scale", 2, strict<size_of_type<&TypeSizes::scale>>},
+    Function{"_pg_datetime_precision", 2, strict<size_of_type<&TypeSizes::second_digits>>},
+    Function{"pg_get_partkeydef", 1, strict<partition_key_words>},
+    Function{"pg_current_wal_lsn", 0, entry<log_position>},
+    Function{"pg_lsn", 1, strict<log_position>},
+    Function{"pg_wal_lsn_diff", 2, strict<log_position>},
+    Function{"pg_last_wal_receive_lsn", 0, entry<no_log_position>},
+    Function{"pg_last_wal_replay_lsn", 0, entry<no_log_position>},
+    Function{"pg_last_xact_replay_timestamp", 0, entry<no_log_position>},
+};
+
+}  // namespace
+
+std::span<const Function> catalog_functions() { return catalog_function_table; }
+
+}  // namespace ddb::pg
