@@ -139,6 +139,7 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     const bool unlucky = executor.drew_taken_rowid(outcome.error().error);
     const bool again = (worth_restarting(outcome.error().error) && !*at) || unlucky;
     if (!again || delivery.started() || tries >= options.attempts_max) return std::unexpected(outcome.error());
+    if (!may_repeat(request.sql, executor.shared_schema())) return std::unexpected(outcome.error());
   }
 }
 

@@ -148,11 +148,12 @@ SqlResult<void> Session::Impl::change_access_now(std::string_view text, AccessKi
 bool Session::Impl::changes_access() const {
   const auto access = catalog.schema()->access;
   const bool owns = !own_names.empty() && (executor.role() != everybody || (access && !access->defaults.empty()));
-  return owns || !granted.empty();
+  return owns || !granted.empty() || (access && !rebuilt.empty());
 }
 
 /// Uses the schema and roles of the commit, because what a GRANT names may have been dropped since.
 Result<void> Session::Impl::edit_access(const Schema& after, Access& access, std::string& state) {
+  inherit_access(rebuilt, after, access);
   std::vector<uint64_t> objects;
   for (const std::string& name : own_names) {
     const Table* const table = after.find_table(name);

@@ -226,6 +226,7 @@ SqlResult<StatementResult> Session::Impl::rebuild(const ParsedStatement& s) {
   if (!table) return std::unexpected(to_sql_error(table.error()));
   if (!*table) return refuse("the table has changed meanwhile", Code::conflict);
   const Draft::Mark mark = executor.definitions();
+  const auto before = executor.present_schema();
   const Executor::Counters counters = executor.counters;
   const bool keys = std::exchange(executor.foreign_keys, false);  // rows that refer to the table's find them again
   auto done = run_rebuild(**table);
@@ -236,7 +237,10 @@ SqlResult<StatementResult> Session::Impl::rebuild(const ParsedStatement& s) {
     const auto unfitting = has_unfit(its_keys);
     if (!unfitting || *unfitting) done = std::unexpected(unfitting ? unfit(its_keys) : unfitting.error());
   }
-  if (done) return result_of(s);
+  if (done) {
+    std::ranges::move(successors(*before, executor.schema()), std::back_inserter(rebuilt));
+    return result_of(s);
+  }
   if (executor.in_transaction()) (void)executor.undo_definitions(mark);
   return std::unexpected(done.error());
 }

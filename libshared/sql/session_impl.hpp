@@ -150,6 +150,8 @@ struct Session::Impl {
   void remember(Done done);
   /// `same_numbers`: it draws the rowids and numbers of sequences that it drew before.
   SqlResult<void> restart(const SqlError& conflict, bool same_numbers = true);
+  /// Whether a statement that ran under `before` means the same under the present schema.
+  bool may_repeat(std::string_view sql, const std::shared_ptr<const Schema>& before) const;
   SqlResult<void> replay(env::HeldLocks locks);
   SqlResult<void> replay(const Done& done);
 
@@ -230,6 +232,7 @@ struct Session::Impl {
   std::vector<std::string> granted;              // GRANT and the like, which take effect with its commit
   std::shared_ptr<const Schema> before_making;   // before its first CREATE
   std::vector<std::string> own_names;              // names of what it has created
+  std::vector<Successor> rebuilt;                // which inherit owners and grants with its commit
 
   std::vector<std::pair<uint64_t, int64_t>> set_back_in_transaction;  // tables, with their highest numbers before
 

@@ -1,4 +1,6 @@
 // Statements of an explicit transaction, and what is repeated after a conflict, as long as the client cannot tell (K6, K13).
+#include <algorithm>
+
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {
@@ -23,8 +25,15 @@ SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delive
     if (executor.transaction_lost()) close();
     if (!again || delivery.started()) replayable = false;  // the client learns about the failure, or has some rows
     if (!again) return result;
+    const auto before = executor.shared_schema();
     if (auto restarted = restart(result.error()); !restarted) return std::unexpected(restarted.error());
+    if (!may_repeat(request.sql, before)) return close(), result;
   }
+}
+
+/// A statement that was translated for the types of its columns would store values that their new types forbid.
+bool Session::Impl::may_repeat(std::string_view sql, const std::shared_ptr<const Schema>& before) const {
+  return !options.tells_decimals || before == nullptr || !meets_new_type(sql, *before, *executor.present_schema());
 }
 
 SqlResult<StatementResult> Session::Impl::run_remembered(const Request& request, Delivery& delivery, env::LockMode locks) {
@@ -81,9 +90,12 @@ SqlResult<void> Session::Impl::restart(const SqlError& conflict, bool same_numbe
 }
 
 SqlResult<void> Session::Impl::replay(env::HeldLocks locks) {
+  const auto before = executor.shared_schema();
   auto begun = executor.begin(as_of);
   if (begun && locks.id) begun = executor.transaction().take_locks(std::move(locks));
   if (!begun) return std::unexpected(to_sql_error(begun.error()));
+  if (!std::ranges::all_of(log, [&](const Done& done) { return may_repeat(done.sql, before); }))
+    return refuse("the transaction would not come out the same");
   const Executor::Counters counters = std::exchange(executor.counters, counters_at_begin);
   SqlResult<void> same;
   for (size_t i = 0; same && i < log.size(); ++i) same = replay(log[i]);

@@ -19,6 +19,7 @@ void Session::Impl::close() {
   granted.clear();
   before_making.reset();
   own_names.clear();
+  rebuilt.clear();
 }
 
 SqlResult<StatementResult> Session::Impl::control(const ParsedStatement& s) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/catalog/doubt.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -157,6 +158,57 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   take_away_what_speaks_of(*table, schema, out);
   out.before.push_back(renamed(create, std::move((*change)->edits), out.name));
   return out;
+}
+
+bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now) {
+  if (&before == &now) return false;
+  SchemaChanges retyped;
+  for (const auto& [id, was] : before.tables) {
+    const auto same = now.tables.find(id);
+    if (same != now.tables.end() && same->second.version == was.version) continue;
+    const Table* const is = now.find_table(was.name);
+    const auto is_retyped = [&](const Column& column) {
+      const Column* const namesake = is->find_column(column.name);
+      return namesake != nullptr && namesake->type != column.type && (is->id != id || namesake->id != column.id);
+    };
+    if (is != nullptr && std::ranges::any_of(was.columns, is_retyped)) retyped.gone.push_back(id);
+  }
+  return !retyped.gone.empty() && Doubt{{}, retyped, before}.concerns(statement);
+}
+
+std::vector<Successor> successors(const Schema& before, const Schema& after) {
+  std::vector<Successor> all;
+  for (const auto& [id, was] : before.tables) {
+    const Table* const is = after.tables.contains(id) ? nullptr : after.find_table(was.name);
+    if (is == nullptr) continue;
+    all.push_back({.of = id, .id = is->id});
+    for (const Column& column : was.columns)
+      if (const Column* const same = is->find_column(column.name)) all.back().columns.emplace(column.id, same->id);
+  }
+  for (const auto& [id, was] : before.views)
+    if (const View* const is = after.views.contains(id) ? nullptr : after.find_view(was.name)) all.push_back({.of = id, .id = is->id});
+  return all;
+}
+
+void inherit_access(const std::vector<Successor>& all, const Schema& now, Access& access) {
+  for (const Successor& next : all) {
+    if (const uint64_t owner = access.owner_of(next.of); owner != everybody) access.owners.push_back({next.id, owner});
+    if (std::ranges::find(access.audited, next.of) != access.audited.end()) access.audited.push_back(next.id);
+    for (Grant grant : std::vector{access.grants}) {
+      if (grant.object != next.of) continue;
+      grant.object = next.id;
+      if (const auto column = next.columns.find(grant.column); column != next.columns.end()) grant.column = column->second;
+      else if (grant.column != all_columns && !next.columns.empty()) continue;  // of a column that was dropped
+      access.grants.push_back(grant);
+    }
+  }
+  const auto is_gone = [&](uint64_t id) {
+    const auto is_about = [id](const Successor& one) { return one.of == id || one.id == id; };
+    return !now.tables.contains(id) && !now.views.contains(id) && std::ranges::any_of(all, is_about);
+  };
+  std::erase_if(access.owners, [&](const Owner& owner) { return is_gone(owner.object); });
+  std::erase_if(access.grants, [&](const Grant& grant) { return is_gone(grant.object); });
+  std::erase_if(access.audited, is_gone);
 }
 
 }  // namespace ddb::sql

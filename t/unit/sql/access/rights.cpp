@@ -552,3 +552,25 @@ TEST_CASE_FIXTURE(Town, "SE9: a full-text table reads its content with its owner
   CHECK(run(*bob, "SELECT * FROM words") == no_secret);
   CHECK(run(*bob, "INSERT INTO words(words) VALUES('rebuild')") == no_secret);
 }
+
+TEST_CASE_FIXTURE(Town, "SE9: a table that is rebuilt keeps its owner and its grants, and so do the views on it") {
+  CHECK(test::script(*mayor,
+                     "ALTER TABLE house ADD COLUMN gone; ALTER TABLE house ADD COLUMN floors DEFAULT 2;"
+                     "GRANT SELECT (gone, floors) ON house TO bob; ALTER TABLE house DROP COLUMN gone;"
+                     "ALTER TABLE house OWNER TO ada; ALTER VIEW cheap OWNER TO ada; GRANT SELECT ON cheap TO bob")
+            .empty());
+  const std::string rebuild = "ALTER TABLE house ALTER street TYPE VARCHAR(9) USING street;";
+  SUBCASE("by its owner") { CHECK(test::script(*ada, rebuild).empty()); }
+  SUBCASE("by another") { CHECK(test::script(*mayor, rebuild).empty()); }
+  SUBCASE("twice in a transaction") { CHECK(test::script(*ada, "BEGIN;" + rebuild + rebuild + "COMMIT;").empty()); }
+  SUBCASE("rolled back to a savepoint") {
+    CHECK(test::script(*ada, "BEGIN; SAVEPOINT s;" + rebuild + "ROLLBACK TO s; COMMIT;").empty());
+  }
+  CHECK(run(*bob, "SELECT sum(floors) FROM house") == "4\n");
+  CHECK(run(*bob, "SELECT rent FROM house") == no_house);
+  CHECK(run(*bob, "SELECT street FROM cheap") == "Oak\n");
+  CHECK(database.catalog->schema()->access->owners.size() == 2);
+  CHECK(run(*ada, "ALTER TABLE house ADD COLUMN garden").empty());
+  CHECK(run(*bob, "SELECT garden FROM house") == no_house);
+  CHECK(run(*ada, "DROP VIEW cheap").empty());
+}
