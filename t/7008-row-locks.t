@@ -68,4 +68,15 @@ test_expect_success 'SC13, SC14: five transactions add a column each, while five
 	answer "SELECT c1, c2, c3, c4, c5 FROM stock, made1, made2, made3, made4, made5, after_all"
 '
 
+test_expect_success 'SC15: a transaction that has written a table fails when its column gets another type' '
+	answer "CREATE TABLE crate (a int); INSERT INTO crate VALUES (1)" &&
+	! sql --port="$two" --set=VERBOSITY=verbose -c BEGIN -c "INSERT INTO crate VALUES (80)" \
+		-c "\\! psql -X --port=$one -c \"ALTER TABLE crate ALTER a TYPE boolean USING a <> 0\"" -c COMMIT 2>err &&
+	grep 40001 err && test "$(answer "SELECT a FROM crate")" = t
+'
+
+test_expect_success 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
+	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
+'
+
 test_done

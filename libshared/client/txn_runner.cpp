@@ -41,6 +41,10 @@ struct Locking {
   int regroupings = 0;
 };
 
+Error lease_over() {
+  return {Code::conflict, "the gateway's lease has run out, or the schema has changed", "restart the transaction", {}};
+}
+
 txn::Options with_ranges(txn::Options options, const txn::Ranges& ranges) {
   options.ranges = &ranges;
   return options;
@@ -177,6 +181,7 @@ void Txn::Impl::look(Instant now) {
     if (waiting != nullptr) *waiting = true;
     if (interrupted != nullptr && *interrupted) coordinator.stop_waiting({Code::failed, "interrupted", {}, {}});
     else if (waits_until && now >= *waits_until) coordinator.stop_waiting({Code::busy, {}, {}, {}});
+    else if (writes && !ended && lease != nullptr && lease->left() == Duration{}) coordinator.stop_waiting(lease_over());  // SC15
   }
   if (!coordinator.is_waiting() && !coordinator.has_locks()) {
     watched = false;
@@ -209,7 +214,7 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
   if (!ts || !writes || ended || lease == nullptr) return coordinator.timestamp(std::move(ts));
   const Duration left = lease->left();
   if (left > Duration{}) return coordinator.timestamp(*ts, env::last_before_end(*ts, left));
-  coordinator.timestamp(fail(Code::conflict, "the gateway's lease has run out", "restart the transaction"));
+  coordinator.timestamp(std::unexpected(lease_over()));
 }
 
 void Txn::Impl::send(txn::Send wanted) {

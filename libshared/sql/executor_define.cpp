@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "sql/catalog/definition_locks.hpp"
+#include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/rebuild_table.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/index_entries.hpp"
@@ -15,8 +17,10 @@ namespace ddb::sql {
 
 namespace {
 
-Result<std::optional<Row>> any_row(Reader& reader, const Table& table) {
-  const auto page = reader.scan({.span = span_of_prefix(row_prefix(table)), .reverse = false, .rows_max = 1});
+Result<std::optional<Row>> any_row(Transaction& txn, const Table& table) {
+  txn.sample(true);
+  const auto page = txn.reader().scan({.span = span_of_prefix(row_prefix(table)), .reverse = false, .rows_max = 1});
+  txn.sample(false);
   if (!page) return std::unexpected(page.error());
   if (page->rows.empty()) return std::optional<Row>{};
   auto row = decode_row(table, page->rows.front().key, page->rows.front().value);
@@ -38,6 +42,12 @@ std::string duplicates_query(const Table& table, const Index& index) {
   }
   return "SELECT 1 FROM main." + quote_name(table.name) + " WHERE " + where + " GROUP BY " + columns +
          " HAVING count(*) > 1 LIMIT 1";
+}
+
+/// Of a statement outside a transaction. A rebuild keeps writers waiting from one attempt to the next (SC16).
+env::LockMode mode_alone(const ParsedStatement& s, const Schema& schema) {
+  const auto rebuild = rebuild_for(s.cut({0, s.tokens.size()}), schema);
+  return rebuild && *rebuild ? env::LockMode::update : mode_outside_transaction(s);
 }
 
 /// In a transaction of its own, which it leaves in `txn`.
@@ -63,7 +73,7 @@ SqlResult<std::unique_ptr<env::KvTxn>> Executor::lock_definition(const ParsedSta
     const auto before = draft_ ? draft_->shared_base() : present_schema();
     const uint64_t object = object_changed_by(s, *present_schema());
     if (object == 0 || object == locked || (draft_ && draft_->owns(object))) return own;
-    auto waited = txn_ ? txn_->lock_definition(object) : lock_alone(kv_, lock_limits, object, mode_outside_transaction(s), own);
+    auto waited = txn_ ? txn_->lock_definition(object) : lock_alone(kv_, lock_limits, object, mode_alone(s, *before), own);
     // The schema is in the oracle, so a table can be dropped although its range does not answer.
     if (!waited && waited.error().code != Code::unavailable) return std::unexpected(in_words(waited.error()));
     const auto newest = catalog_.newest_schema();
@@ -93,7 +103,7 @@ SqlResult<void> Executor::define(std::string_view ddl) {
     return done ? SqlResult<void>{} : std::unexpected(to_sql_error(done.error()));
   }
   return in_draft(
-      [&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(txn_->reader(), table); }); });
+      [&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
 }
 
 SqlResult<void> Executor::alter(const AlterTable& wanted) {
@@ -208,7 +218,9 @@ SqlResult<void> Executor::place_own() {
 }
 
 SqlResult<void> Executor::commit_draft() {
-  const bool shared = txn_->writes_shared() || hangs_on_rows_ || named_ != nullptr;    // whose marker has to go with it
+  const bool freezes = needs_freeze(draft_->base(), *draft_->schema(), txn_->used());  // SC15
+  const bool shared = txn_->writes_shared() || hangs_on_rows_ || freezes || named_ != nullptr;  // whose marker has to go with it
+  draft_->set_scanned(txn_->scanned());
   auto done = shared && !txn_->has_placed() ? Result<void>{} : txn_->place_own(true);  // few rows go with the others
   if (done) done = txn_->renew();
   if (done && shared) done = txn_->watch(draft_->ticket().name());

@@ -64,7 +64,12 @@ SchemaPin::~SchemaPin() { release(); }
 
 Result<void> SchemaPin::enter_commit(LeaseId under) {
   DDB_ASSERT(catalog_ != nullptr);
-  return catalog_->impl_->gateway.enter_commit(id_, under);
+  for (;;) {
+    const auto entered = catalog_->impl_->gateway.enter_commit(id_, under);
+    if (!entered) return std::unexpected(entered.error());
+    if (*entered) return {};
+    if (auto known = catalog_->impl_->drafts.await_outcome(); !known) return known;  // SC15
+  }
 }
 
 Duration SchemaPin::left() const { return catalog_ == nullptr ? Duration{} : catalog_->impl_->gateway.left(id_); }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -60,6 +61,10 @@ class Draft {
   }
   const EditAccess& access_edit() const { return edit_access_; }
 
+  /// SC15, for the commit: when the transaction first scanned each table of others, by id.
+  void set_scanned(std::map<uint64_t, Timestamp> scanned) { scanned_ = std::move(scanned); }
+  const std::map<uint64_t, Timestamp>& scanned() const { return scanned_; }
+
   DraftTicket& ticket() { return ticket_; }
   uint64_t next_id() const { return next_id_; }
   /// Where rows or entries may be of what the transaction has made and is not there any more.
@@ -79,6 +84,7 @@ class Draft {
   DraftTicket ticket_;
   std::vector<env::KeySpan> left_behind_;
   EditAccess edit_access_;
+  std::map<uint64_t, Timestamp> scanned_;
   bool has_unfilled_ = false;              // indexes on tables of others: the shadow does not know their state by itself
   uint64_t next_id_ = 0;                   // the first of ticket_'s last block that was never used
   std::unique_ptr<ShadowCatalog> shadow_;  // at schema_, if it is there

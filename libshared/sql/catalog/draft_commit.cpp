@@ -1,6 +1,7 @@
 // What a transaction has made of the schema becomes everybody's: SchemaChanger::commit and what follows it.
 #include <algorithm>
 
+#include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/schema_change.hpp"
@@ -47,6 +48,17 @@ std::vector<env::KeySpan> left_by(const Draft& draft, bool placed) {
   return dropped;
 }
 
+/// SC15: those that the transaction has scanned and freezes.
+Result<ScannedTables> scanned_and_frozen(env::Kv& kv, Draft& draft) {
+  ScannedTables tables{kv, draft.ticket().name()};
+  for (const uint64_t id : frozen_tables(draft.base(), *draft.schema())) {
+    const auto scanned = draft.scanned().find(id);
+    if (scanned == draft.scanned().end()) continue;
+    if (auto added = tables.add(draft.base().tables.at(id), scanned->second); !added) return std::unexpected(added.error());
+  }
+  return tables;
+}
+
 }  // namespace
 
 /// Indexes that the transaction drops are read by nobody when they go, but kept up until then. `closed`: since which version.
@@ -65,6 +77,13 @@ Result<void> SchemaChanger::close_dropped(const Draft& draft, std::map<IndexRef,
 }
 
 Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool placed) {
+  auto scanned = scanned_and_frozen(kv_, draft);
+  if (!scanned) return std::unexpected(scanned.error());
+  if (auto known = scanned->empty() ? Result<void>{} : gateway_.all_know(level_of_frozen_tables); !known) return known;
+  const CommitRows checked_rows = [&](env::Write marker) {
+    const auto unchanged = scanned->check_unchanged();
+    return unchanged ? rows(std::move(marker)) : unchanged;
+  };
   const Turn turn{changing_, options_};
   std::map<IndexRef, uint64_t> closed;
   Result<void> done;
@@ -73,7 +92,7 @@ Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool pl
     place = queue_after(attempt);
     done = close_dropped(draft, closed);
     const auto doubted = done ? doubt_dropped(draft.base(), *draft.schema()) : std::unexpected(done.error());
-    const auto committed = doubted ? try_commit(draft, rows, placed) : std::unexpected(doubted.error());
+    const auto committed = doubted ? try_commit(draft, rows ? checked_rows : rows, placed) : std::unexpected(doubted.error());
     if (committed && *committed) return {};
     if (!committed) done = std::unexpected(committed.error());
   }

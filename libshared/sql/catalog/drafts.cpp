@@ -8,6 +8,7 @@
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
 #include "sql/catalog/definition_locks.hpp"
+#include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
 
 namespace ddb::sql {
@@ -205,8 +206,8 @@ Result<bool> Drafts::prepare(DraftTicket& ticket, const StoredSchema& seen, cons
   // Ids that it has not used are a gap: the record stands under the first of them, in the way of whoever would take them next.
   committing.schema.next_id = std::max(after.next_id, before.schema.next_id);
   committing.committing = ticket.key();
-  const auto saved =
-      gateway_.save_head(before, std::move(committing), {{{ticket.key(), ticket.seen}}, {put(ticket.key(), next.record)}});
+  const auto saved = gateway_.save_head(before, std::move(committing), {{{ticket.key(), ticket.seen}}, {put(ticket.key(), next.record)}},
+                                        frozen_tables(before.schema, after));
   if (!saved && saved.error().code == Code::unknown_outcome) return prepared_after_all(ticket, std::move(next));
   if (!saved) return std::unexpected(saved.error());
   if (!*saved) return not_swept(ticket);
@@ -268,6 +269,18 @@ Result<bool> Drafts::came(const Doubt& doubt, Timestamp at) {
   if (!lookup->known || lookup->known->outcome != TxnOutcome::committed) return false;
   const auto settled = settle(*now);
   return settled ? Result<bool>{true} : std::unexpected(settled.error());
+}
+
+Result<void> Drafts::await_outcome() {
+  const Bytes draft = gateway_.committing();
+  for (Duration waited{}; !draft.empty(); waited += nap) {
+    const auto now = gateway_.newest();
+    if (!now) return std::unexpected(now.error());
+    if (now->committing != draft) break;
+    if (waited >= patience) return settle(*now);
+    sleep_(nap);
+  }
+  return {};
 }
 
 /// False: another change came first.

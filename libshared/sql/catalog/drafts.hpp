@@ -16,6 +16,7 @@
 // SC12. No reader sees half of a transaction. It is announced as a schema version of its own, and its rows commit once every living gateway
 //      has that. Until a gateway knows the outcome, a statement that the definitions may concern (doubt.hpp) looks for the marker as of its
 //      read timestamp, and uses them if it is there. Otherwise a client that has seen a row would be told that its table does not exist.
+//      A transaction without such rows is announced, too, if it takes tables away from those who write them (frozen_tables.hpp).
 #pragma once
 
 #include <cstdint>
@@ -109,6 +110,8 @@ class Drafts {
   std::shared_ptr<const Doubt> doubt();
   /// Whether it may have committed at or before `at`; zero: before now. If so, this gateway has the newest schema afterwards.
   Result<bool> came(const Doubt& doubt, Timestamp at);
+  /// Until this gateway knows the outcome of the transaction that is announced now. One that takes long is settled (SC4).
+  Result<void> await_outcome();
 
  private:
   Result<StoredSchema> newest_in_turn();

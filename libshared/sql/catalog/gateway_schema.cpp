@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sql/catalog/definition_locks.hpp"
+#include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/schema_merge.hpp"
 
@@ -17,11 +19,16 @@ constexpr Duration nap_max = std::chrono::milliseconds{16};
 /// What a transaction gets that has not touched what has changed: most that are about to have done so by then.
 constexpr Duration bystander_grace = std::chrono::milliseconds{100};
 constexpr Duration quiet_wait = std::chrono::seconds{3};  // longer than what gateways that live take (drain_max)
+constexpr Duration retry_window = std::chrono::minutes{1};  // SC16
+
+std::unexpected<Error> moved_on() {
+  return fail(Code::conflict, "the schema has changed since the transaction began", "restart the transaction");
+}
 
 }  // namespace
 
 GatewaySchema::GatewaySchema(env::Meta& meta, const CatalogOptions& options)
-    : options_{options}, store_{meta}, lease_{meta, options.gateway, options.address, options.lease_ttl, options.now} {}
+    : options_{options}, meta_{meta}, store_{meta}, lease_{meta, options.gateway, options.address, options.lease_ttl, options.now} {}
 
 std::shared_ptr<const Schema> GatewaySchema::schema() const {
   const std::lock_guard lock{mutex_};
@@ -35,15 +42,33 @@ StoredSchema GatewaySchema::current() const {
   return stored;
 }
 
-void GatewaySchema::take_over(StoredSchema stored) {
+/// SC15. A commit under way keeps this gateway from the announcement; it gives up rather than wait for the announced transaction's rows.
+void GatewaySchema::freeze(const std::set<uint64_t>& tables, uint64_t version) {
+  for (const uint64_t table : tables) frozen_[table] = {.version = version};
+  for (auto& [id, pin] : pins_)
+    if (pin.committing && std::ranges::any_of(pin.touched, [&](uint64_t table) { return tables.contains(table); })) pin.overtaken = true;
+}
+
+/// The announced transaction is over. A table that is as it was is remembered until a commit has passed it (SC16).
+void GatewaySchema::thaw(Instant now) {
+  for (auto& [table, last] : frozen_)
+    if (last.ended == Instant{}) last.ended = now;
+  std::erase_if(frozen_, [&](const auto& one) { return now - one.second.ended > retry_window && has_changed(one.first, one.second.version); });
+}
+
+void GatewaySchema::take_over(StoredSchema stored, const std::set<uint64_t>& frozen) {
   const Instant now = options_.now();
   const std::lock_guard lock{mutex_};
   if (stored.schema.version < schema_->version || (stored.schema.version == schema_->version && stored.revision < revision_)) return;
   if (!committing_.empty() && stored.schema.version > schema_->version) with_rows_ = stored.schema.version;
+  if (stored.committing != committing_) {
+    thaw(now);
+    freeze(frozen, stored.schema.version);
+  }
   // SC12: an announced transaction has a version with the same objects, so transactions on the one before need not end for it.
   const bool is_same = !stored.committing.empty() && stored.schema.version == schema_->version + 1 && same_objects(stored.schema, *schema_);
   for (auto& [id, pin] : pins_) {
-    if (is_same && pin.version == schema_->version) pin.version = stored.schema.version;
+    if (is_same && pin.version == schema_->version && !pin.overtaken) pin.version = stored.schema.version;
     if (pin.since == Instant{} && pin.version < stored.schema.version) pin.since = now;
   }
   revision_ = stored.revision;
@@ -63,11 +88,13 @@ Result<void> GatewaySchema::enter() {
   for (int attempt = 0; attempt < entry_attempts_max; ++attempt) {
     auto stored = store_.load();
     if (!stored) return std::unexpected(stored.error());
+    const auto frozen = frozen_tables(meta_, *stored);
+    if (!frozen) return std::unexpected(frozen.error());
     const auto entered = lease_.enter(std::min(stored->schema.version, oldest_committing()), stored->revision);
     if (!entered) return std::unexpected(entered.error());
     if (!*entered) continue;
     with_rows_ = stored->schema.version;  // commits did not wait for this gateway
-    take_over(std::move(*stored));
+    take_over(std::move(*stored), *frozen);
     return {};
   }
   return fail(Code::try_again, "the schema keeps changing", "try again");
@@ -102,16 +129,20 @@ Result<void> GatewaySchema::refresh() {
   auto loaded = store_.load();
   surpassed_ = !loaded && loaded.error().code == Code::refused;
   if (!loaded) return std::unexpected(loaded.error());
-  take_over(std::move(*loaded));
+  const auto frozen = frozen_tables(meta_, *loaded);
+  if (!frozen) return std::unexpected(frozen.error());
+  take_over(std::move(*loaded), *frozen);
   return {};
+}
+
+bool GatewaySchema::has_changed(uint64_t table, uint64_t since_version) const {
+  const auto at = changed_.find(table);
+  return at != changed_.end() && at->second > since_version;
 }
 
 /// It has touched a table that is another now.
 bool GatewaySchema::needs_version(const Pin& pin) const {
-  return std::ranges::any_of(pin.touched, [&](uint64_t table) {
-    const auto at = changed_.find(table);
-    return at != changed_.end() && at->second > pin.version;
-  });
+  return std::ranges::any_of(pin.touched, [&](uint64_t table) { return has_changed(table, pin.version); });
 }
 
 /// The oldest version in use here. Transactions on a superseded one have had their time after drain_max, or sooner, save those that are
@@ -123,7 +154,7 @@ uint64_t GatewaySchema::version_in_use() {
   for (auto at = pins_.begin(); at != pins_.end();) {
     const Pin& pin = at->second;
     const Duration grace = needs_version(pin) ? options_.drain_max : std::min(options_.drain_max, bystander_grace);
-    const bool had_time = now - pin.since >= grace;
+    const bool had_time = now - pin.since >= grace || !pin.shared.empty();  // SC16: it may wait for whoever waits for this
     const bool over = pin.since != Instant{} && had_time && !pin.committing;
     if (!over) oldest = std::min(oldest, pin.version);
     at = over ? pins_.erase(at) : std::next(at);
@@ -178,22 +209,41 @@ Result<GatewaySchema::Pinned> GatewaySchema::pin(Side side) {
   return hold(side);
 }
 
-Result<void> GatewaySchema::enter_commit(uint64_t pin, LeaseId under) {
-  if (auto held = ensure_lease(); !held) return held;
+/// SC15, SC16.
+Result<bool> GatewaySchema::passes_frozen(Pin& pin) {
+  bool passes = true;
+  for (const uint64_t table : pin.touched) {
+    const auto found = frozen_.find(table);
+    if (found == frozen_.end()) continue;
+    const Freeze last = found->second;
+    if (pin.version < schema_->version && pin.version <= last.version) return moved_on();
+    if (has_changed(table, last.version)) continue;  // no attempt will follow
+    if (std::ranges::find(pin.shared, table) == pin.shared.end()) {
+      pin.shared.push_back(table);
+      return fail(Code::busy, "another transaction changes the table", {}, definition_key(table));
+    }
+    if (last.ended == Instant{}) passes = false;
+    else if (options_.now() - last.ended > retry_window) frozen_.erase(found);
+  }
+  return passes;
+}
+
+Result<bool> GatewaySchema::enter_commit(uint64_t pin, LeaseId under) {
+  if (auto held = ensure_lease(); !held) return std::unexpected(held.error());
   const std::lock_guard lock{mutex_};
   if (under != LeaseId{} && under != lease_.id())
     return fail(Code::conflict, "the session has lost its locks: the gateway was out of touch for too long", "others may have them: run it again");
   const auto at = pins_.find(pin);
-  if (at == pins_.end() || at->second.epoch != lease_.epoch())
-    return fail(Code::conflict, "the schema has changed since the transaction began", "restart the transaction");
-  at->second.committing = true;
-  return {};
+  if (at == pins_.end() || at->second.epoch != lease_.epoch()) return moved_on();
+  const auto passes = frozen_.empty() ? Result<bool>{true} : passes_frozen(at->second);
+  if (passes.value_or(false)) at->second.committing = true;
+  return passes;
 }
 
 Duration GatewaySchema::left(uint64_t pin) const {
   const std::lock_guard lock{mutex_};
   const auto at = pins_.find(pin);
-  return at == pins_.end() || at->second.epoch != lease_.epoch() ? Duration{} : lease_.left();
+  return at == pins_.end() || at->second.epoch != lease_.epoch() || at->second.overtaken ? Duration{} : lease_.left();
 }
 
 Bytes GatewaySchema::committing() const {
@@ -225,11 +275,11 @@ Result<StoredSchema> GatewaySchema::settled() {
   return now;
 }
 
-Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also) {
+Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also, const std::set<uint64_t>& frozen) {
   const auto saved = store_.save_head(before, after, std::move(also));
   if (!saved || !*saved) return saved;
   after.revision = *saved;
-  take_over(std::move(after));
+  take_over(std::move(after), frozen);
   return saved;
 }
 

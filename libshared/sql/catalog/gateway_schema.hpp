@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/result.hpp"
@@ -45,7 +46,8 @@ class GatewaySchema {
   /// Errors as side_for()'s.
   Result<Pinned> pin(const std::string& named);
   Result<Pinned> pin(Side side);
-  Result<void> enter_commit(uint64_t pin, LeaseId under);
+  /// As SchemaPin::enter_commit(). False: a table that it has touched is frozen, by a transaction whose outcome is not known here (SC15).
+  Result<bool> enter_commit(uint64_t pin, LeaseId under);
   void release(uint64_t pin);
   /// As SchemaPin::touch().
   void touch(uint64_t pin, uint64_t table);
@@ -63,8 +65,8 @@ class GatewaySchema {
   Result<std::optional<StoredSchema>> make_way(StoredSchema before, const Schema& after);
   /// Publishes the version after `before`. False: another gateway's change came first.
   Result<bool> save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped, AlsoInMeta also = {});
-  /// As SchemaStore::save_head.
-  Result<Revision> save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also);
+  /// As SchemaStore::save_head. `frozen`: the tables of the transaction that it announces (SC15).
+  Result<Revision> save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also, const std::set<uint64_t>& frozen = {});
   /// The newest version there is, whoever is at it.
   Result<StoredSchema> newest();
   /// Until every living gateway is at this version; try_again when one stays behind for too long.
@@ -86,18 +88,30 @@ class GatewaySchema {
     Instant since{};     // when its version was superseded; zero: it is current
     bool committing = false;
     std::vector<uint64_t> touched = {};  // ids of tables
+    std::vector<uint64_t> shared = {};   // SC16: those of them whose definitions it was told to lock
+    bool overtaken = false;              // SC15: one of them was frozen while it was committing
+  };
+  /// The last time that a table was frozen.
+  struct Freeze {
+    uint64_t version = 0;  // of the announcement
+    Instant ended{};       // when the outcome became known here; zero: it is not
   };
 
   Result<void> enter();
   Result<void> refresh();
   Pinned hold(Side side);  // under mutex_
   StoredSchema current() const;
-  void take_over(StoredSchema stored);
+  void take_over(StoredSchema stored, const std::set<uint64_t>& frozen = {});
+  void freeze(const std::set<uint64_t>& tables, uint64_t version);  // under mutex_, as the next two
+  void thaw(Instant now);
+  Result<bool> passes_frozen(Pin& pin);
   uint64_t version_in_use();
-  bool needs_version(const Pin& pin) const;  // under mutex_
+  bool needs_version(const Pin& pin) const;  // under mutex_, as the next
+  bool has_changed(uint64_t table, uint64_t since_version) const;
   uint64_t oldest_committing() const;
 
   const CatalogOptions& options_;
+  env::Meta& meta_;
   SchemaStore store_;
   GatewayLease lease_;
   Instant refreshed_{};  // tick() alone
@@ -115,6 +129,7 @@ class GatewaySchema {
   SchemaLevel level_;
   std::map<uint64_t, Pin> pins_;
   std::map<uint64_t, uint64_t> changed_;  // by table id: the version since which who touches it has something else to see or to do
+  std::map<uint64_t, Freeze> frozen_;     // by table id: those that are frozen, or were lately
   uint64_t next_pin_ = 1;
 };
 

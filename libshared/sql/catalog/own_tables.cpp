@@ -15,7 +15,15 @@ uint64_t OwnTables::table_of(BytesView key) {
 
 bool OwnTables::owns(BytesView key) const { return ticket_ != nullptr && ticket_->owns(table_of(key)); }
 
+std::set<uint64_t> OwnTables::used() const {
+  std::set<uint64_t> used = touched_;
+  for (const uint64_t table : only_sampled_) used.erase(table);
+  return used;
+}
+
 void OwnTables::touch(uint64_t table) {
+  if (samples_ && !touched_.contains(table)) only_sampled_.insert(table);
+  if (!samples_ && !only_sampled_.empty()) only_sampled_.erase(table);
   if (std::exchange(last_touched_, table) == table || !touched_.insert(table).second) return;
   if (on_touch_) on_touch_(table);
 }
@@ -90,8 +98,13 @@ Result<std::optional<Bytes>> OwnTables::get_now(const Bytes& key) {
 }
 
 Result<env::ScanPage> OwnTables::scan(const env::ScanRequest& request) {
-  touch(request.span.start);
-  if (!owns(request.span.start)) return shared_.scan(request);
+  const uint64_t table = table_of(request.span.start);
+  touch(table);
+  if (!owns(request.span.start)) {
+    auto page = shared_.scan(request);
+    if (page && !samples_ && shared_.read_ts()) scanned_.try_emplace(table, shared_.read_ts());
+    return page;
+  }
   if (!placed()) return env::ScanPage{};
   const auto from = own();
   return from ? (*from)->scan(request) : std::unexpected(from.error());

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -42,6 +43,11 @@ class OwnTables final : public env::KvTxn {
   const std::set<uint64_t>& touched() const { return touched_; }
   void touch(BytesView key) { touch(table_of(key)); }
   void touch(uint64_t table);
+  /// SC15: those of them of which more than a sample was read, and when each was first scanned, if it was.
+  std::set<uint64_t> used() const;
+  const std::map<uint64_t, Timestamp>& scanned() const { return scanned_; }
+  /// Whether what is read from now on is a sample, from which no row is made.
+  void sample(bool on) { samples_ = on; }
 
   Timestamp read_ts() const override { return shared_.read_ts(); }
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) override;
@@ -69,6 +75,9 @@ class OwnTables final : public env::KvTxn {
   std::unique_ptr<env::KvTxn> own_;  // begun after all that was placed
   std::set<uint64_t> touched_;
   uint64_t last_touched_ = 0;
+  std::map<uint64_t, Timestamp> scanned_;
+  std::set<uint64_t> only_sampled_;
+  bool samples_ = false;
 };
 
 }  // namespace ddb::sql

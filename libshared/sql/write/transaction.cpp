@@ -39,6 +39,7 @@ std::vector<std::array<uint64_t, 4>> kept_beyond(const Schema& schema, uint64_t 
   return kept;
 }
 
+constexpr int renewals_max = 4;  // of the version, before one commit: it may move on during each wait
 constexpr size_t locked_absent_max = 10'000;
 constexpr size_t placed_bytes = 2 << 20;  // of own tables' rows: worth a request
 
@@ -167,6 +168,13 @@ void Transaction::read_anew() {
 void Transaction::start_over(SchemaPin pin) {
   pin_ = std::move(pin);
   schema_ = pin_.schema();
+  touch_again();
+}
+
+/// Under a new pin. What its own definitions freeze (SC15) is not frozen for itself.
+void Transaction::touch_again() {
+  if (changes_schema_) return;
+  for (const uint64_t table : reads_.touched()) pin_.touch(table);
 }
 
 /// SC12, once for each read timestamp. A transaction with definitions of its own keeps its schema.
@@ -213,7 +221,7 @@ Result<void> Transaction::renew(SchemaPin pin) {
   for (const auto& [key, entry] : buffer_.entries()) reads_.touch(key);
   if (auto same = check_tables(*pin.schema()); !same) return same;
   pin_ = std::move(pin);
-  for (const uint64_t table : reads_.touched()) pin_.touch(table);
+  touch_again();
   return may_go_on();
 }
 
@@ -285,10 +293,19 @@ Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inse
 
 /// A change of other tables than its own, meanwhile, is no matter.
 Result<void> Transaction::enter_commit() {
-  const auto entered = pin_.enter_commit(under_);
-  if (entered || entered.error().code != Code::conflict) return entered;
-  if (auto renewed = renew(); !renewed) return renewed;
-  return pin_.enter_commit(under_);
+  for (int renewals = 0;;) {
+    const auto entered = pin_.enter_commit(under_);
+    if (entered) return {};
+    const Error& why = entered.error();
+    if (why.code == Code::busy) {  // SC16
+      txn_.next_statement(false);  // or a wait would have the last one's reads validated
+      const auto locked = txn_.lock({&why.detail, 1}, definition_lock(env::LockMode::key_share));
+      if (!locked) return std::unexpected(locked.error());
+      continue;
+    }
+    if (why.code != Code::conflict || ++renewals > renewals_max) return entered;
+    if (auto renewed = renew(); !renewed) return renewed;
+  }
 }
 
 Result<void> Transaction::commit(std::optional<env::Write> marker) {

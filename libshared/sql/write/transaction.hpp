@@ -3,8 +3,10 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -144,6 +146,10 @@ class Transaction {
   void look_again() { reads_.look_again(); }
   /// A statement has written to this table.
   void touch(uint64_t table) { reads_.touch(table); }
+  /// As OwnTables's.
+  std::set<uint64_t> used() const { return reads_.used(); }
+  const std::map<uint64_t, Timestamp>& scanned() const { return reads_.scanned(); }
+  void sample(bool on) { reads_.sample(on); }
   /// It writes to tables that others know.
   bool writes_shared() const;
 
@@ -197,6 +203,7 @@ class Transaction {
     env::LockMark locks;
   };
   Result<void> enter_commit();
+  void touch_again();
   Result<bool> vouch();
   Result<void> sees_whole();
   Result<void> may_go_on() const { return may_go_on_ ? may_go_on_() : Result<void>{}; }
