@@ -44,6 +44,9 @@ CREATE TABLE old_visit PARTITION OF visit FOR VALUES FROM (MINVALUE) TO (2024);
 CREATE TABLE visit_rest PARTITION OF visit DEFAULT;
 CREATE UNIQUE INDEX old_size ON old_visit (size);
 INSERT INTO visit (year, size) VALUES (2023, 1), (2024, 1);
+CREATE TABLE seat (id serial PRIMARY KEY) PARTITION BY RANGE (id);
+CREATE TABLE front_seat PARTITION OF seat FOR VALUES FROM (1) TO (10);
+INSERT INTO seat DEFAULT VALUES;
 ALTER TABLE visit ENABLE ROW LEVEL SECURITY;
 CREATE POLICY recent ON visit FOR SELECT USING (year > 2020);
 EOF
@@ -67,6 +70,10 @@ chair|1|
 lamp|1|2.50
 20
 2"
+'
+
+test_expect_success 'a sequence comes before the partitions that draw from it' '
+	grep "^CREATE SEQUENCE public.seat_id_seq\|^CREATE TABLE public.front_seat" first.sql | head -n 1 | grep SEQUENCE
 '
 
 test_expect_success 'text search goes on in the copy, by its index' '
@@ -97,6 +104,11 @@ test_expect_success 'rows of open transactions follow a partition that is detach
 	test "$(sql -At --command="SELECT count(*) FROM visit")" = 3 &&
 	beside "INSERT INTO visit (year, size) VALUES (2020, 4)" "DROP TABLE old_visit" &&
 	test "$(sql -At --command="SELECT count(*) FROM visit")" = 0
+'
+
+test_expect_success 'a role dumps what was made before there were roles' '
+	sql --command="CREATE ROLE boss SUPERUSER LOGIN" && pg_dump --username=boss >owned.sql &&
+	grep "^ALTER TABLE public.item OWNER TO pg_database_owner" owned.sql
 '
 
 test_expect_success 'the cluster ends' 'kill "$pg_pid" && wait "$pg_pid"; cluster_down'

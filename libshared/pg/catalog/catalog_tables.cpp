@@ -453,8 +453,10 @@ Rows pg_depend(const Environment&, const Schema& schema, sqlite3*) {
       out.push_back({number(oid_of_rewrite), number(rule), number(0), number(oid_of_class), number(read), number(0), text("n")});
   }
   const std::vector<SequenceView> sequences = sequences_in(schema);
-  const auto find_shown = [&](uint64_t id) {
-    const auto found = std::ranges::find(sequences, oid_of(id), &SequenceView::oid);
+  const auto find_shown = [&](const std::string& name) {
+    const auto stored = sql::find_sequence(schema, name);
+    auto found = std::ranges::find(sequences, stored ? oid_of(stored->table->id) : 0, &SequenceView::oid);
+    if (found == sequences.end()) found = std::ranges::find(sequences, name, &SequenceView::name);  // of an INTEGER PRIMARY KEY
     return found == sequences.end() ? nullptr : &*found;
   };
   for (const SequenceView& one : sequences) {
@@ -470,8 +472,7 @@ Rows pg_depend(const Environment&, const Schema& schema, sqlite3*) {
   }
   for (const auto& [id, table] : schema.tables) {  // others that draw from it
     for (size_t i = 0; i < table.columns.size(); ++i) {
-      const auto sequence = sql::find_sequence(schema, sql::drawn_by(table.columns[i]));
-      const SequenceView* const shown = sequence ? find_shown(sequence->table->id) : nullptr;
+      const SequenceView* const shown = find_shown(sql::drawn_by(table.columns[i]));
       if (shown == nullptr || (shown->table == &table && shown->position == i + 1)) continue;
       out.push_back({number(oid_of_attrdef), number(default_oid(oid_of(id), static_cast<int64_t>(i) + 1)), number(0),
                      number(oid_of_class), number(shown->oid), number(0), text("n")});

@@ -24,12 +24,14 @@ struct ShownRole {
   sql::Role role;
 };
 
-/// Whoever is let in without a role may do everything, and is one to the catalogs.
+/// Whoever is let in without a role may do everything, and is one to the catalogs. Else what has no owner is shown as the database
+/// owner's: pg_dump needs a role for every owner, and leaves those of PostgreSQL itself out of a dump.
 std::vector<ShownRole> shown_roles(const Environment& environment) {
   std::vector<ShownRole> out;
   const sql::Access& access = roles_of(environment);
   if (access.find(environment.user) == nullptr)
     out.push_back({owner, {.name = environment.user, .login = true, .superuser = true}});
+  else out.push_back({owner, {.name = "pg_database_owner"}});
   for (const sql::Role& role : access.roles) out.push_back({role_oid(role.id), role});
   out.push_back({database_owner, {.name = "pg_database_owner"}});
   return out;
