@@ -97,11 +97,11 @@ beside() {
 }
 
 test_expect_success 'rows of open transactions follow a partition that is detached, attached or dropped' '
-	sql --command="DROP TABLE visit_rest" &&
+	sql --command="DROP TABLE visit_rest; DROP INDEX old_size; DELETE FROM visit" &&
 	beside "INSERT INTO visit (year, size) VALUES (2022, 2)" "ALTER TABLE visit DETACH PARTITION old_visit" &&
-	test "$(sql -At --command="SELECT count(*), (SELECT count(*) FROM visit) FROM old_visit")" = "2|0" &&
+	test "$(sql -At --command="SELECT count(*), (SELECT count(*) FROM visit) FROM old_visit")" = "1|0" &&
 	beside "INSERT INTO old_visit (year, size) VALUES (2021, 3)" "ALTER TABLE visit ATTACH PARTITION old_visit FOR VALUES FROM (0) TO (2024)" &&
-	test "$(sql -At --command="SELECT count(*) FROM visit")" = 3 &&
+	test "$(sql -At --command="SELECT count(*) FROM visit")" = 2 && sql --command="DELETE FROM visit" &&
 	beside "INSERT INTO visit (year, size) VALUES (2020, 4)" "DROP TABLE old_visit" &&
 	test "$(sql -At --command="SELECT count(*) FROM visit")" = 0
 '

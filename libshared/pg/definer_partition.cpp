@@ -296,11 +296,19 @@ void Backend::Definer::remove_late_rows() {
     const auto all = Partitioning::of(*schema, parent);
     if (!all || all->default_partition() != nullptr) continue;
     const std::string where = " WHERE " + condition + " AND " + all->default_condition();
+    if (const auto late = first_row("SELECT 1 FROM " + sql::quote_name(parent) + where); late && late->empty()) continue;
+    Partitioning unchecked = *all;  // DELETE passes over a row that breaks a CHECK
+    (void)unchecked.add({}, {});
     auto done = backend_.execute_own("BEGIN");
-    if (done && schema->find_table(table) != nullptr)
-      done = backend_.execute_own(copy_rows_text(all->table(), parent, table) + where);
+    const auto run_all = [&](const std::vector<std::string>& statements) {
+      for (const std::string& one : statements)
+        if (done) done = backend_.execute_own(one);
+    };
+    run_all(unchecked.statements());
+    if (schema->find_table(table) != nullptr) run_all({copy_rows_text(all->table(), parent, table) + where});
     if (done) done = move_rows("DELETE FROM " + sql::quote_name(parent) + where);
-    if (done) done = backend_.execute_own("COMMIT");
+    run_all(all->statements());
+    run_all({"COMMIT"});
     if (done) continue;
     backend_.session_->rollback();
     backend_.notice(Severity::warning, "01000",
