@@ -1,5 +1,6 @@
 // Partitioned tables, and row-level security.
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <string>
 
@@ -108,10 +109,11 @@ TEST_CASE("a table is attached if it fits, with foreign keys that all partitions
   CHECK(does(talk,
              "CREATE TABLE queue (name text PRIMARY KEY); INSERT INTO queue VALUES ('a');"
              "CREATE TABLE job (name text, id int) PARTITION BY LIST (name); ALTER TABLE job ADD PRIMARY KEY (name, id)"));
-  for (const std::string name : {"a", "b"})
-    CHECK(does(talk, "CREATE TABLE " + name + " (LIKE job); ALTER TABLE " + name + " ADD PRIMARY KEY (name, id); ALTER TABLE " +
-                         name + " ADD FOREIGN KEY (name) REFERENCES queue; ALTER TABLE job ATTACH PARTITION " + name +
-                         " FOR VALUES IN ('" + name + "')"));
+  for (const char* const name : {"a", "b"})
+    CHECK(does(talk, fmt::format("CREATE TABLE {0} (LIKE job); ALTER TABLE {0} ADD PRIMARY KEY (name, id);"
+                                 "ALTER TABLE {0} ADD FOREIGN KEY (name) REFERENCES queue;"
+                                 "ALTER TABLE job ATTACH PARTITION {0} FOR VALUES IN ('{0}')",
+                                 name)));
   CHECK(does(talk, "INSERT INTO job VALUES ('a', 1)"));
   CHECK(fails_with(talk, "INSERT INTO job VALUES ('b', 1)", "23503"));
   const std::string attach = "ALTER TABLE job ATTACH PARTITION c FOR VALUES IN ('c')";
@@ -148,8 +150,8 @@ TEST_CASE("a role that policies would restrict is refused, also through views, t
   Talk talk;
   for (const char* const text :
        {"CREATE ROLE boss", "CREATE ROLE ada", "GRANT CREATE ON SCHEMA public TO boss, ada", "SET ROLE boss",
-        "CREATE TABLE note (id int); INSERT INTO note VALUES (1); CREATE TABLE seen (id int); CREATE VIEW bosses AS SELECT * "
-        "FROM note",
+        "CREATE TABLE note (id int); INSERT INTO note VALUES (1)",
+        "CREATE TABLE seen (id int); CREATE VIEW bosses AS SELECT * FROM note",
         "CREATE TRIGGER look AFTER INSERT ON seen BEGIN UPDATE seen SET id = (SELECT id FROM note); END",
         "GRANT ALL ON note, seen, bosses TO ada", "SET ROLE ada", "CREATE VIEW adas AS SELECT * FROM note",
         "GRANT ALL ON adas TO boss", "SELECT count(*) FROM note", "SET ROLE boss", "ALTER TABLE note ENABLE ROW LEVEL SECURITY",
