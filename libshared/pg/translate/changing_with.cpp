@@ -82,19 +82,35 @@ std::optional<ChangingWith> ChangingWith::of(std::string_view sql) {
   return out;
 }
 
+/// A later part changes a table that this query reads, and its rows may be wanted after that.
+bool ChangingWith::outlives_its_rows(size_t query) const {
+  const std::string name = sql::parse_statement(parts_[query].name).name(0);
+  bool changed = false, passed_on = false;
+  for (const Part& part : std::span{parts_}.subspan(query + 1)) {
+    const bool wants_it = reads(part.body, name);
+    if (wants_it && changed) return true;
+    passed_on = passed_on || (wants_it && part.changed.empty());
+    changed = changed || (!part.changed.empty() && reads(parts_[query].body, part.changed));
+  }
+  return changed && (passed_on || reads(main_, name));
+}
+
 SqlResult<std::string> ChangingWith::rest(const std::function<SqlResult<ChangedRows>(const std::string&)>& run) const {
   std::string with = recursive_ ? "WITH RECURSIVE " : "WITH ";
   for (size_t i = 0; i < parts_.size(); ++i) {
     const auto& [name, body, changed] = parts_[i];
     std::string query = body;
     std::string columns;
-    if (!changed.empty()) {
-      for (size_t later = i + 1; later <= parts_.size(); ++later) {
+    if (!changed.empty() || outlives_its_rows(i)) {
+      for (size_t later = i + 1; !changed.empty() && later <= parts_.size(); ++later) {
         if (!reads(later < parts_.size() ? parts_[later].body : main_, changed)) continue;
         return refuse("0A000", "reading " + changed + " beside a part of WITH that changes it is not supported",
-                      "read it in a statement before this one");
+                      "read it in a part before that one");
       }
-      auto rows = run(i == 0 ? body : fmt::format("{} {}", with, body));
+      auto rows = run(changed.empty() ? fmt::format("{}{}{} AS ({}) SELECT * FROM {}", with, i == 0 ? "" : ", ", name, body,
+                                                    sql::quote_name(sql::parse_statement(name).name(0)))
+                      : i == 0        ? body
+                                      : fmt::format("{} {}", with, body));
       if (!rows) return std::unexpected(rows.error());
       query = written(*rows);
       if (!name.ends_with(')')) columns = columns_of(*rows);

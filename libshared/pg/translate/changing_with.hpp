@@ -33,6 +33,8 @@ class ChangingWith {
     std::string body;
     std::string changed;  // the table; empty: it is a query
   };
+  bool outlives_its_rows(size_t query) const;
+
   std::vector<Part> parts_;
   std::string main_;
   bool recursive_ = false;
