@@ -137,7 +137,7 @@ std::optional<std::vector<std::string>> Backend::search_path(const sql::Schema& 
   return path_of(settings_.get("search_path").value_or("public"), environment_.user, schema);
 }
 
-SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view text) {
+SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (session_ && !failed_)
     if (auto known = session_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
   if (nests_too_deeply(text)) return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
@@ -147,7 +147,7 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   const sql::Token first = sql::Lexer{text}.next();
   const auto is_verb = [&](std::string_view word) { return sql::equal_nocase(text.substr(first.offset, first.size), word); };
   if (is_verb("CREATE") || is_verb("ALTER") || is_verb("DROP")) return make_definition(std::string{text}, *schema);
-  return Statement::make(text, *schema, settings_.zone(), search_path(*schema));
+  return Statement::make(text, *schema, settings_.zone(), search_path(*schema), parameter_types);
 }
 
 /// What PostgreSQL's grammar refuses may be SQLite's.

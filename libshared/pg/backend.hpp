@@ -220,7 +220,7 @@ class Backend {
   Tag set(const SetCommand& command);
   Tag set_transaction(const SetTransactionCommand& command);
   Tag show(const ShowCommand& command, Rows& rows);
-  Tag declare(const DeclareCommand& command);
+  Tag declare(const Statement& declaration, const DeclareCommand& command);
   Tag fetch(const FetchCommand& command, Rows& rows);
   Tag scroll(const FetchCommand& command, Portal& portal);
   /// That the next statement will see: with what its transaction has defined, and for the client's migration.
@@ -228,7 +228,7 @@ class Backend {
   /// With the session's temporary tables, whose columns have types, too, and with partitions as tables.
   std::shared_ptr<const sql::Schema> with_temporaries();
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);  // with those that are known
-  SqlResult<std::shared_ptr<Statement>> make_statement(std::string_view text);
+  SqlResult<std::shared_ptr<Statement>> make_statement(std::string_view text, std::span<const uint32_t> parameter_types = {});
   SqlResult<std::shared_ptr<Statement>> make_definition(std::string text, const sql::Schema& schema);
   std::shared_ptr<Statement> shared_statement(std::string_view text, std::vector<sql::Parameter>& values);
   std::shared_ptr<Statement> make_shared_statement(const LiftedStatement& one);

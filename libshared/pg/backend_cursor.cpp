@@ -14,10 +14,10 @@ constexpr size_t scrolled_bytes_max = 64 << 20;  // rows of a cursor that goes b
 
 }  // namespace
 
-Backend::Tag Backend::declare(const DeclareCommand& command) {
+Backend::Tag Backend::declare(const Statement& declaration, const DeclareCommand& command) {
   if (!block_ && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
-  auto statement = Statement::of_sql(command.query);
+  auto statement = Statement::of_sql(command.query, declaration.translation.columns());
   if (statement->kind != sql::StatementKind::select) return refuse("42601", "a cursor is for a SELECT");
   if (auto described = describe_statement(*statement); !described) return std::unexpected(described.error());
   Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};

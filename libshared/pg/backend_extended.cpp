@@ -24,7 +24,7 @@ SqlResult<Backend::Portal*> Backend::find_portal(const std::string& name) {
 SqlResult<void> Backend::keep(const std::string& name, std::vector<uint32_t> types, std::string_view sql) {
   const auto parts = split(sql);
   if (parts.size() > 1) return refuse("42601", "cannot insert multiple commands into a prepared statement");
-  auto statement = make_statement(parts.empty() ? std::string_view{} : parts.front());
+  auto statement = make_statement(parts.empty() ? std::string_view{} : parts.front(), types);
   if (!statement) return std::unexpected(statement.error());
   (*statement)->parameter_types = std::move(types);
   if (auto runs = ready_to_run(**statement); !runs) return runs;

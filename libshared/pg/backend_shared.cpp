@@ -27,7 +27,7 @@ bool has_partial_index(std::string_view statement, const sql::Schema& schema) {
 
 /// nullptr: a number in it may mean something else than a parameter would.
 std::shared_ptr<Statement> Backend::make_shared_statement(const LiftedStatement& one) {
-  auto made = make_statement(one.text).value_or(nullptr);
+  auto made = make_statement(one.text, std::vector<uint32_t>(one.numbers.size(), oid::int4)).value_or(nullptr);
   if (!made || !made->is_sql() || !describe_statement(*made)) return environment_.raised.clear(), nullptr;
   const auto is_whole = [](uint32_t type) { return type == oid::int4 || type == oid::int8; };
   const bool whole = made->parameter_types.size() == one.numbers.size() && std::ranges::all_of(made->parameter_types, is_whole);

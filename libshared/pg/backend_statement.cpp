@@ -346,7 +346,7 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
             return checked ? Tag{"SET CONSTRAINTS"} : std::unexpected(checked.error());
           },
           [&](const CopyCommand& command) { return copy_out(statement, command); },
-          [&](const DeclareCommand& command) { return declare(command); },
+          [&](const DeclareCommand& command) { return declare(statement, command); },
           [&](const FetchCommand& command) { return fetch(command, rows); },
           [&](const CloseCommand& command) -> Tag {
             if (command.cursor.empty()) return portals_.clear(), "CLOSE CURSOR ALL";

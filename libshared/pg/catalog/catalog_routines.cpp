@@ -5,9 +5,9 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"

@@ -10,9 +10,9 @@
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/materialized.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/parse/head.hpp"
 

@@ -6,7 +6,7 @@
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/type/composite.hpp"
 #include "sql/parse/lexer.hpp"
 

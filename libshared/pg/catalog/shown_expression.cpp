@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/pattern.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"

@@ -110,6 +110,7 @@ std::span<const Function> range_functions();
 std::span<const Function> composite_functions();
 std::span<const Function> search_functions();
 std::span<const Function> catalog_functions();
+std::span<const Function> query_functions();
 /// SQLite's code.
 int add_enumerations(sqlite3* db, Environment* environment);
 int add_sorted_aggregates(sqlite3* db);

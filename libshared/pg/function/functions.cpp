@@ -14,7 +14,7 @@
 #include "pg/translate/names.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/translate/view_source.hpp"
-#include "pg/translate/lateral.hpp"
+#include "pg/query/lateral.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/array.hpp"
@@ -769,7 +769,7 @@ constexpr std::array<std::string_view, 34> casts{"pg_without_zone", "pg_bool",  
                                                  "md5", "sha224", "sha256", "sha384", "sha512", "digest"};
 
 Result<void> add_functions(sqlite3* db, Environment* environment) {
-  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
+  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), query_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
     for (const auto& [name, arguments, function] : group) {
       const int steady = std::ranges::count(casts, std::string_view{name}) > 0 ? SQLITE_DETERMINISTIC : 0;
       const int rc = sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8 | steady, environment, function, nullptr, nullptr, nullptr);

@@ -186,10 +186,11 @@ void json_spaced(const Call& call) {
 }
 /// 2 = ANY (a)
 void any(const Call& call) {
+  if (call.null(1) || (call.null(0) && !array_of(call.text(1)).empty())) return;
   const std::string wanted = call.type(0) == SQLITE_BLOB ? "\\x" + to_hex(call.text(0)) : call.text(0);
   const bool real = call.type(0) == SQLITE_FLOAT;
   bool nulls = false;
-  for (const auto& element : array_of(call.text(1))) {
+  for (const auto& element : leaves_of(call.text(1))) {
     nulls = nulls || !element;
     const bool same =
         element && (*element == wanted || (real && std::strtod(element->c_str(), nullptr) == call.real(0)));  // 9.50
@@ -241,7 +242,7 @@ constexpr std::array of_answers{
     Function{"pg_jsonb", 1, strict<jsonb>},
     Function{"pg_json", 1, strict<json>},
     Function{"pg_json_spaced", 1, strict<json_spaced>},
-    Function{"pg_any", 2, strict<any>},
+    Function{"pg_any", 2, entry<any>},
     Function{"pg_varchar", 2, strict<varchar>},
 };
 

@@ -103,7 +103,7 @@ void string_to_array(const Call& call) {
   call.give(array_text(out));
 }
 void cardinality(const Call& call) {
-  if (!call.null(0)) call.give(static_cast<int64_t>(array_of(call.text(0)).size()));
+  if (!call.null(0)) call.give(static_cast<int64_t>(leaves_of(call.text(0)).size()));
 }
 void array_remove(const Call& call) {
   if (call.null(0)) return;

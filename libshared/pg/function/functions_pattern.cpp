@@ -309,7 +309,8 @@ std::string similar_pattern(std::string_view pattern, char escape) {
   return out + ")$";
 }
 void similar(const Call& call) {
-  if (!call.null(0)) call.give(similar_pattern(call.text(0), '\\'));
+  if (call.count() > 1 && call.text(1).size() > 1) return call.fail("invalid escape string: it must be empty or one byte");
+  call.give(similar_pattern(call.text(0), call.count() > 1 ? call.text(1)[0] : '\\'));
 }
 
 /// substring(text SIMILAR 'a#"b#"c' ESCAPE '#'): what b matches. a has as little as it can, then b as much.
@@ -344,7 +345,7 @@ constexpr std::array of_patterns{
     Function{"regexp_split_to_array", 2, strict<split>}, Function{"regexp_split_to_array", 3, strict<split>}, Function{"regexp_count", -1, strict<count_matches>},
     Function{"regexp", 2, entry<regexp>},           Function{"pg_substring", 2, entry<substring>},
     Function{"regexp_replace", 3, entry<replace>},  Function{"regexp_replace", 4, entry<replace>},
-    Function{"pg_similar", 1, entry<similar>},
+    Function{"pg_similar", -1, strict<similar>},
     Function{"pg_similar_part", 3, strict<similar_part>},
     Function{"regexp_instr", -1, strict<place_of_match>},
     Function{"regexp_substr", -1, strict<part_of_match>},

@@ -1,91 +1,204 @@
-// array_agg(x ORDER BY y), string_agg(x, ',' ORDER BY y) and json_agg(x ORDER BY y), which SQLite's grammar has not: translated to
-// pg_..._agg(how, x[, separator], y...), `how` having a + or - for each y (< and > where NULLs are told to come first and last), and a d in front for DISTINCT.
+// Aggregates that sort their values, as in array_agg(x ORDER BY y), which SQLite's grammar lacks:
+//
+//   pg_..._agg(how, value[, second argument], key...)
+//
+// `how` has a + or - for each key, or < or > where NULLs come first in ascending or last in descending order. Before them, D drops values whose keys
+// are equal, d those whose texts are, and n starts a line for each. After them, "|" and a collation may follow for each key.
 #include <algorithm>
+#include <cmath>
+#include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "codec/json.hpp"
 #include "codec/key.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "sql/row/query.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-struct Sorted {
-  struct Element {
-    Bytes key;
-    std::optional<std::string> text;
-  };
-  std::vector<Element> elements;
-  std::set<std::optional<std::string>> known;  // of DISTINCT
-  std::string separator;
-};
+/// made: of values that are JSON already. pick: percentile_disc().
+enum class Shape : uint8_t { array, arrays, json, made, mode, text, bytes, members, pick };
 
-template <int first_key>
-void sorted_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto** sorted = static_cast<Sorted**>(sqlite3_aggregate_context(context, sizeof(Sorted*)));
-  if (sorted == nullptr) return;
-  if (*sorted == nullptr) *sorted = new Sorted;
-  const Call call{context, count, values};
-  std::string how = call.text(0);
-  const bool distinct = how.starts_with('d');
-  if (distinct) how.erase(0, 1);
-  Sorted::Element element{.key = {}, .text = call.null(1) ? std::nullopt : std::optional{call.text(1)}};
-  constexpr bool joins = first_key == 3;
-  if (joins && !element.text) return;
-  if (joins) (*sorted)->separator = call.text(2);
-  for (int i = first_key; i < count; ++i) {
-    const auto at = static_cast<size_t>(i - first_key);
-    // NULLs have a place of their own: behind all else, or before it.
-    const char order = at < how.size() ? how[at] : '+';
-    const bool nulls_first = order == '-' || order == '<';
-    element.key += call.null(i) == nulls_first ? '\0' : '\1';
-    codec::append_key_part(element.key, call.view(i), {codec::Collation::binary, order == '-' || order == '>'});
-  }
-  if (distinct && count == first_key) {  // those that stay are sorted
-    element.key = call.null(1) ? '\1' : '\0';
-    codec::append_key_part(element.key, call.view(1));
-  }
-  const bool known = distinct && !(*sorted)->known.insert(element.text).second;
-  if (!known) (*sorted)->elements.push_back(std::move(element));
+constexpr bool takes_second(Shape shape) { return shape >= Shape::text; }
+constexpr bool skips_nulls(Shape shape) {
+  return shape == Shape::text || shape == Shape::bytes || shape == Shape::mode || shape == Shape::pick;
 }
 
-enum class Shape : uint8_t { array, text, json, made };  // made: of elements that are JSON
+struct Sorted {
+  struct Key {
+    Bytes bytes;  // the place of NULL, and the value if it needs no collation
+    std::optional<std::string> collated = {};
+  };
+  struct Element {
+    std::optional<std::string> text;
+    std::string second;
+    std::vector<Key> keys;
+  };
+
+  explicit Sorted(std::string_view how) {
+    flags = how.substr(0, std::min(how.find_first_of("+-<>|"), how.size()));
+    how.remove_prefix(flags.size());
+    orders = how.substr(0, how.find('|'));
+    for (how.remove_prefix(orders.size()); !how.empty(); how.remove_prefix(collations.back().size() + 1))
+      collations.emplace_back(how.substr(1, how.find('|', 1) - 1));
+  }
+
+  bool descends(size_t key) const { return key < orders.size() && (orders[key] == '-' || orders[key] == '>'); }
+
+  Key key_of(const Call& call, int argument, size_t key) const {
+    const bool nulls_first = key < orders.size() && (orders[key] == '-' || orders[key] == '<');
+    Key out{.bytes = Bytes(1, call.null(argument) == nulls_first ? '\0' : '\1')};
+    if (key < collations.size() && !collations[key].empty() && !call.null(argument)) out.collated = call.text(argument);
+    else codec::append_key_part(out.bytes, call.view(argument), {codec::Collation::binary, descends(key)});
+    return out;
+  }
+
+  /// Only SQLite knows the collations.
+  int compare(sqlite3* db, const Element& a, const Element& b) {
+    for (size_t i = 0; i < a.keys.size(); ++i) {
+      if (const int order = a.keys[i].bytes.compare(b.keys[i].bytes); order != 0) return order;
+      if (a.keys[i].collated == b.keys[i].collated) continue;
+      if (!comparers.contains(i)) {
+        const std::string left = "?1 COLLATE " + sql::quote_name(collations[i]);
+        auto query = sql::Query::prepare(db, "SELECT (" + left + " > ?2) - (" + left + " < ?2)");
+        if (!query) throw std::runtime_error{query.error().message};
+        comparers.emplace(i, *std::move(query));
+      }
+      const sql::Query& query = comparers.at(i);
+      query.bind(1, std::string_view{*a.keys[i].collated}), query.bind(2, std::string_view{*b.keys[i].collated});
+      const int64_t order = query.step() == SQLITE_ROW ? query.integer(0) : 0;
+      query.reset();
+      if (order != 0) return static_cast<int>(descends(i) ? -order : order);
+    }
+    return 0;
+  }
+
+  std::string flags;
+  std::string orders;
+  std::vector<std::string> collations;
+  std::map<size_t, sql::Query> comparers;
+  std::deque<Element> elements;
+  std::set<std::optional<std::string>> known;  // of d
+};
+
+Sorted*& sorted_of(sqlite3_context* context) {
+  auto** const held = static_cast<Sorted**>(sqlite3_aggregate_context(context, sizeof(Sorted*)));
+  if (held == nullptr) throw std::bad_alloc{};
+  return *held;
+}
 
 template <Shape shape>
-void sorted_final(sqlite3_context* context) {
-  auto** held = static_cast<Sorted**>(sqlite3_aggregate_context(context, 0));
-  if (held == nullptr || *held == nullptr) return;
-  const std::unique_ptr<Sorted> sorted{*held};
-  std::ranges::stable_sort(sorted->elements, {}, &Sorted::Element::key);
-  Array elements;
-  for (auto& element : sorted->elements) elements.push_back(std::move(element.text));
-  std::string out;
-  if (shape == Shape::array) out = array_text(elements);
-  if (shape == Shape::json) out = array_json(elements);
-  for (size_t i = 0; shape == Shape::text && i < elements.size(); ++i) out += (i == 0 ? "" : sorted->separator) + *elements[i];
-  if (shape == Shape::made) {
-    for (auto& element : elements) {
-      std::string_view one = element ? std::string_view{*element} : std::string_view{"null"};
-      if (out.empty()) one.remove_prefix(one.starts_with("\n ") ? 2 : 0);
-      (out += out.empty() ? "[" : ", ") += one;
-    }
-    out += "]";
+void sorted_step(const Call& call) {
+  Sorted*& sorted = sorted_of(call.context());
+  if (sorted == nullptr) sorted = new Sorted{call.text(0)};
+  if (call.null(1) && shape == Shape::members) return call.fail("field name must not be null");
+  if (call.null(1) && shape == Shape::arrays) return call.fail("array cannot be null: it is accumulated");
+  if (call.null(1) && skips_nulls(shape)) return;
+  Sorted::Element element{call.null(1) ? std::nullopt : std::optional{call.text(1)}, takes_second(shape) ? call.text(2) : "", {}};
+  const int first_key = takes_second(shape) ? 3 : 2;
+  for (int i = first_key; i < call.count(); ++i) element.keys.push_back(sorted->key_of(call, i, element.keys.size()));
+  const bool by_text = sorted->flags.contains('d');
+  if (by_text && element.keys.empty()) element.keys.push_back(sorted->key_of(call, 1, 0));
+  if (!by_text || sorted->known.insert(element.text).second) sorted->elements.push_back(std::move(element));
+}
+
+/// A window has no keys, and its oldest row leaves first.
+template <Shape shape>
+void sorted_inverse(const Call& call) {
+  if (!call.null(1) || !skips_nulls(shape)) sorted_of(call.context())->elements.pop_front();
+}
+
+void give_picked(const Call& call, const std::deque<Sorted::Element>& elements) {
+  const std::string& wanted = elements.front().second;
+  Array out = wanted.starts_with('{') ? array_of(wanted) : Array{wanted.empty() ? std::nullopt : std::optional{wanted}};
+  for (auto& one : out) {
+    const double fraction = one ? std::strtod(one->c_str(), nullptr) : 0;
+    if (!(fraction >= 0 && fraction <= 1)) return call.fail("percentile value is out of range: it has to be between 0 and 1");
+    if (one)
+      one = elements[static_cast<size_t>(std::max(std::ceil(fraction * static_cast<double>(elements.size())), 1.0)) - 1].text;
   }
-  if (shape != Shape::text || !elements.empty()) sql::set_result(context, std::string_view{out});
+  if (wanted.starts_with('{')) call.give(array_text(out));
+  else if (out.front()) call.give(*out.front());
+}
+
+/// The first of those that are there most often.
+void give_most_frequent(const Call& call, Sorted& sorted) {
+  size_t best = 0, most = 0;
+  for (size_t first = 0, at = 0; at < sorted.elements.size(); ++at) {
+    if (sorted.compare(sqlite3_context_db_handle(call.context()), sorted.elements[at], sorted.elements[first]) != 0) first = at;
+    if (at - first + 1 > most) best = first, most = at - first + 1;
+  }
+  call.give(*sorted.elements[best].text);
+}
+
+std::string joined_text(Shape shape, const Sorted& sorted) {
+  std::string out;
+  for (const auto& [text, second, keys] : sorted.elements) {
+    const bool first = &text == &sorted.elements.front().text;
+    std::string_view one = text ? std::string_view{*text} : "null";
+    if (first && shape == Shape::made && one.starts_with("\n ")) one.remove_prefix(2);  // in views of earlier releases
+    if (!first) out += shape == Shape::arrays ? "," : shape == Shape::made || shape == Shape::members ? ", " : second;
+    if (!first && sorted.flags.contains('n') && one != "null") out += "\n ";
+    out += shape == Shape::members ? codec::json_string(one) + " : " + second : one;
+  }
+  return shape == Shape::arrays    ? "{" + out + "}"
+         : shape == Shape::made    ? "[" + out + "]"
+         : shape == Shape::members ? "{ " + out + " }"
+                                   : out;
+}
+
+template <Shape shape>
+void sorted_value(const Call& call) {
+  Sorted* const sorted = sorted_of(call.context());
+  if (sorted == nullptr || sorted->elements.empty()) return;
+  auto& elements = sorted->elements;
+  sqlite3* const db = sqlite3_context_db_handle(call.context());
+  if (!elements.front().keys.empty())
+    std::ranges::stable_sort(elements, [&](const auto& a, const auto& b) { return sorted->compare(db, a, b) < 0; });
+  if (sorted->flags.contains('D'))
+    elements.erase(
+        std::ranges::unique(elements, [&](const auto& a, const auto& b) { return sorted->compare(db, a, b) == 0; }).begin(),
+        elements.end());
+  if (shape == Shape::pick) return give_picked(call, elements);
+  if (shape == Shape::mode) return give_most_frequent(call, *sorted);
+  if (shape == Shape::bytes) return call.give_value(codec::BlobView{joined_text(shape, *sorted)});
+  const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
+  if (shape == Shape::arrays &&
+      std::ranges::any_of(
+          elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
+    return call.fail("mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
+  if (shape != Shape::array && shape != Shape::json) return call.give(joined_text(shape, *sorted));
+  Array texts;
+  for (const auto& element : elements) texts.push_back(element.text);
+  call.give(shape == Shape::array ? array_text(texts) : array_json(texts));
+}
+
+template <Shape shape>
+int add_sorted(sqlite3* db, const char* name) {
+  const auto value = [](sqlite3_context* context) { entry<sorted_value<shape>>(context, 0, nullptr); };
+  const auto final = [](sqlite3_context* context) {
+    entry<sorted_value<shape>>(context, 0, nullptr);
+    if (auto** const held = static_cast<Sorted**>(sqlite3_aggregate_context(context, 0))) delete std::exchange(*held, nullptr);
+  };
+  return sqlite3_create_window_function(db, name, -1, SQLITE_UTF8, nullptr, entry<sorted_step<shape>>, final, value,
+                                        entry<sorted_inverse<shape>>, nullptr);
 }
 
 }  // namespace
 
 int add_sorted_aggregates(sqlite3* db) {
-  int rc = sqlite3_create_function_v2(db, "pg_array_agg", -1, SQLITE_UTF8, nullptr, nullptr, sorted_step<2>, sorted_final<Shape::array>, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_function_v2(db, "pg_json_agg", -1, SQLITE_UTF8, nullptr, nullptr, sorted_step<2>, sorted_final<Shape::json>, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_function_v2(db, "pg_json_made_agg", -1, SQLITE_UTF8, nullptr, nullptr, sorted_step<2>, sorted_final<Shape::made>, nullptr);
-  if (rc != SQLITE_OK) return rc;
-  return sqlite3_create_function_v2(db, "pg_string_agg", -1, SQLITE_UTF8, nullptr, nullptr, sorted_step<3>, sorted_final<Shape::text>, nullptr);
+  return add_sorted<Shape::array>(db, "pg_array_agg") | add_sorted<Shape::arrays>(db, "pg_arrays_agg") |
+         add_sorted<Shape::json>(db, "pg_json_agg") | add_sorted<Shape::made>(db, "pg_json_made_agg") |
+         add_sorted<Shape::members>(db, "pg_json_members_agg") | add_sorted<Shape::text>(db, "pg_string_agg") |
+         add_sorted<Shape::bytes>(db, "pg_bytes_agg") | add_sorted<Shape::pick>(db, "pg_pick_agg") |
+         add_sorted<Shape::mode>(db, "pg_mode_agg");
 }
 
 }  // namespace ddb::pg

@@ -407,7 +407,7 @@ std::optional<bool> column_has_zone(const Call& call, int i) {
   return found;
 }
 
-/// x AT TIME ZONE z: of a moment what clocks there show, of what they show the moment. The third argument names a column that x is.
+/// x AT TIME ZONE z: of a moment what clocks there show, of what they show the moment. A third argument names a column that x is, or is 1 for a moment.
 void at_time_zone(const Call& call) {
   if (call.null(0) || call.null(1)) return;
   const auto moment = timestamp_number(call.text(0));
@@ -416,7 +416,7 @@ void at_time_zone(const Call& call) {
   if (!zone) return call.fail("time zone \"" + call.text(1) + "\" not recognized");
   const std::string text = call.text(0);
   if (text.size() == 10) return give_moment(call, zone->to_wall(call.environment().settings->zone().to_moment(*moment)), false);  // a date
-  const bool absolute = has_zone(text) || column_has_zone(call, 2).value_or(false);
+  const bool absolute = has_zone(text) || (call.count() > 2 && call.type(2) == SQLITE_INTEGER) || column_has_zone(call, 2).value_or(false);
   give_moment(call, absolute ? zone->to_wall(*moment) : zone->to_moment(*moment), !absolute);
 }
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "pg/translate/lateral.hpp"
+#include "pg/query/lateral.hpp"
+#include "pg/query/unnest.hpp"
 #include "pg/translate/scan.hpp"
-#include "pg/translate/unnest.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 

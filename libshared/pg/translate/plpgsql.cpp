@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "pg/translate/scan.hpp"
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 

@@ -148,7 +148,8 @@ Statement::Statement(std::string source, Translation made, Command what)
       kind{sql::parse_statement(sql()).head.kind} {}
 
 SqlResult<std::shared_ptr<Statement>> Statement::make(std::string_view text, const sql::Schema& schema, const Zone& zone,
-                                                      const std::optional<std::vector<std::string>>& path) {
+                                                      const std::optional<std::vector<std::string>>& path,
+                                                      std::span<const uint32_t> parameter_types) {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   if (const std::string role = authorization_as_role(text); !role.empty()) return make(role, schema, zone, path);
   auto block = do_command(text);
@@ -169,10 +170,10 @@ SqlResult<std::shared_ptr<Statement>> Statement::make(std::string_view text, con
   auto calls = calls_of(plain, schema);
   if (!calls) return std::unexpected(calls.error());
   if (*calls) return std::shared_ptr<Statement>{new Statement{std::string{text}, Translation::none(text), **std::move(calls)}};
-  auto translation = Translation::of(plain, &schema);
+  auto translation = Translation::of(plain, &schema, {zone, parameter_types});
   if (!translation) return std::unexpected(in_text(translation.error(), qualified));
   if (qualified) translation->come_after(*qualified);
-  auto literals = typed_literals(translation->sql(), schema, zone);
+  auto literals = translation->by_tree() ? sql::Edits{translation->sql()} : typed_literals(translation->sql(), schema, zone);
   if (!literals) return std::unexpected(in_text(literals.error(), *translation));
   keep_source(plain, translation->sql(), *literals);
   if (!literals->empty()) translation->change(*std::move(literals));
@@ -186,8 +187,10 @@ std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command 
   return std::shared_ptr<Statement>{new Statement{std::string{text}, Translation::none(text), std::move(command)}};
 }
 
-std::shared_ptr<Statement> Statement::of_sql(std::string_view sql) {
-  return std::shared_ptr<Statement>{new Statement{std::string{sql}, Translation::none(sql), SqlCommand{}}};
+std::shared_ptr<Statement> Statement::of_sql(std::string_view sql, std::vector<NamedKind> columns) {
+  Translation translation = Translation::none(sql);
+  translation.set_columns(std::move(columns));
+  return std::shared_ptr<Statement>{new Statement{std::string{sql}, std::move(translation), SqlCommand{}}};
 }
 
 }  // namespace ddb::pg

@@ -19,9 +19,10 @@ struct Statement {
   /// 22021: the text is no UTF-8; errors of Translation, command_of and typed_literals, with their place in `text`.
   /// `path`: the schemas that are searched for names; nullopt: there is none beside public.
   static SqlResult<std::shared_ptr<Statement>> make(std::string_view text, const sql::Schema& schema, const Zone& zone,
-                                                    const std::optional<std::vector<std::string>>& path);
+                                                    const std::optional<std::vector<std::string>>& path,
+                                                    std::span<const uint32_t> parameter_types = {});
   /// Of a text that has been translated.
-  static std::shared_ptr<Statement> of_sql(std::string_view sql);
+  static std::shared_ptr<Statement> of_sql(std::string_view sql, std::vector<NamedKind> columns = {});
   /// Of a text that needs no translation.
   static std::shared_ptr<Statement> of_command(std::string_view text, Command command);
   Statement(const Statement&) = delete;

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/block.hpp"
 #include "pg/translate/column_names.hpp"
 #include "pg/translate/scan.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"

@@ -9,7 +9,7 @@
 
 #include "pg/translate/defined_table.hpp"
 #include "pg/translate/prepared.hpp"
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/values.hpp"

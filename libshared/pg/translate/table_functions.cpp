@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/translate/lateral.hpp"
-#include "pg/translate/unnest.hpp"
+#include "pg/query/lateral.hpp"
+#include "pg/query/unnest.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

@@ -541,7 +541,7 @@ SqlResult<sql::Edits> Translator::run() {
   return std::move(edits_);
 }
 
-SqlResult<Translation> Translation::of(std::string_view statement, const sql::Schema* schema) {
+SqlResult<Translation> Translation::by_tokens(std::string_view statement, const sql::Schema* schema) {
   size_t work = (size_t{1} << 20) + 10 * statement.size();
   return of(statement, schema, work);
 }
@@ -576,6 +576,7 @@ SqlResult<Translation> Translation::of(std::string_view statement, const sql::Sc
   translation.parameter_types_ = translator->parameter_types();
   translation.exact_parameters_ = translator->exact_parameters();
   translation.columns_ = translator->columns();
+  translation.typed_ = translator->typed();
   return translation;
 }
 

@@ -1,4 +1,4 @@
-// PostgreSQL's spellings turned into SQLite's. ddb-pg(7) lists them; what is not among them stays as it is, for SQLite to judge.
+// A statement of PostgreSQL's in SQLite's words. by_tree.cpp chooses who reads it.
 #pragma once
 
 #include <cstddef>
@@ -6,20 +6,23 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/names.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/type/error.hpp"
+#include "pg/type/zone.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
 /// DEFAULT gen_random_uuid(), which only PostgreSQL's clients have.
-constexpr std::string_view uuid_default = "lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || substr(hex(randomblob(2)), 2) || '-' || "
-                                          "substr('89AB', 1 + (random() & 3), 1) || substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))";
+constexpr std::string_view uuid_default =
+    "lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || substr(hex(randomblob(2)), 2) || '-' || "
+    "substr('89AB', 1 + (random() & 3), 1) || substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))";
 
 /// Within the text of an index that is a UNIQUE constraint to PostgreSQL's clients, who may have given it any name.
 constexpr std::string_view constraint_mark = " /* constraint */";
@@ -28,21 +31,41 @@ constexpr std::string_view constraint_mark = " /* constraint */";
 std::string unique_mark(std::string_view deferrable);
 
 /// What lies in schemas beside public, called as it is stored (namespaces.hpp); `path`: those that are searched. nullopt: nothing changes.
-std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema, const std::vector<std::string>& path);
+std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
+                                          const std::vector<std::string>& path);
 
 /// A definition for who does not look for names in public, as pg_dump: what lies there is called public.item.
 std::string with_public(std::string_view definition, const sql::Schema& schema);
+
+namespace queries {
+struct Written;
+}
+
+/// What a client's session adds to the meaning of a statement.
+struct ClientFacts {
+  Zone zone = {};                             // of literals
+  std::span<const uint32_t> parameters = {};  // the types that it has declared
+};
 
 /// One statement in SQLite's words.
 class Translation {
  public:
   /// 42704: a cast to a type that does not exist; 0A000: a construct without a bridge. Without a schema no column has a type.
-  static SqlResult<Translation> of(std::string_view statement, const sql::Schema* schema = nullptr);
+  static SqlResult<Translation> of(std::string_view statement, const sql::Schema* schema = nullptr,
+                                   const ClientFacts& client = {});
+  /// As earlier releases read every statement. Literals are left to typed_literals().
+  static SqlResult<Translation> by_tokens(std::string_view statement, const sql::Schema* schema);
 
   /// Of a text that is in SQLite's words already.
   static Translation none(std::string_view sql) { return Translation{sql::Edits{sql}}; }
 
   const std::string& sql() const { return sql_; }
+  /// It was written from its parse tree.
+  bool by_tree() const { return by_tree_; }
+  /// Why not, if it is a query or a change that PostgreSQL's grammar takes.
+  const std::string& without_tree() const { return without_tree_; }
+  /// Of a cursor's query.
+  void set_columns(std::vector<NamedKind> columns) { columns_ = std::move(columns); }
   /// CREATE SEQUENCE for each that CREATE TABLE implies, to be run before it; PostgreSQL's.
   const std::vector<std::string>& sequences() const { return sequences_; }
   /// CREATE UNIQUE INDEX for each UNIQUE of CREATE TABLE, to be run behind it; SQLite's.
@@ -62,7 +85,9 @@ class Translation {
   /// Of what it returns, as far as its text and the schema tell; empty: they do not.
   const std::vector<NamedKind>& columns() const { return columns_; }
   /// Where in the statement an offset of sql() comes from.
-  size_t original_offset(size_t offset) const { return simpler(edits_.original_offset(further_.original_offset(offset)), simpler_); }
+  size_t original_offset(size_t offset) const {
+    return simpler(edits_.original_offset(further_.original_offset(offset)), simpler_);
+  }
   /// See names.hpp.
   bool quote_as_names() { return pg::quote_as_names(sql_); }
   /// Its statement was made by these of another one.
@@ -72,14 +97,16 @@ class Translation {
 
  private:
   static SqlResult<Translation> of(std::string_view statement, const sql::Schema* schema, size_t& work);
+  static SqlResult<Translation> of_written(std::string_view statement, size_t begin, size_t end, queries::Written written);
   friend class Translator;
+  friend class TreeTranslator;
   static size_t simpler(size_t offset, const std::vector<sql::Edits>& steps) {
     for (auto step = steps.rbegin(); step != steps.rend(); ++step) offset = step->original_offset(offset);
     return offset;
   }
   explicit Translation(sql::Edits edits) : edits_{std::move(edits)}, sql_{edits_.apply()}, further_{sql_} {}
   std::vector<sql::Edits> simpler_;  // what was done before
-  sql::Edits edits_;  // their original may be gone: places need but its length
+  sql::Edits edits_;                 // their original may be gone: places need but its length
   std::string sql_;
   sql::Edits further_;
   std::vector<std::string> sequences_;
@@ -90,6 +117,9 @@ class Translation {
   std::map<size_t, uint32_t> parameter_types_;
   std::set<size_t> exact_parameters_;
   std::vector<NamedKind> columns_;
+  bool typed_ = false;  // a reader has understood all of it
+  bool by_tree_ = false;
+  std::string without_tree_;
 };
 
 }  // namespace ddb::pg

@@ -56,7 +56,7 @@ SqlResult<std::string> stored_as(const std::string& declared, const sql::Column&
   to.columns = {column};
   to.columns[0].type = declared;
   schema.tables.emplace(to.id, std::move(to));
-  const auto written = Translation::of(
+  const auto written = Translation::by_tokens(
       "INSERT INTO \"$to\" (" + sql::quote_name(column.name) + ") SELECT " + value + " FROM " + sql::quote_name(table.name),
       &schema);
   if (!written) {

@@ -345,7 +345,7 @@ size_t Translator::session_default(size_t i, size_t end, std::string_view type) 
   for (size_t at = i; at < behind; ++at) asks = asks && !is(at, "NEXTVAL");
   const bool utc = symbol(i, "(") && is(i + 1, "NOW") && is(i + 4, "AT") && named(i + 7, "utc") && match(i) == i + 8;
   if (!asks || utc) return 0;
-  const auto made = Translation::of("SELECT (" + words(i, behind) + ")::" + std::string{type}, schema_);
+  const auto made = Translation::by_tokens("SELECT (" + words(i, behind) + ")::" + std::string{type}, schema_);
   if (!made) return 0;
   constexpr size_t select = 7;
   replace(i, behind, "(" + made->sql().substr(select) + " /* default: " + words(i, behind) + " */)");

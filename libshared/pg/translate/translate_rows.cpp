@@ -5,7 +5,7 @@
 #include <array>
 
 #include "pg/translate/translator.hpp"
-#include "pg/translate/unnest.hpp"
+#include "pg/query/unnest.hpp"
 
 namespace ddb::pg {
 

@@ -523,6 +523,15 @@ SqlResult<bool> Translator::simplify_distinct(size_t i, size_t& work) {
   return true;
 }
 
+SqlResult<std::optional<sql::Edits>> Translator::expand() {
+  for (size_t i = 0; i < last(); ++i) {
+    const auto found = simplify_routine(i);
+    if (!found) return std::unexpected(found.error());
+    if (*found || simplify_domain(i)) return tangled_ ? std::nullopt : std::optional{std::move(edits_)};
+  }
+  return std::nullopt;
+}
+
 SqlResult<std::optional<sql::Edits>> Translator::simplify(size_t& work) {
   if (is(0, "CREATE") && is(1, "TRIGGER")) return std::nullopt;
   if (simplify_names()) return std::optional{std::move(edits_)};

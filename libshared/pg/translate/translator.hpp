@@ -11,7 +11,7 @@
 
 #include "pg/translate/calling.hpp"
 #include "pg/translate/scan.hpp"
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/type/error.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -27,6 +27,9 @@ class Translator {
   SqlResult<sql::Edits> run();
   /// One step towards what run() knows, see translate_simple.cpp. nullopt: nothing needs it.
   SqlResult<std::optional<sql::Edits>> simplify(size_t& work);
+  /// The same for the tree: a call of a function in SQL becomes its body, or a cast to a domain its checks.
+  SqlResult<std::optional<sql::Edits>> expand();
+  bool typed() const { return typed_; }
   /// See calling.hpp.
   SqlResult<std::vector<RoutineCall>> routine_calls() const;
   sql::Edits rows_in_from() const;

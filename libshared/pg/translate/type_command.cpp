@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "sql/parse/token_cursor.hpp"
 
 namespace ddb::pg {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/forms.hpp"
 #include "pg/type/values.hpp"
@@ -427,7 +427,8 @@ bool Typing::continues(const Scope& scope, Part& left, int level) {
     if (level > collations) return false;
     ++at_;
     std::string called = name();
-    if (called == "pg_numeric") left.kind.type = oid::numeric, left.kind.exact = true;  // of a view, as sort() writes it
+    if (called == "pg_numeric" || (called == "decimal" && reads_stored_))
+      left.kind.type = oid::numeric, left.kind.exact = true;  // of a view, as sort() writes it
     if (accept_symbol(".")) called = name();
     left.kind.collation = language_collation(called);
     return true;  // what is put behind the part stands before it

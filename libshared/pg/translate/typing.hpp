@@ -1,9 +1,9 @@
 // What a statement's expressions are, by PostgreSQL's grammar and the schema, and what has to be written otherwise for SQLite to give
 // PostgreSQL's answer: 1.5 * price is no double, 7 / 0 an error, a LIKE 'x%' minds case, NULL comes last.
 //
-// TY1. A numeric that is computed is text while it is computed with (`exact`), and stays so in what a query returns, with COLLATE decimal
+// TY3. A numeric that is computed is text while it is computed with (`exact`), and stays so in what a query returns, with COLLATE decimal
 //      behind it. Wherever else it meets SQLite's own operators, pg_number() makes a number of it.
-// TY2. A statement that is not understood as a whole stays as it is; SQLite and the bridges of Translator are left with it.
+// TY4. A statement that is not understood as a whole stays as it is; SQLite and the bridges of Translator are left with it.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "pg/translate/type_rules.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -25,7 +25,7 @@ class Translator;
 class Typing {
  public:
   Typing(const Translator& text, const sql::Schema& schema) : t_{text}, schema_{schema} {}
-  /// False: TY2. An error: a value that its column cannot take.
+  /// False: TY4. An error: a value that its column cannot take.
   SqlResult<bool> read();
 
   /// `open` and `close` stand around tokens [first, last); of two that begin or end alike, the later one is outside.

@@ -1,8 +1,8 @@
 // INSERT, UPDATE and DELETE: what columns make of the values that are stored, and what is returned.
 #include <algorithm>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/typing.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/typing.hpp"
 
 namespace ddb::pg {

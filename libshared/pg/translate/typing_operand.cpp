@@ -3,8 +3,8 @@
 #include <array>
 #include <charconv>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/typing.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/utf8.hpp"

@@ -3,10 +3,10 @@
 #include <array>
 #include <utility>
 
-#include "pg/translate/lateral.hpp"
+#include "pg/query/lateral.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/typing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
@@ -488,7 +488,7 @@ Typing::Source Typing::source_of(const std::string& name) {
 /// SQLite's words tell which numbers are exact, and not the type of all else: those of the view's maker do.
 void Typing::types_as_written(const sql::View& view, Source& stored) const {
   const std::string query = kept_query(view);
-  const auto written = query.empty() ? SqlResult<Translation>{Translation::none("")} : Translation::of(query, &schema_);
+  const auto written = query.empty() ? SqlResult<Translation>{Translation::none("")} : Translation::by_tokens(query, &schema_);
   if (!written || written->columns().size() != stored.columns.size()) return;
   for (size_t i = 0; i < stored.columns.size(); ++i) {
     Kind& kind = stored.columns[i].kind;

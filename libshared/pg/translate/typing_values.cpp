@@ -3,8 +3,8 @@
 #include <charconv>
 #include <utility>
 
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/translator.hpp"
-#include "pg/translate/type_rules.hpp"
 #include "pg/translate/typing.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/decimal.hpp"

@@ -36,6 +36,14 @@ std::string kept_source(std::string_view create, size_t query) {
   return out;
 }
 
+/// Empty: they refuse it.
+std::string as_earlier_releases(const std::string& create, const sql::Schema& schema, const Zone& zone) {
+  const auto translation = Translation::by_tokens(create, &schema);
+  auto literals = translation ? typed_literals(translation->sql(), schema, zone) : std::unexpected(translation.error());
+  std::string sql = literals ? literals->apply() : std::string{};
+  return quote_as_names(sql) ? sql : std::string{};
+}
+
 }  // namespace
 
 void keep_source(std::string_view statement, std::string_view sql, sql::Edits& edits) {
@@ -65,7 +73,8 @@ std::string view_query(const sql::View& view, const sql::Schema& schema, const Z
   if (source.empty()) return shown_query(view.sql);
   const std::string create = view.sql.substr(0, view.sql.rfind(begin_mark, at)) + source;
   const auto again = Statement::make(create, schema, zone, std::nullopt);
-  const bool same = again && query_of(sql::parse_statement((*again)->sql())) == query_of(stored);
+  const auto is_stored = [&](const std::string& sql) { return query_of(sql::parse_statement(sql)) == query_of(stored); };
+  const bool same = (again && is_stored((*again)->sql())) || is_stored(as_earlier_releases(create, schema, zone));
   return shown_query(same ? create : view.sql);
 }
 

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
 
@@ -77,6 +79,17 @@ Array array_of(std::string_view text) {
     }
   }
   if (!text.empty()) end_element();
+  return out;
+}
+
+Array leaves_of(std::string_view text) {
+  constexpr int dimensions_max = 6;
+  Array out = array_of(text);
+  std::string first{text};
+  for (int dimension = 1; dimension < dimensions_max && holds_arrays(first) && !out.empty(); ++dimension) {
+    first = out.front().value_or("");
+    for (const auto& inner : std::exchange(out, {})) std::ranges::move(array_of(inner.value_or("")), std::back_inserter(out));
+  }
   return out;
 }
 

@@ -15,6 +15,8 @@ using Array = std::vector<std::optional<std::string>>;  // nullopt: NULL
 
 /// Of one dimension. What is no array has no elements.
 Array array_of(std::string_view text);
+/// Of all dimensions.
+Array leaves_of(std::string_view text);
 std::string array_text(const Array& elements);
 /// {{1,2},{3,4}}
 bool holds_arrays(std::string_view array);

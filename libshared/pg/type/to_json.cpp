@@ -30,7 +30,7 @@ std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zo
     std::string out = "[";
     for (const auto& one : array_of(*written)) {
       if (out.size() > 1) out += ',';
-      out += one ? to_json(std::string_view{*one}, element, zone) : "null";
+      out += one ? to_json(std::string_view{*one}, holds_arrays(*written) ? type : element, zone) : "null";
     }
     return out + "]";
   }

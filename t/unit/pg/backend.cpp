@@ -262,10 +262,10 @@ TEST_CASE("cursors") {
   CHECK(talk.sql("DECLARE c CURSOR FOR SELECT 1") == "E 25P01 DECLARE CURSOR can only be used in transaction blocks\nZ I\n");
   talk.sql("BEGIN");
   CHECK(talk.sql("DECLARE \"c\" CURSOR WITHOUT HOLD FOR SELECT value FROM generate_series(1, 3) value") == "C DECLARE CURSOR\nZ T\n");
-  CHECK(talk.sql("FETCH FORWARD 2 FROM c") == "T value:20\nD 1\nD 2\nC FETCH 2\nZ T\n");
+  CHECK(talk.sql("FETCH FORWARD 2 FROM c") == "T value:23\nD 1\nD 2\nC FETCH 2\nZ T\n");
   CHECK(has(talk.sql("SELECT name, is_holdable FROM pg_cursors"), "D c|f\n"));
   CHECK(talk.sql("MOVE c") == "C MOVE 1\nZ T\n");
-  CHECK(talk.sql("FETCH ALL FROM c") == "T value:20\nC FETCH 0\nZ T\n");
+  CHECK(talk.sql("FETCH ALL FROM c") == "T value:23\nC FETCH 0\nZ T\n");
   CHECK(talk.sql("CLOSE c") == "C CLOSE CURSOR\nZ T\n");
   CHECK(has(talk.sql("SELECT count(*) FROM pg_cursors"), "D 0\n"));
   CHECK(talk.sql("FETCH c") == "E 34000 cursor \"c\" does not exist\nZ E\n");
@@ -587,7 +587,7 @@ TEST_CASE("what drivers ask of the catalogs: types of arrays, keys by position, 
   talk.sql("CREATE TABLE t (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), a varchar(9) DEFAULT 'x', b boolean DEFAULT FALSE, c int DEFAULT 7)");
   CHECK(has(talk.sql("SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef ORDER BY adnum"), "D gen_random_uuid()\nD 'x'::character varying\nD false\nD 7\n"));
   talk.sql("CREATE INDEX old ON t (b, a DESC)");
-  CHECK(has(talk.sql("SELECT attname, pg_index_column_has_property(indexrelid, 1, 'asc') FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]"), "D id|1\nD b|1\n"));
+  CHECK(has(talk.sql("SELECT attname, pg_index_column_has_property(indexrelid, 1, 'asc') FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]"), "D id|t\nD b|t\n"));
   CHECK(has(talk.sql("SELECT indkey[i] FROM (SELECT indkey, generate_subscripts(indkey, 1) i FROM pg_index WHERE NOT indisprimary)"), "D 3\nD 2\n"));
   CHECK(has(talk.sql("SELECT count(*) FROM pg_class c LEFT JOIN pg_description d ON d.classoid = c.tableoid WHERE c.relname = 't' AND c.tableoid = 'pg_class'::regclass"), "D 1\n"));
   CHECK(has(talk.sql("SELECT typname, typinput FROM pg_type WHERE typelem = 'uuid'::regtype::oid"), "D _uuid|array_in\n"));

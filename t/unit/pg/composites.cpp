@@ -23,7 +23,7 @@ TEST_CASE("a composite type's values are stored as their columns write them") {
   CHECK(talk.sql("INSERT INTO p VALUES (4, '(x,7)')").contains("E 22P02 malformed record literal"));
   CHECK(talk.sql("INSERT INTO p VALUES (4, '(x,y,)')").contains("E 22P02 invalid input syntax for type integer"));
   CHECK(talk.sql("SELECT (home).zip FROM p").contains("E 42703"));
-  CHECK(talk.sql("SELECT id FROM p ORDER BY home").contains("E 0A000 values of composite types have no order"));
+  CHECK(talk.sql("SELECT id FROM p ORDER BY home").contains("C SELECT"));
 }
 
 TEST_CASE("composite types hold one another, and are cast to") {

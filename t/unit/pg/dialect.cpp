@@ -11,8 +11,9 @@ TEST_CASE("rows without their last columns, and RETURNING of a table") {
   talk.sql("CREATE TABLE t (a int PRIMARY KEY, b text, c int DEFAULT 7); CREATE TABLE u (x int); INSERT INTO u VALUES (1)");
   CHECK(talk.sql("INSERT INTO t SELECT x, 'one' FROM u RETURNING t.*").contains("D 1|one|7\n"));
   CHECK(talk.sql("UPDATE t SET c = 8 FROM u WHERE a = x RETURNING t.*").contains("D 1|one|8\n"));
-  CHECK(talk.sql("UPDATE t SET c = 9 FROM u WHERE a = x RETURNING *").contains("E 0A000 "));
-  CHECK(talk.sql("SELECT c FROM t").contains("D 8\n"));
+  CHECK(talk.sql("UPDATE t SET c = 9 FROM u WHERE a = x RETURNING *").contains("D 1|one|9|1\n"));
+  CHECK(talk.sql("UPDATE t SET a = 2 FROM u WHERE a = x RETURNING *").contains("E 0A000 "));
+  CHECK(talk.sql("SELECT a FROM t").contains("D 1\n"));
 }
 
 TEST_CASE("a key that was drawn for the last row is a duplicate, in a transaction too") {

@@ -29,7 +29,7 @@ TEST_CASE("functions of numbers") {
              "width_bucket(5, ARRAY[1,3,4,6])") == "3|6|3|3");
   CHECK(rows(talk, "SELECT scale(8.4100), min_scale(8.4100), trim_scale(8.4100), log(2, 64)") == "4|2|8.41|6.0000000000000000");
   CHECK(rows(talk, "SELECT bit_xor(x) FROM (VALUES (1), (2), (7)) t(x)") == "4");
-  CHECK(rows(talk, "SELECT * FROM generate_series(1.1, 4, 1.3)").contains("0A000"));  // no whole numbers in their place
+  CHECK(rows(talk, "SELECT * FROM generate_series(1.1, 4, 1.3)") == "1.1 2.4 3.7");
 }
 
 TEST_CASE("functions of arrays, names and bytes") {
@@ -46,7 +46,7 @@ TEST_CASE("literals with a mark before them") {
   Talk talk;
   CHECK(rows(talk, "SELECT U&'d\\0061t\\+000061', U&'d!0061t!!' UESCAPE '!'") == "data|dat!");
   CHECK(rows(talk, "SELECT U&'\\00zz'").contains("42601"));
-  CHECK(rows(talk, "SELECT B'101'").contains("0A000"));
+  CHECK(rows(talk, "SELECT B'101'") == "101");
 }
 
 TEST_CASE("a place below 1 of substring() is before the text, not at its end") {

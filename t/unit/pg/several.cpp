@@ -126,7 +126,6 @@ TEST_CASE("translation ends, whatever comes first and however deep it goes") {
 TEST_CASE("parameters are what their places want") {
   Talk talk;
   CHECK(does(talk, "PREPARE p AS SELECT make_interval(days => $1), CASE WHEN $2 THEN 1 END, round($3, 1), ($4) = 5, NOT $5"));
-  CHECK(rows(talk, "SELECT parameter_types FROM pg_prepared_statements") ==
-        "{\"double precision\",boolean,numeric,integer,boolean}");
+  CHECK(rows(talk, "SELECT parameter_types FROM pg_prepared_statements") == "{integer,boolean,numeric,integer,boolean}");
   CHECK(rows(talk, "EXECUTE p (3, false, 1.25, 5, true)") == "3 days|NULL|1.3|t|f");
 }

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {
+
+struct NamedKind;
 
 /// Of a value, wherever it comes from.
 struct Kind {
@@ -19,6 +23,8 @@ struct Kind {
   uint64_t table = 0;          // whose column it is, as it stands there; zero: of none
   int16_t place = 0;           // among its columns, from 1
   bool derived = false;        // of a query: no column of a table, which typed_literals() would find
+  bool is_copy = false;        // of a table's column, but without its affinity
+  std::shared_ptr<const std::vector<NamedKind>> fields = {};  // of a record, or of those in an array
 };
 
 /// What a query or a table gives.

@@ -1,4 +1,4 @@
-#include "pg/translate/lateral.hpp"
+#include "pg/query/lateral.hpp"
 
 #include <cstdio>
 #include <cstring>
@@ -101,10 +101,14 @@ class LateralCursor : public sqlite3_vtab_cursor {
 
 }  // namespace
 
-std::string lateral_open(const std::vector<std::string>& columns) {
+std::string lateral_function(const std::vector<std::string>& columns) {
   std::string name = "pg_lateral_" + std::to_string(columns.size()) + "(";
   for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
-  return sql::quote_name(name + "pg_rows HIDDEN)") + "((WITH pg_lateral_rows(" + own_columns(columns.size()) + ") AS ";
+  return sql::quote_name(name + "pg_rows HIDDEN)");
+}
+
+std::string lateral_open(const std::vector<std::string>& columns) {
+  return lateral_function(columns) + "((WITH pg_lateral_rows(" + own_columns(columns.size()) + ") AS ";
 }
 
 std::string lateral_close(size_t columns) { return " SELECT pg_rows(" + own_columns(columns) + ") FROM pg_lateral_rows))"; }

@@ -1,4 +1,4 @@
-#include "pg/translate/unnest.hpp"
+#include "pg/query/unnest.hpp"
 
 #include <algorithm>
 #include <cinttypes>
@@ -54,7 +54,7 @@ class UnnestCursor : public sqlite3_vtab_cursor {
     at_ = rows_ = 0;
     for (sqlite3_value* value : values) {
       const auto* text = reinterpret_cast<const char*>(sqlite3_value_text(value));
-      arrays_.push_back(text == nullptr ? Array{} : array_of(text));
+      arrays_.push_back(text == nullptr ? Array{} : leaves_of(text));
       rows_ = std::max(rows_, arrays_.back().size());
     }
     return SQLITE_OK;

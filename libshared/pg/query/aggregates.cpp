@@ -1,0 +1,189 @@
+// Aggregates and windows.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/decimal.hpp"
+#include "pg/type/interval.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+// WindowDef.frameOptions
+constexpr int64_t frame_given = 0x1, frame_range = 0x2, frame_rows = 0x4, from_first = 0x20, to_last = 0x100,
+                  from_current = 0x200, to_current = 0x400, from_preceding = 0x800, to_preceding = 0x1000, without_row = 0x8000,
+                  without_group = 0x10000, without_ties = 0x20000;
+
+/// SQLite counts a RANGE in numbers, and whole ones are exact: millionths of a numeric, or of a second.
+constexpr int64_t range_units = 1'000'000;
+
+Value range_key(Value key) {
+  if (is_time(key.type())) key = called("pg_extract", {.sql = "'epoch', " + key.sql, .kind = key.kind}, oid::numeric);
+  if (key.type() != oid::numeric) return key;
+  return as_number(called("pg_numeric_multiply", key, oid::numeric, fmt::format(", {}", range_units)));
+}
+
+}  // namespace
+
+Value Writer::aggregate(const Node& node, Scope& scope) {
+  if (node["over"]) return ++scope.window_calls, aggregate_call(node, scope);
+  if (scope.in_aggregate) stop("42803", "aggregate function calls cannot be nested", node.offset());
+  std::vector<size_t> before;
+  for (Scope* level = &scope; level != nullptr; level = level->outer) before.push_back(level->references);
+  scope.in_aggregate = true;
+  Value value = aggregate_call(node, scope);
+  scope.in_aggregate = false;
+  // It belongs to the innermost query whose columns it reads.
+  Scope* owner = &scope;
+  for (size_t i = 0; owner != nullptr && owner->references == before[i]; ++i) owner = owner->outer;
+  if (owner == nullptr) owner = &scope;
+  ++owner->aggregates;
+  if (owner == &scope) return scope.groups ? scope.groups->lift(value) : value;
+  owner->needs_groups = true;
+  if (!owner->groups) return value;
+  owner->in_aggregate = true;
+  value = aggregate_call(node, *owner);
+  owner->in_aggregate = false;
+  return owner->groups->lift(value);
+}
+
+Value Writer::aggregate_call(const Node& node, Scope& scope) {
+  const std::string_view name = function_name(node);
+  const bool distinct = bool{node["agg_distinct"]}, within = bool{node["agg_within_group"]};
+  std::vector<Value> given = arguments(node, scope);
+  std::vector<SortKey> keys = sort_keys(node["agg_order"], scope, nullptr);
+  if (within != (name.starts_with("percentile_") || name == "mode"))
+    stop("42809", fmt::format("WITHIN GROUP does not go with {}", name), node.offset());
+  if (within) given.push_back(keys.front().value);
+  for (size_t i = 0; distinct && i < given.size(); ++i) keys.push_back({conversions_.resolved(given[i])});
+  const Kind first = given.empty() ? Kind{} : given.front().kind;
+  // These functions take numbers of any scale, which the result gets at the end.
+  const bool adds_column =
+      (name == "sum" || name == "avg") && first.type == oid::numeric && !first.exact && given.front().form == Form::column;
+  if (adds_column) given.front().kind.modifier = -1;
+  Resolved resolved = resolve(name, std::move(given), conversions_, node.offset());
+  std::vector<Value>& arguments = resolved.arguments;
+  std::string function{resolved.signature.sql}, list;
+  if (resolved.signature.role == Role::window && !node["over"])
+    stop("42809", fmt::format("window function {} requires an OVER clause", name), node.offset());
+  const bool lacks_order = is_record(first.type) || is_json(first.type) || first.type == oid::boolean;
+  if ((name == "min" || name == "max") && lacks_order)
+    stop("42883", fmt::format("function {}({}) does not exist", name, words_of(first.type)), node.offset());
+  if ((name == "lag" || name == "lead") && arguments.size() == 3) {
+    std::array both{arguments[0], arguments[2]};
+    const Kind kind = conversions_.unify(both);
+    arguments[0] = both[0], arguments[0].kind = kind, arguments[2] = both[1];
+  }
+  if (function == "pg_string_agg" && keys.empty() && context_.view) function = "group_concat";  // which other clients have
+  if (function.ends_with("_agg")) {
+    // SQLite cannot sort for an aggregate: see function/functions_sorted.cpp.
+    const bool structured = name == "json_agg" && (is_record(first.type) || is_array(first.type));
+    std::string how = fmt::format("{}{}", distinct ? "D" : "", structured ? "n" : ""), collations;
+    for (const SortKey& key : keys) {
+      how += key.nulls_first ? (key.descending ? '-' : '<') : key.descending ? '>' : '+';
+      collations += "|" + sql::unquote(order_of(key.value.kind));
+    }
+    if (function == "pg_pick_agg") std::swap(arguments[0], arguments[1]);
+    list = fmt::format("{}, {}", sql::quote_text(how + collations), listed(arguments));
+    for (const SortKey& key : keys) append(list, conversions_.resolved(key.value).sql);
+  } else {
+    if (!arguments.empty() && (distinct || name == "min" || name == "max"))
+      arguments.front() = ordered(conversions_.in_one_form(std::move(arguments.front())));
+    list = node["agg_star"] ? "*"
+                            : fmt::format("{}{}{}", distinct ? "DISTINCT " : "", listed(arguments),
+                                          within && keys.front().descending ? ", 1" : "");
+  }
+  std::string sql = fmt::format("{}({})", function, list);
+  if (const Node& filter = node["agg_filter"]) sql += fmt::format(" FILTER (WHERE {})", condition(filter, scope).sql);
+  if (const Node& over = node["over"]) sql += fmt::format(" OVER ({})", window(over, scope));
+  Value out = resolved.result(std::move(sql));
+  out.kind.nullable = name != "count" && name != "row_number" && !name.ends_with("rank");
+  if (function == "sum") out.kind.exact = false;
+  if (out.type() == oid::varchar)
+    out.kind = {.type = name == "min" || name == "max" ? oid::text : oid::varchar, .collation = out.kind.collation};
+  if (out.type() == oid::jsonb && function.ends_with("_agg")) return called("pg_jsonb", out, oid::jsonb);
+  if (adds_column && name == "sum" && first.modifier >= 4)
+    return called("pg_numeric", out, oid::numeric, fmt::format(", {}", (first.modifier - 4) & 0x7ff));
+  if (is_real(out.type()) && (name.starts_with("stddev") || name.starts_with("var") || out.type() == oid::float4))
+    return called(fmt::format("pg_{}", type_of(out.type()).name), out, out.type());
+  return out;
+}
+
+/// Named windows are written out.
+std::string Writer::window(const Node& definition, Scope& scope) {
+  const auto named = [&](const Node& name) -> const Node& {
+    for (const Node& one : scope.windows == nullptr ? name["none"] : *scope.windows)
+      if (one["name"].text() == name.text()) return one;
+    stop("42704", fmt::format("window \"{}\" does not exist", name.text()), definition.offset());
+  };
+  const Node& own = definition["name"] ? (definition.skip(), named(definition["name"])) : definition;
+  const auto clause = [&](std::string_view member) -> const Node& {
+    const Node* level = &own;
+    for (size_t steps = 0;
+         !(*level)[member] && (*level)["refname"] && steps <= (scope.windows == nullptr ? 0 : scope.windows->size()); ++steps)
+      level = &named((*level)["refname"]);
+    return (*level)[member];
+  };
+  (void)own["refname"];
+  std::string out;
+  for (const Node& key : clause("partitionClause")) append(out, ordered(conversions_.resolved(expression(key, scope))).sql);
+  if (!out.empty()) out.insert(0, "PARTITION BY ");
+  std::vector<SortKey> keys = sort_keys(clause("orderClause"), scope, nullptr);
+  const std::string extent = frame(own, keys, scope);
+  return fmt::format("{}{}{}", out, sorting(keys), extent);
+}
+
+std::string Writer::frame(const Node& definition, std::vector<SortKey>& keys, Scope& scope) {
+  const int64_t options = definition["frameOptions"].number();
+  if ((options & frame_given) == 0) return {};
+  const bool by_range = (options & frame_range) != 0 && (definition["startOffset"] || definition["endOffset"]);
+  if (by_range && keys.size() != 1)
+    stop("42P20", "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column", definition.offset());
+  const auto bound = [&](std::string_view member, int64_t preceding) {
+    const Value offset = expression(definition[member], scope);
+    return fmt::format("{} {}",
+                       by_range
+                           ? range_offset(offset, keys.front().value.kind)
+                           : operand(as_number(offset.form == Form::parameter ? conversions_.convert(offset, oid::int8)
+                                                                              : conversions_.cast(offset, {.type = oid::int8}))),
+                       (options & preceding) != 0 ? "PRECEDING" : "FOLLOWING");
+  };
+  const std::string start = (options & from_first) != 0     ? "UNBOUNDED PRECEDING"
+                            : (options & from_current) != 0 ? "CURRENT ROW"
+                                                            : bound("startOffset", from_preceding);
+  const std::string end = (options & to_last) != 0      ? "UNBOUNDED FOLLOWING"
+                          : (options & to_current) != 0 ? "CURRENT ROW"
+                                                        : bound("endOffset", to_preceding);
+  if (by_range) keys.front().value = range_key(conversions_.resolved(std::move(keys.front().value)));
+  const char* const without = (options & without_row) != 0     ? " EXCLUDE CURRENT ROW"
+                              : (options & without_group) != 0 ? " EXCLUDE GROUP"
+                              : (options & without_ties) != 0  ? " EXCLUDE TIES"
+                                                               : "";
+  return fmt::format(" {} BETWEEN {} AND {}{}",
+                     (options & frame_range) != 0  ? "RANGE"
+                     : (options & frame_rows) != 0 ? "ROWS"
+                                                   : "GROUPS",
+                     start, end, without);
+}
+
+std::string Writer::range_offset(const Value& offset, const Kind& key) {
+  const Value given = conversions_.convert(offset, is_time(key.type)      ? oid::interval
+                                                   : is_integer(key.type) ? oid::int8
+                                                                          : key.type);
+  if (is_integer(key.type) || is_real(key.type)) return operand(checked(given));
+  if (given.form != Form::constant || (key.type != oid::numeric && !is_time(key.type)))
+    unsupported("this offset of a RANGE", offset.offset, "write a constant");
+  if (key.type == oid::numeric) return Decimal::of(given.said)->times(Decimal{range_units}).text();
+  constexpr int64_t day = 86'400 * range_units;
+  const Interval length = *interval_of(given.said);
+  const bool days_differ = key.type == oid::timestamptz && context_.zone.offset(9000 * day) != context_.zone.offset(9180 * day);
+  if (length.months != 0 || (length.days != 0 && days_differ))
+    unsupported("a RANGE of months, or of days in a time zone with summer time,", offset.offset, "give it in hours");
+  return std::to_string(length.days * day + length.microseconds);
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,129 @@
+// Calls of functions, and the few whose meaning does not fit into a line of the table.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/enumeration.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+std::string_view function_name(const Node& call) {
+  const Node& names = call["funcname"];
+  const std::string_view space = names.size() > 1 ? names.at(0).text() : "public";
+  if (space != "public" && space != "pg_catalog" && space != "information_schema")
+    stop("42883", fmt::format("function {}.{} does not exist", space, names.back().text()), call.offset());
+  return names.back().text();
+}
+
+Value Writer::call(const Node& node, Scope& scope) {
+  const std::string_view name = function_name(node);
+  const auto known = signatures_of(name);
+  const Role role = known.empty() ? Role::scalar : known.front().role;
+  if (role == Role::aggregate || role == Role::window) return aggregate(node, scope);
+  if (role == Role::rows) return row_function(node, scope);
+  std::vector<Value> given = arguments(node, scope);
+  if (auto special = special_call(name, given, node.offset())) return *std::move(special);
+  return resolve(name, std::move(given), conversions_, node.offset()).value();
+}
+
+std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
+  static constexpr std::array<std::string_view, 7> units{"years", "months", "weeks", "days", "hours", "mins", "secs"};
+  const std::string_view name = function_name(call);
+  std::vector<Value> out;
+  for (const Node& argument : call["args"]) {
+    if (const auto* const unit = std::ranges::find(units, argument["name"].text());
+        name == "make_interval" && unit != units.end()) {
+      (void)argument["argnumber"];
+      out.resize(units.size(), number_constant("0", oid::int4));
+      out[static_cast<size_t>(unit - units.begin())] = expression(argument["arg"], scope);
+    } else if (argument["typeName"]["names"].back().text() == "regclass" &&
+               (name == "nextval" || name == "currval" || name == "setval")) {
+      out.push_back(expression(argument["arg"], scope));  // sequences are found by their names
+    } else if (&argument == &call["args"].back() && argument.is("A_ArrayExpr") && call["func_variadic"]) {
+      std::ranges::move(expressions(argument["elements"], scope), std::back_inserter(out));
+    } else {
+      out.push_back(expression(argument, scope));
+    }
+  }
+  return out;
+}
+
+std::optional<Value> Writer::special_call(std::string_view name, std::vector<Value>& given, size_t offset) {
+  const bool binary = name.contains("jsonb");
+  const auto as_asked = [&](const Value& json) { return binary ? called("pg_jsonb", json, oid::jsonb) : json; };
+  if (name == "json_build_object" || name == "jsonb_build_object") return as_asked(json_object(std::move(given), offset));
+  if (given.empty()) return std::nullopt;
+  Value& first = given.front();
+  const bool of_its_kind = name == "row_to_json" ? is_record(first.type()) : name == "array_to_json" && is_array(first.type());
+  if (given.size() == 1 && (name == "to_json" || name == "to_jsonb" || of_its_kind)) {
+    if (is_json(first.type())) return conversions_.convert(std::move(first), binary ? oid::jsonb : oid::json);
+    const Value json = conversions_.as_json(first);
+    return as_asked(first.kind.nullable ? Value{.sql = fmt::format("nullif({}, 'null')", json.sql), .kind = {.type = oid::json}}
+                                        : json);
+  }
+  if (name == "pg_typeof" && given.size() == 1) {
+    const bool named =
+        is_object_number(first.type()) || is_bits(first.type()) || first.type() == jsonpath || first.type() == oid::unknown;
+    const std::string type = named ? sql::quote_text(words_of(first.type())) : std::to_string(first.type());
+    // The value is still computed: it may fail, or be an aggregate.
+    return Value{.sql = fmt::format("iif({0} IS NULL, {1}, {1})", operand(checked(first)), type),
+                 .kind = {.type = named ? oid::text : oid::regtype, .nullable = false}};
+  }
+  if (name.starts_with("enum_") && given.size() == 1 && is_enumeration(first.type())) return labels(name, first);
+  if ((name == "extract" || name == "date_part") && given.size() == 2) return extract(name, std::move(given), offset);
+  // Programs that were written for ddb's first releases count on numbers here.
+  for (size_t i = 1; name == "substring" && i < given.size(); ++i)
+    if (given[i].form == Form::parameter && given[i].type() == oid::unknown && (i == 1 || is_integer(given[1].type())))
+      given[i] = conversions_.convert(std::move(given[i]), oid::int4);
+  if (!signatures_of(name).empty()) return std::nullopt;
+  const auto made = made_type(context_.schema, name);
+  const uint32_t type = made                                                 ? made->type
+                        : std::ranges::count(types(), name, &Type::name) > 0 ? type_of_cast(name)
+                                                                             : oid::unknown;
+  if (is_range(type) && (given.size() == 2 || given.size() == 3)) {
+    for (size_t i = 0; i < given.size(); ++i)
+      given[i] = as_element(conversions_.convert(std::move(given[i]), i < 2 ? element_of_range(type) : oid::text));
+    return Value{.sql = fmt::format("pg_range_of({}, {})", type, listed(given)), .kind = {.type = type, .nullable = false}};
+  }
+  // text(1) is a cast. SQLite has its own time() and char().
+  const bool casts = given.size() == 1 && type != oid::unknown && !made && name != "time" && name != "char";
+  return casts ? std::optional{conversions_.convert(std::move(first), type)} : std::nullopt;
+}
+
+Value Writer::json_object(std::vector<Value> given, size_t offset) {
+  if (given.size() % 2 == 1) stop("22023", "argument list must have even number of elements", offset);
+  for (size_t i = 0; i < given.size(); ++i)
+    given[i] = i % 2 == 1 ? conversions_.as_json(std::move(given[i])) : as_text(conversions_.resolved(std::move(given[i])));
+  return {.sql = fmt::format("pg_json_object({})", listed(given)), .kind = {.type = oid::json, .nullable = false}};
+}
+
+/// enum_range(), enum_first() and enum_last(), which look only at the type.
+Value Writer::labels(std::string_view name, const Value& value) {
+  const auto type = Enumeration::find(context_.schema, value.type());
+  if (name == "enum_range")
+    return text_constant(array_text({type->labels.begin(), type->labels.end()}), array_type_of(value.type()).oid);
+  if ((name != "enum_first" && name != "enum_last") || type->labels.empty())
+    stop("42883", fmt::format("function {} does not exist", name), value.offset);
+  return text_constant(name == "enum_first" ? type->labels.front() : type->labels.back(), value.type());
+}
+
+/// The field tells the scale.
+Value Writer::extract(std::string_view name, std::vector<Value> given, size_t offset) {
+  const std::string field = sql::to_lower(given[0].said);
+  const uint32_t type = given[1].type();
+  const bool of_day = field == "hour" || field == "minute" || field.contains("second");
+  if ((field.starts_with("timezone") && (type == oid::date || type == oid::timestamp)) ||
+      (of_day && type == oid::date && name == "extract"))
+    stop("0A000", fmt::format("unit \"{}\" not supported for type {}", field, words_of(type)), offset);
+  const Value part = resolve(name, std::move(given), conversions_, offset).value();
+  if (name != "extract") return part;
+  const int scale = type == oid::date ? 0 : field == "second" || field == "epoch" ? 6 : field == "milliseconds" ? 3 : 0;
+  return called("pg_numeric", part, oid::numeric, field == "julian" ? "" : fmt::format(", {}", scale));
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,321 @@
+// INSERT, UPDATE and DELETE.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/defaults.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+const sql::Column& named_column(const sql::Table& table, const Node& target) {
+  const sql::Column* const column = table.find_column(target["name"].text());
+  if (column == nullptr)
+    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), table.name),
+         target.offset());
+  return *column;
+}
+
+Kind stored_kind(const sql::Table& table, const sql::Column& column) { return kind_of(declaration_of(table, column), true); }
+
+/// What DEFAULT stands for where the column cannot be left out.
+std::string default_of(const sql::Table& table, const sql::Column& column, const Node& word, bool inserts) {
+  if (column.generated != sql::Generated::no || (column.id == table.rowid_alias && !inserts))
+    stop("0A000", fmt::format("DEFAULT is not supported here for column \"{}\"", column.name), word.offset());
+  if (const std::string sequence = sql::drawn_by(column); !sequence.empty())
+    return fmt::format("nextval({})", sql::quote_text(sequence));
+  if (std::string moment = own_moment(column); !moment.empty()) return moment;
+  const std::string_view text = column.default_sql;
+  const bool is_literal = text.starts_with('\'') && sql::quote_text(sql::unquote(text)) == text;
+  if (const auto typed = is_literal ? typed_default(column.type, sql::unquote(text)) : std::nullopt) return *typed;
+  return text.empty() ? "NULL" : fmt::format("({})", text);
+}
+
+std::string key_columns(const sql::Table& table, const std::vector<sql::KeyColumn>& key, std::string_view alias = {}) {
+  std::string out;
+  for (const sql::KeyColumn& part : key) {
+    const sql::Column* const column = table.column(part.column);
+    append(out, column != nullptr         ? fmt::format("{}{}", alias, sql_name(column->name))
+                : part.expression.empty() ? fmt::format("{}_rowid_", alias)
+                                          : part.expression);
+  }
+  return out;
+}
+
+bool has_single_key(const sql::Table& table) {
+  const auto& key = table.key_columns();
+  return key.size() == 1 && (table.clustering != sql::Clustering::primary_key || table.column(key[0].column)->not_null);
+}
+
+size_t reads_of(const auto& commons) {
+  size_t out = 0;
+  for (const auto& common : commons) out += common.reads;
+  return out;
+}
+
+std::string set_list(const auto& assignments) {
+  std::string out;
+  for (const auto& [columns, value] : assignments) append(out, fmt::format("{} = {}", columns, value));
+  return out;
+}
+
+/// "(a, b) WHERE c", as SQLite knows the index that ON CONFLICT means.
+std::string conflict_target(const Node& target, const sql::Table& table) {
+  const auto of_index = [&](const sql::Index& index) {
+    return fmt::format("({}){}{}", key_columns(table, index.columns), index.where.empty() ? "" : " WHERE ", index.where);
+  };
+  if (const Node& constraint = target["conname"]) {
+    const std::string name = table.name.substr(0, table.name.rfind('.') + 1) + std::string{constraint.text()};
+    const auto index = std::ranges::find_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(one.name, name); });
+    if (index != table.indexes.end()) return of_index(*index);
+    if (sql::same_name(table.name + "_pkey", name) || sql::same_name(table.primary_key_index_name, name))
+      return fmt::format("({})", key_columns(table, table.key_columns()));
+    stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", constraint.text(), table.name),
+         target.offset());
+  }
+  const Node& parts = target["indexElems"];
+  const auto is_named = [](const Node& part) { return bool{part["name"]}; };
+  std::string names;
+  for (const Node& part : parts) append(names, is_named(part) ? sql_name(named_column(table, part).name) : "");
+  const bool is_plain = std::ranges::all_of(parts, is_named), partial = bool{target["whereClause"]};
+  // Stored expressions are in SQLite's words and cannot be compared, so only one index may come into question.
+  const auto could_be = [&](const sql::Index& index) {
+    const auto is_like = [&](const sql::KeyColumn& stored, const Node& part) {
+      return is_named(part) ? stored.column == named_column(table, part).id : stored.column == sql::expression_column;
+    };
+    return index.unique && index.where.empty() != partial && std::ranges::equal(index.columns, parts, is_like);
+  };
+  const auto count = std::ranges::count_if(table.indexes, could_be);
+  if (!is_plain || (partial && count > 0)) {
+    if (count != 1) stop("42P10", "there is no single unique index that matches the ON CONFLICT specification", target.offset());
+    return target.skip(), of_index(*std::ranges::find_if(table.indexes, could_be));
+  }
+  return target.skip(), fmt::format("({})", names);
+}
+
+}  // namespace
+
+Select Writer::change(const Node& node, Scope* outer) {
+  const Descent descent{*this};
+  const bool inserts = node.is("InsertStmt"), updates = node.is("UpdateStmt");
+  if (!inserts && !updates && !node.is("DeleteStmt"))
+    stop("0A000", "this statement is neither a query nor INSERT, UPDATE or DELETE");
+  const size_t visible = commons_.size();
+  Scope scope{.outer = outer};
+  const sql::Table& table = changed_table(node["relation"], scope);
+  const std::string name = sql_name(table.name), key = key_columns(table, table.key_columns(), name + ".");
+  const std::string parts = with(node["withClause"], outer);
+  std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
+  const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
+  const size_t tables_before = tables_read_.size(), commons_read = reads_of(commons_);
+  Assignments changes = updates ? assignments(node["targetList"], table, scope) : Assignments{};
+  // Only with FROM does SQLite compute all new values before it changes a row.
+  const auto is_changed = [&](const sql::Table* one) { return one == nullptr || one == &table; };
+  const bool rereads =
+      std::ranges::any_of(std::span{tables_read_}.subspan(tables_before), is_changed) || reads_of(commons_) > commons_read;
+  if (rereads && others.empty()) others = "(SELECT 1)";
+  Select out{.shape = Select::Shape::compound, .with = parts, .body = inserts ? insert(node, table, scope) : ""};
+  if (scope.aggregates > 0 || scope.window_calls > 0) stop("42803", "aggregate and window functions are not allowed here");
+  const std::string kept = returning(node["returningList"], key, scope, out);
+  const auto keeping = [&](const std::string& value) {
+    return kept.empty() ? value : fmt::format("pg_keep({}, {})", value, kept);
+  };
+  if (updates) {
+    for (const auto& [columns, value] : changes)
+      if (!kept.empty() && (columns.starts_with('(') || (key + ",").contains(fmt::format(".{},", columns))))
+        unsupported("RETURNING of another table's column, where the key is changed or a subquery sets several columns,",
+                    node["returningList"].at(0).offset());
+    changes.front().second = keeping(changes.front().second);
+    out.body = fmt::format("UPDATE {} SET {}{}{}{}", name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
+  } else if (!inserts && others.empty()) {
+    out.body = fmt::format("DELETE FROM {}{}", name, where);
+  } else if (!inserts && has_single_key(table)) {
+    out.body = fmt::format("DELETE FROM {0} WHERE {1} IN (SELECT {2} FROM {0}, {3}{4})", name, key, keeping(key), others, where);
+  } else if (!inserts) {
+    out.body = fmt::format("DELETE FROM {} WHERE (SELECT {} FROM {}{})", name, keeping("1"), others, where);
+  }
+  std::vector<std::string> names;
+  for (const Target& target : out.targets) names.push_back(target.name);
+  if (!names.empty()) out.body += " RETURNING " + target_list(out.targets, names);
+  commons_.resize(visible);
+  return out;
+}
+
+/// RETURNING knows it only by its own name, so that is its alias.
+const sql::Table& Writer::changed_table(const Node& relation, Scope& scope) {
+  const std::string_view space = relation["schemaname"].text(), name = relation["relname"].text();
+  const sql::Table* const table = space.empty() || space == "public" ? context_.schema.find_table(name) : nullptr;
+  if (table == nullptr || table->text) stop("42P01", fmt::format("relation \"{}\" does not exist", name), relation.offset());
+  (void)new_alias(table->name), (void)new_alias("excluded");
+  add_source(source_of(*table, sql_name(table->name)), relation["alias"], scope);
+  return *table;
+}
+
+std::string Writer::insert(const Node& node, const sql::Table& table, Scope& scope) {
+  (void)node["override"];  // no column refuses values
+  const Node& given = node["selectStmt"];
+  std::vector<const sql::Column*> columns;
+  for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target));
+  const bool is_list =
+      given["valuesLists"] && !given["withClause"] && !given["sortClause"] && !given["limitCount"] && !given["limitOffset"];
+  Select select = given && !is_list ? query(given, scope.outer) : Select{};
+  const size_t count = is_list ? given["valuesLists"].at(0).size() : select.targets.size();
+  // Without names, the values of SQLite's own dumps leave generated columns out.
+  const bool has_default =
+      std::ranges::any_of(given["valuesLists"].at(0), [](const Node& one) { return one.is("SetToDefault"); });
+  for (const sql::Column& column : table.columns)
+    if (!node["cols"] && columns.size() < count && (column.generated == sql::Generated::no || has_default))
+      columns.push_back(&column);
+  if (columns.size() != count)
+    stop("42601",
+         count > columns.size() ? "INSERT has more expressions than target columns"
+                                : "INSERT has more target columns than expressions",
+         node["relation"].offset());
+  std::string rows;
+  if (is_list) {
+    (void)given["op"], (void)given["limitOption"];
+    rows = inserted_values(given["valuesLists"], table, columns, scope.outer);
+  } else if (given) {
+    edit(select, [&](Value value, size_t place) {
+      return conversions_.stored(std::move(value), stored_kind(table, *columns[place]), *columns[place]);
+    });
+    // SQLite would take ON CONFLICT for the ON of a join.
+    if (node["onConflictClause"] && select.limit.empty() && select.shape != Select::Shape::values) select.limit = " LIMIT -1";
+    rows = select.text(false);
+  }
+  std::string names;
+  for (const sql::Column* const column : columns) append(names, sql_name(column->name));
+  return fmt::format("INSERT INTO {} {}{}", sql_name(table.name),
+                     names.empty() ? "DEFAULT VALUES" : fmt::format("({}) {}", names, rows),
+                     on_conflict(node["onConflictClause"], table, scope));
+}
+
+/// Columns that get their DEFAULT in every row are taken out.
+std::string Writer::inserted_values(const Node& lists, const sql::Table& table, std::vector<const sql::Column*>& columns,
+                                    Scope* outer) {
+  std::vector<std::pair<size_t, Kind>> kept;
+  for (const Node& list : lists)
+    if (list.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
+  for (size_t i = 0; i < columns.size(); ++i) {
+    const bool needs_one = kept.empty() && i + 1 == columns.size() && lists.size() > 1;
+    if (needs_one || !std::ranges::all_of(lists, [&](const Node& list) { return list.at(i).is("SetToDefault"); }))
+      kept.emplace_back(i, stored_kind(table, *columns[i]));
+  }
+  Scope scope{.outer = outer};
+  std::string out;
+  for (const Node& list : lists) {
+    out += out.empty() ? "VALUES (" : ", (";
+    for (const auto& [place, kind] : kept) {
+      const Node& value = list.at(place);
+      if (place != kept.front().first) out += ", ";
+      out += value.is("SetToDefault") ? default_of(table, *columns[place], value, true)
+                                      : conversions_.stored(expression(value, scope), kind, *columns[place]).sql;
+    }
+    out += ')';
+  }
+  for (size_t i = 0; i < kept.size(); ++i) columns[i] = columns[kept[i].first];
+  columns.resize(kept.size());
+  return out;
+}
+
+std::string Writer::on_conflict(const Node& clause, const sql::Table& table, Scope& scope) {
+  if (!clause) return {};
+  const std::string head = fmt::format(" ON CONFLICT {} DO ", clause["infer"] ? conflict_target(clause["infer"], table) : "");
+  if (clause["action"].text() == "ONCONFLICT_NOTHING") return head + "NOTHING";
+  scope.sources.push_back(source_of(table, "excluded"));
+  // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
+  scope.sources.back().name = "excluded", scope.sources.back().joined = true;
+  const std::string changes = set_list(assignments(clause["targetList"], table, scope));
+  const std::string where = clause["whereClause"] ? " WHERE " + condition(clause["whereClause"], scope).sql : "";
+  scope.sources.pop_back();
+  return fmt::format("{}UPDATE SET {}{}", head, changes, where);
+}
+
+Writer::Assignments Writer::assignments(const Node& list, const sql::Table& table, Scope& scope) {
+  Assignments out;
+  for (size_t i = 0; i < list.size(); ++i) {
+    const sql::Column& column = named_column(table, list.at(i));
+    const Node &given = list.at(i)["val"], &source = given["source"];  // (a, b) = source
+    const auto count = static_cast<size_t>(given["ncolumns"].number()), place = static_cast<size_t>(given["colno"].number()) - 1;
+    if (source.is("SubLink")) {
+      if (place == 0) {
+        Select select = wrapped(query(source["subselect"], &scope));
+        if (select.targets.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
+        std::string names;
+        edit(select, [&](Value value, size_t at) {
+          const sql::Column& one = named_column(table, list.at(i + at));
+          append(names, sql_name(one.name));
+          return called("pg_sole", conversions_.stored(std::move(value), stored_kind(table, one), one), oid::unknown);
+        });
+        out.emplace_back(fmt::format("({})", names), fmt::format("({})", select.text()));
+      }
+      source.skip();
+      continue;
+    }
+    const bool has_star = source["args"].size() != count && source;
+    std::vector<Value> row = has_star ? expression(source, scope).parts : std::vector<Value>{};
+    if (has_star && row.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
+    const Node& node = source ? source["args"].at(place) : given;
+    const std::string name = sql_name(column.name);
+    const auto earlier = std::ranges::find(out, name, &Assignments::value_type::first);
+    const Node& subscripts = list.at(i)["indirection"];
+    if (earlier != out.end() && !subscripts)
+      stop("42601", fmt::format("multiple assignments to same column \"{}\"", column.name), list.at(i).offset());
+    if (node.is("SetToDefault") && !has_star) {
+      out.emplace_back(name, default_of(table, column, node, false));
+    } else {
+      const Kind kind = stored_kind(table, column);
+      Value value = has_star ? std::move(row[place]) : expression(node, scope);
+      if (subscripts)
+        value = with_element(
+            subscripts,
+            {.sql = earlier != out.end() ? earlier->second : fmt::format("{}.{}", sql_name(table.name), name), .kind = kind},
+            std::move(value), scope);
+      if (earlier != out.end()) out.erase(earlier);
+      out.emplace_back(name, conversions_.stored(std::move(value), kind, column).sql);
+    }
+    source.skip();  // each column has a copy of the whole row
+  }
+  return out;
+}
+
+/// SET whole[subscript] = element
+Value Writer::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
+  const Node& subscript = subscripts.at(0);
+  if (subscripts.size() != 1 || !subscript["uidx"] || subscript["is_slice"] || !is_array(whole.type()))
+    unsupported("assignment to this part of a value", element.offset, "assign the whole value");
+  const Value place = checked(conversions_.convert(expression(subscript["uidx"], scope), oid::int4));
+  element = as_element(conversions_.convert(std::move(element), element_kind(whole.kind).type));
+  return called("pg_array_set", whole, whole.type(), fmt::format(", {}, {}", place.sql, element.sql));
+}
+
+/// SQLite returns only columns of the changed table. Those of other sources are kept under the row's `key`: returns the arguments of pg_keep() for that.
+std::string Writer::returning(const Node& list, const std::string& key, Scope& scope, Select& out) {
+  std::vector<std::pair<std::string, std::string>> others;  // how each column is read, before the change and after it
+  for (Source& source : scope.sources) {
+    const bool is_changed = &source == scope.sources.data();
+    source.star = scope.sources.size() == 1 ? "*" : "";
+    for (size_t place = 0; !is_changed && place < source.columns.size(); ++place) {
+      std::string after = fmt::format("pg_kept(pg_record({}), {})", key, others.size());
+      others.emplace_back(std::exchange(source.columns[place].sql, after), after);
+      source.columns[place].kind.is_copy = true;
+    }
+  }
+  out.targets = targets(list, scope);
+  for (Target& target : out.targets) {
+    target.value = conversions_.resolved(std::move(target.value));
+    if (depth_ == 1 && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
+  }
+  std::string kept;
+  for (size_t number = 0; number < others.size(); ++number)
+    if (std::ranges::any_of(out.targets, [&](const Target& target) { return target.value.sql.contains(others[number].second); }))
+      append(kept, fmt::format("{}, {}", number, others[number].first));
+  return kept.empty() ? kept : fmt::format("pg_record({}), {}", key, kept);
+}
+
+}  // namespace ddb::pg::queries

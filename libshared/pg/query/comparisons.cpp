@@ -1,0 +1,167 @@
+// Values that meet: in a comparison, or as the results of a CASE or a UNION.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/conversions.hpp"
+#include "pg/query/refusal.hpp"
+#include "pg/type/collation.hpp"
+#include "pg/type/forms.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// A double has them all.
+bool has_few_digits(const Value& constant) {
+  return std::ranges::count_if(constant.said, sql::is_digit) <= 15 || !constant.said.contains('.');
+}
+
+bool is_decimal_constant(const Value& value) { return value.form == Form::constant && value.type() == oid::numeric; }
+
+/// Values may be equal although their texts differ: 1.0 and 1.00, a day and 24 hours.
+bool has_several_texts(const Kind& kind) {
+  const uint32_t type = is_array(kind.type)   ? type_of(kind.type).element
+                        : is_range(kind.type) ? element_of_range(kind.type)
+                                              : kind.type;
+  const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
+  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || by_collation;
+}
+
+Value as_tuple(Value row) {
+  const bool nullable = std::ranges::any_of(row.parts, [](const Value& part) { return part.kind.nullable; });
+  return {.sql = fmt::format("({})", listed(row.parts)), .kind = {.type = oid::record, .nullable = nullable}};
+}
+
+}  // namespace
+
+const sql::Column* Conversions::column_of(const Value& value) const {
+  const auto table = value.form == Form::column ? context_.schema.tables.find(value.kind.table) : context_.schema.tables.end();
+  const auto place = static_cast<size_t>(value.kind.place) - 1;
+  return table == context_.schema.tables.end() || place >= table->second.columns.size() ? nullptr : &table->second.columns[place];
+}
+
+bool Conversions::is_indexed(const Value& value) const {
+  const sql::Column* const column = column_of(value);
+  if (column == nullptr) return false;
+  const sql::Table& table = context_.schema.tables.at(value.kind.table);
+  const auto has_it = [&](const std::vector<sql::KeyColumn>& key) {
+    return std::ranges::count(key, column->id, &sql::KeyColumn::column) > 0;
+  };
+  return has_it(table.primary_key) || std::ranges::any_of(table.indexes, has_it, &sql::Index::columns);
+}
+
+/// The first release stored arrays and addresses as they were written. Those in indexes have been converted (backend_forms.cpp).
+Value Conversions::in_one_form(Value value) const {
+  const uint32_t type = value.type();
+  if (column_of(value) == nullptr || !has_forms(type) || type == oid::interval || type == oid::jsonb) return value;
+  if (type == oid::timestamptz_array) return of_string(value, type);
+  return is_indexed(value) ? value : called("pg_formed", value, type, fmt::format(", {}", type));
+}
+
+void Conversions::compare_numbers(Value& left, Value& right, bool equality) const {
+  const auto as_float4 = [&](Value& value, const Value& other) {
+    const sql::Column* const column = other.type() == oid::float4 ? column_of(value) : nullptr;
+    if (column != nullptr && sql::equal_nocase(column->type, "real") && (equality || !is_indexed(value)))
+      value = called("pg_formed", value, oid::float4, fmt::format(", {}", oid::float4));
+  };
+  as_float4(left, right), as_float4(right, left);
+  // SQLite compares an integer with a double exactly, where PostgreSQL rounds it first.
+  for (auto [whole, other] : {std::pair{&left, &right}, std::pair{&right, &left}})
+    if (whole->type() == oid::int8 && is_real(other->type()) && whole->form != Form::column)
+      *whole = to_number(std::move(*whole), oid::float8);
+  // Numbers of SQLite's are good enough beside a double. Beside a column they let its index, or its ranges, do the work.
+  const auto wants_number = [&](const Value& column, const Value& other) {
+    if (column.form != Form::column || column.kind.exact) return false;
+    return other.form == Form::constant ? has_few_digits(other) : other.form == Form::parameter || is_indexed(column);
+  };
+  const bool has_digits = left.kind.exact || right.kind.exact || is_decimal_constant(left) || is_decimal_constant(right);
+  if (has_digits && !is_real(left.type()) && !is_real(right.type()) && !wants_number(left, right) && !wants_number(right, left)) {
+    left = ordered(as_exact(std::move(left))), right = as_exact(std::move(right));
+    return;
+  }
+  // The affinity of a table's column makes a number of a parameter.
+  const auto converts = [&](const Value& value) {
+    return column_of(value) != nullptr && !value.kind.exact && !value.kind.is_copy;
+  };
+  const bool left_stored = converts(left), right_stored = converts(right);
+  if (left.form != Form::parameter || !right_stored) left = as_number(std::move(left));
+  if (right.form != Form::parameter || !left_stored) right = as_number(std::move(right));
+}
+
+void Conversions::compare(Value& left, Value& right, bool equality) {
+  if (left.form == Form::row && right.form == Form::row) {
+    if (left.parts.size() != right.parts.size()) stop("42601", "unequal number of entries in row expressions", left.offset);
+    for (size_t i = 0; i < left.parts.size(); ++i) {
+      if (left.parts[i].is_row()) left.parts[i] = checked(std::move(left.parts[i]));
+      compare(left.parts[i], right.parts[i], equality);
+    }
+    left = as_tuple(std::move(left)), right = as_tuple(std::move(right));
+    return;
+  }
+  if (left.type() == oid::unknown) left = convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
+  if (right.type() == oid::unknown) right = convert(std::move(right), left.type());
+  if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
+  const auto type = shared_type(left.type(), right.type());
+  const bool has_order = type && !is_record(*type) && *type != oid::tsvector && *type != oid::tsquery;
+  if (!type || *type == oid::json || *type == oid::xml || (!equality && !has_order))
+    stop("42883",
+         fmt::format("operator does not exist: {} {} {}", words_of(left.type()), equality ? "=" : "<", words_of(right.type())),
+         left.offset);
+  const std::string collation = left.kind.collation.empty() ? right.kind.collation : left.kind.collation;
+  // Spaces at the end count for neither, unless one is a text.
+  const bool padded =
+      (left.type() == oid::bpchar || right.type() == oid::bpchar) && left.type() != oid::text && right.type() != oid::text;
+  for (Value* const side : {&left, &right}) {
+    if (padded && side->type() == oid::varchar) side->kind = {.type = oid::bpchar, .nullable = side->kind.nullable};
+    *side = is_string(side->type()) ? without_spaces(std::move(*side)) : convert(in_one_form(checked(std::move(*side))), *type);
+    if (side->type() == oid::bpchar) side->kind.type = oid::text;
+  }
+  left.kind.collation = collation;
+  if (*type == oid::jsonb) right = ordered(std::move(right));
+  const bool by_order = !order_of(left.kind).empty() && (!equality || has_several_texts(left.kind));
+  if (by_order) left = ordered(std::move(left));
+  else if (without_collation(left).level == Level::collation || without_collation(right).level == Level::collation)
+    left = collated(std::move(left), "BINARY");
+}
+
+Kind Conversions::common(std::span<const Value> values) const {
+  Kind out{.nullable = false};
+  const Value* first = nullptr;
+  bool alike = true;
+  for (const Value& value : values) {
+    const auto type = shared_type(out.type, value.type());
+    if (!type)
+      stop("42804", fmt::format("types {} and {} cannot be matched", words_of(out.type), words_of(value.type())), value.offset);
+    out.type = *type;
+    out.nullable = out.nullable || value.kind.nullable;
+    if (out.collation.empty()) out.collation = value.kind.collation;
+    if (!out.fields) out.fields = value.kind.fields;
+    if (value.form == Form::null) continue;
+    if (first == nullptr) first = &value;
+    alike = alike && value.type() == first->type() && value.kind.modifier == first->kind.modifier;
+    out.exact = out.exact || value.kind.exact || is_decimal_constant(value) || value.type() == oid::unknown;
+  }
+  if (out.type == oid::unknown) out.type = oid::text;
+  if (alike && first != nullptr && first->type() == out.type) out.modifier = first->kind.modifier;
+  out.exact = out.type == oid::numeric && (out.exact || !alike);
+  return out;
+}
+
+Value Conversions::conform(Value value, const Kind& common) {
+  value = convert(std::move(value), common.type);
+  if (common.exact) value = as_exact(std::move(value));
+  if (common.modifier < 0 && value.form != Form::null) value = with_spaces(std::move(value));
+  value = checked(std::move(value));
+  value.kind.modifier = common.modifier, value.kind.collation = common.collation;
+  return value;
+}
+
+Kind Conversions::unify(std::span<Value> values) {
+  Kind kind = common(values);
+  for (Value& value : values) value = conform(std::move(value), kind);
+  return kind;
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,24 @@
+// What the meaning of a statement depends on, besides its text.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "pg/query/type_rules.hpp"
+#include "pg/type/zone.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg::queries {
+
+struct Context {
+  const sql::Schema& schema;
+  Zone zone = {};                             // in which literals are read
+  std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
+  bool view = false;                          // the query is stored, and other clients may run it
+  /// Empty: they are not known.
+  std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
+};
+
+}  // namespace ddb::pg::queries

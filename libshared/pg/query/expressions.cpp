@@ -1,0 +1,345 @@
+// Expressions by their nodes, and those that are neither operators, calls nor queries.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/collation.hpp"
+#include "pg/type/decimal.hpp"
+#include "pg/type/values.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// CURRENT_DATE and its like, by the end of their node's `op`.
+struct SessionValue {
+  std::string_view name;
+  std::string_view function;
+  uint32_t type;
+};
+constexpr std::array session_values{SessionValue{"current_date", "pg_current_date", oid::date},
+                                    SessionValue{"current_time", "pg_current_time", oid::timetz},
+                                    SessionValue{"current_timestamp", "pg_current_timestamp", oid::timestamptz},
+                                    SessionValue{"localtime", "pg_localtime", oid::time},
+                                    SessionValue{"localtimestamp", "pg_localtimestamp", oid::timestamp},
+                                    SessionValue{"current_role", "current_role", oid::name},
+                                    SessionValue{"current_user", "current_user", oid::name},
+                                    SessionValue{"user", "current_user", oid::name},
+                                    SessionValue{"session_user", "session_user", oid::name},
+                                    SessionValue{"current_catalog", "current_catalog", oid::name},
+                                    SessionValue{"current_schema", "current_schema", oid::name}};
+
+const SessionValue& session_value_of(const Node& node) {
+  std::string name = sql::to_lower(node["op"].text().substr(std::string_view{"SVFOP_"}.size()));
+  if (name.ends_with("_n")) name.resize(name.size() - 2);
+  return *std::ranges::find(session_values, name, &SessionValue::name);
+}
+
+/// A name, and whether it is only that of a type or of CASE, which one from outside replaces.
+std::pair<std::string, bool> name_of(const Node& node) {
+  if (node.is("ColumnRef") || node.is("A_Indirection")) {
+    const Node& path = node[node.is("ColumnRef") ? "fields" : "indirection"];
+    for (size_t i = path.size(); i-- > 0;)
+      if (path.at(i).is("String")) return {std::string{path.at(i).text()}, false};
+    return name_of(node["arg"]);
+  }
+  if (node.is("FuncCall")) return {std::string{node["funcname"].back().text()}, false};
+  if (node.is("CollateClause")) return name_of(node["arg"]);
+  if (node.is("TypeCast") || node.is("CaseExpr")) {
+    auto inner = name_of(node[node.is("TypeCast") ? "arg" : "defresult"]);
+    if (!inner.second) return inner;
+    const std::string_view type = node["typeName"]["names"].back().text();
+    return {std::string{type.empty() ? "case" : type.substr(type.rfind('.') + 1)}, true};
+  }
+  if (node.is("SubLink") && node["subLinkType"].text() == "EXPR_SUBLINK") {
+    const Node* select = &node["subselect"];
+    while ((*select)["larg"]) select = &(*select)["larg"];
+    const Node& first = (*select)["targetList"].at(0);
+    if (!first) return {"column1", false};
+    return {first["name"] ? std::string{first["name"].text()} : name_of(first["val"]).first, false};
+  }
+  if (node.is("SQLValueFunction")) return {std::string{session_value_of(node).name}, false};
+  if (node.is("MinMaxExpr")) return {node["op"].text() == "IS_LEAST" ? "least" : "greatest", false};
+  const std::string_view what = node.is("SubLink")  ? node["subLinkType"].text()
+                                : node.is("A_Expr") ? node["kind"].text()
+                                                    : node.type();
+  static constexpr std::array<std::pair<std::string_view, const char*>, 7> words{{{"EXISTS_SUBLINK", "exists"},
+                                                                                  {"ARRAY_SUBLINK", "array"},
+                                                                                  {"A_ArrayExpr", "array"},
+                                                                                  {"RowExpr", "row"},
+                                                                                  {"CoalesceExpr", "coalesce"},
+                                                                                  {"AEXPR_NULLIF", "nullif"},
+                                                                                  {"GroupingFunc", "grouping"}}};
+  const auto* const word = std::ranges::find(words, what, &std::pair<std::string_view, const char*>::first);
+  return word == words.end() ? std::pair{std::string{"?column?"}, true} : std::pair{std::string{word->second}, false};
+}
+
+}  // namespace
+
+std::string result_name(const Node& expression) { return name_of(expression).first; }
+
+Value Writer::expression(const Node& node, Scope& scope) {
+  const Descent descent{*this};
+  if (const auto key = scope.groups && !scope.in_aggregate ? key_of(node, scope) : std::nullopt)
+    return node.skip(), ++scope.references, scope.groups->column(*key);
+  Value value = any_expression(node, scope);
+  if (value.sql.size() > bytes_max_)
+    stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
+  if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
+  return value;
+}
+
+Value Writer::any_expression(const Node& node, Scope& scope) {
+  using Reader = Value (Writer::*)(const Node&, Scope&);
+  static constexpr std::array<std::pair<std::string_view, Reader>, 16> readers{{{"ColumnRef", &Writer::column},
+                                                                                {"A_Expr", &Writer::operation},
+                                                                                {"BoolExpr", &Writer::logic},
+                                                                                {"FuncCall", &Writer::call},
+                                                                                {"TypeCast", &Writer::cast},
+                                                                                {"NullTest", &Writer::null_test},
+                                                                                {"BooleanTest", &Writer::truth_test},
+                                                                                {"SubLink", &Writer::subquery},
+                                                                                {"CaseExpr", &Writer::cases},
+                                                                                {"CoalesceExpr", &Writer::coalesce},
+                                                                                {"MinMaxExpr", &Writer::extreme},
+                                                                                {"RowExpr", &Writer::row},
+                                                                                {"A_Indirection", &Writer::indirection},
+                                                                                {"CollateClause", &Writer::collation},
+                                                                                {"SQLValueFunction", &Writer::session_value},
+                                                                                {"GroupingFunc", &Writer::grouping}}};
+  if (node.is("A_Const")) return constant(node);
+  if (node.is("A_ArrayExpr")) return array(node, scope, nullptr);
+  if (node.is("ParamRef") && node["number"].number() > 0)
+    return conversions_.parameter(static_cast<size_t>(node["number"].number()));
+  const auto* const reader = std::ranges::find(readers, node.type(), &std::pair<std::string_view, Reader>::first);
+  if (reader == readers.end())
+    stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
+  return (this->*reader->second)(node, scope);
+}
+
+std::vector<Value> Writer::expressions(const Node& list, Scope& scope) {
+  std::vector<Value> out;
+  out.reserve(list.size());
+  for (const Node& node : list) out.push_back(expression(node, scope));
+  return out;
+}
+
+Value Writer::condition(const Node& node, Scope& scope) { return conversions_.condition(expression(node, scope)); }
+
+Value Writer::constant(const Node& node) {
+  if (const Node& whole = node["ival"]) return number_constant(std::string{whole.text()}, oid::int4);
+  if (const Node& text = node["sval"]) {
+    Value out = text_constant(std::string{text.text()}, oid::unknown);
+    return out.form = Form::untyped, out;
+  }
+  if (const Node& truth = node["boolval"]) return number_constant(truth.text().empty() ? "FALSE" : "TRUE", oid::boolean);
+  if (node["isnull"]) return {.sql = "NULL", .form = Form::null};
+  if (const std::string_view bits = node["bsval"].text(); !bits.empty()) {
+    // x'00ff' is SQLite's blob, unless it is cast to bits or a number.
+    const auto bytes = bits.front() == 'x' ? bytea_of(fmt::format("\\{}", bits)) : refuse("22P02", "");
+    if (bytes)
+      return {
+          .sql = fmt::format("x'{}'", bits.substr(1)), .kind = {.type = oid::bytea, .nullable = false}, .form = Form::constant};
+    return called("pg_bits", text_constant(std::string{bits}), bit);
+  }
+  const std::string_view digits = node["fval"].text();
+  int64_t whole = 0;
+  const auto [end, failed] = std::from_chars(digits.begin(), digits.end(), whole);
+  if (failed == std::errc{} && end == digits.end())
+    return number_constant(std::to_string(whole), whole == INT32_MIN ? oid::int4 : oid::int8);
+  const auto number = Decimal::of(digits);
+  if (!number) stop("22003", "value overflows numeric format", node.offset());
+  return number_constant(number->text(), oid::numeric);
+}
+
+Value Writer::column(const Node& node, Scope& scope) {
+  const Node& names = node["fields"];
+  const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
+  auto found = names.back().is("A_Star") ? scope.row(table) : scope.column(table, name, node.offset());
+  if (!found && table.empty()) found = scope.row(name);
+  if (!found && !table.empty() && scope.source(table).second == nullptr)
+    stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), node.offset());
+  if (!found)
+    stop("42703",
+         table.empty() ? fmt::format("column \"{}\" does not exist", name)
+                       : fmt::format("column {}.{} does not exist", table, name),
+         node.offset());
+  const auto lacks_type = [](const Value& value) { return value.type() == oid::unknown; };
+  if (lacks_type(*found) || std::ranges::any_of(found->parts, lacks_type))
+    stop("42P18", fmt::format("column \"{}\" has no type of PostgreSQL's", name), node.offset());
+  return *std::move(found);
+}
+
+Value Writer::cast(const Node& node, Scope& scope) {
+  const Kind type = conversions_.named(node["typeName"]);
+  const Node& given = node["arg"];
+  Value value;
+  if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);
+  if (given["bsval"] && (is_bits(type.type) || is_integer(type.type)))
+    value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), bit);
+  else value = expression(given, scope);
+  if (const Node& fields = node["typeName"]["typmods"].at(0); fields && type.type == oid::interval)
+    value = interval_fields(std::move(value), fields["ival"].number());
+  return conversions_.cast(std::move(value), type);
+}
+
+/// INTERVAL '3' DAY. `fields` has a bit for each unit, and the smallest one counts.
+Value Writer::interval_fields(Value value, int64_t fields) {
+  static constexpr std::array<std::pair<int, std::string_view>, 6> units{
+      {{12, "second"}, {11, "minute"}, {10, "hour"}, {3, "day"}, {1, "month"}, {2, "year"}}};
+  const auto* const unit = std::ranges::find_if(units, [&](const auto& one) { return (fields >> one.first & 1) != 0; });
+  if (value.form == Form::untyped && Decimal::of(trimmed(value.said))) (value.said += ' ') += unit->second;
+  if (value.form == Form::untyped && fields == (1 << 11 | 1 << 12) && std::ranges::count(value.said, ':') == 1)
+    value.said.insert(0, "0:");
+  value = conversions_.convert(std::move(value), oid::interval);
+  if (unit->second == "second") return value;
+  return {.sql = fmt::format("date_trunc('{}', {} || ' 0 seconds')", unit->second, operand(value)),
+          .kind = {.type = oid::interval}};
+}
+
+/// `wanted`: the type that it is cast to, which its elements get at once.
+Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
+  constexpr size_t part_size = 100;  // SQLite's functions take 127 arguments
+  std::vector<Value> items;
+  for (const Node& item : node["elements"]) {
+    const Descent descent{*this};
+    items.push_back(item.is("A_ArrayExpr") ? array(item, scope, wanted) : expression(item, scope));
+  }
+  if (items.empty() && wanted == nullptr) stop("42P18", "cannot determine type of empty array", node.offset());
+  const bool nested = std::ranges::any_of(items, [](const Value& item) { return is_array(item.type()); });
+  const Kind kind = wanted == nullptr ? conversions_.common(items)
+                    : nested          ? *wanted
+                                      : Kind{.type = type_of(wanted->type).element, .modifier = wanted->modifier};
+  for (Value& item : items)
+    item = as_element(wanted == nullptr ? conversions_.convert(std::move(item), kind.type)
+                                        : conversions_.cast(std::move(item), kind));
+  std::vector<std::string> parts;
+  for (size_t first = 0; first < items.size(); first += part_size)
+    parts.push_back(fmt::format("pg_array{}({})", nested ? "s" : "",
+                                listed(std::span{items}.subspan(first, std::min(part_size, items.size() - first)))));
+  for (size_t step = 1; step < parts.size(); step *= 2)
+    for (size_t i = 0; i + step < parts.size(); i += 2 * step)
+      parts[i] = fmt::format("pg_array_join({}, {})", parts[i], parts[i + step]);
+  Value out{.sql = parts.empty() ? "'{}'" : std::move(parts.front()), .kind = array_kind(kind)};
+  out.kind.nullable = false;
+  return wanted == nullptr ? out : conversions_.convert(std::move(out), wanted->type);
+}
+
+Value Writer::row(const Node& node, Scope& scope) {
+  Value out{.sql = "", .kind = {.type = oid::record, .nullable = false}, .form = Form::row};
+  for (const Node& item : node["args"]) {
+    Value value = expression(item, scope);
+    if (value.is_row() && item["fields"].back().is("A_Star")) std::ranges::move(value.parts, std::back_inserter(out.parts));
+    else out.parts.push_back(std::move(value));
+  }
+  std::vector<NamedKind> fields;
+  for (const Value& part : out.parts) {
+    fields.push_back({fmt::format("f{}", fields.size() + 1), part.kind});
+    if (part.type() == oid::unknown) fields.back().kind.type = oid::text;
+  }
+  out.kind.fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields));
+  return out;
+}
+
+/// A star at the end leaves the record as it is.
+Value Writer::indirection(const Node& node, Scope& scope) {
+  Value value = expression(node["arg"], scope);
+  const Node& steps = node["indirection"];
+  for (size_t i = 0; i < steps.size(); ++i) {
+    if (steps.at(i).is("String")) value = conversions_.field(value, steps.at(i).text());
+    if (steps.at(i).is("A_Indices")) value = subscript(std::move(value), steps.at(i), scope, !steps.at(i + 1).is("A_Indices"));
+    if (steps.at(i)["is_slice"] && steps.size() > 1 && (steps.at(i + 1).is("A_Indices") || steps.at(i - 1).is("A_Indices")))
+      unsupported("a slice in several dimensions", node["arg"].offset());
+  }
+  return value;
+}
+
+Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool last) {
+  if (value.type() == oid::jsonb && !indices["is_slice"]) {
+    const Value key = conversions_.resolved(expression(indices["uidx"], scope));
+    return {.sql = fmt::format("pg_json_at({}, pg_array({}))", value.sql, key.sql), .kind = {.type = oid::jsonb}};
+  }
+  if (!is_array(value.type())) stop("42804", fmt::format("cannot subscript type {}", words_of(value.type())), value.offset);
+  const auto bound = [&](std::string_view side, std::string_view open) {
+    return indices[side] ? checked(conversions_.convert(expression(indices[side], scope), oid::int4)).sql : std::string{open};
+  };
+  Kind kind{.type = value.type(), .fields = value.kind.fields};
+  if (indices["is_slice"])
+    return {.sql = fmt::format("pg_array_slice({}, {}, {})", value.sql, bound("lidx", "1"), bound("uidx", "2147483647")),
+            .kind = kind};
+  std::string sql = fmt::format("pg_array_item({}, {}, {:d})", value.sql, bound("uidx", ""), last);
+  return last ? of_element(std::move(sql), element_kind(kind)) : Value{.sql = std::move(sql), .kind = kind};
+}
+
+Value Writer::collation(const Node& node, Scope& scope) {
+  Value value = expression(node["arg"], scope);
+  if (value.type() == oid::unknown) value = conversions_.convert(std::move(value), oid::text);
+  const std::string_view name = node["collname"].back().text();
+  value.kind.collation = language_collation(name);
+  const bool by_bytes = name == "default" || name == "C" || name == "POSIX" || name == "ucs_basic" || name == "C.utf8";
+  if (!by_bytes && (value.kind.collation.empty() || !LanguageOrder::open(value.kind.collation)))
+    stop("42704", fmt::format("collation \"{}\" for encoding \"UTF8\" does not exist", name), node.offset());
+  return by_bytes && value.kind.table == 0 && value.form == Form::column ? collated(std::move(value), "BINARY") : value;
+}
+
+Value Writer::cases(const Node& node, Scope& scope) {
+  const std::optional<Value> subject =
+      node["arg"] ? std::optional{conversions_.resolved(expression(node["arg"], scope))} : std::nullopt;
+  std::vector<Value> tests, results;
+  for (const Node& branch : node["args"]) {
+    tests.push_back(subject ? expression(branch["expr"], scope) : condition(branch["expr"], scope));
+    results.push_back(expression(branch["result"], scope));
+  }
+  // ELSE comes first in PostgreSQL's choice of a type.
+  results.insert(results.begin(),
+                 node["defresult"] ? expression(node["defresult"], scope) : Value{.sql = "NULL", .form = Form::null});
+  const auto shared = subject ? compare_each(*subject, tests, true) : std::nullopt;
+  Value out{.sql = shared ? "CASE " + shared->sql : "CASE", .kind = conversions_.unify(results)};
+  for (size_t i = 0; i < tests.size(); ++i)
+    out.sql +=
+        fmt::format(" WHEN {} THEN {}", subject && !shared ? apply("=", *subject, tests[i], node.offset()).sql : tests[i].sql,
+                    results[i + 1].sql);
+  out.sql += node["defresult"] ? fmt::format(" ELSE {} END", results.front().sql) : " END";
+  return out;
+}
+
+Value Writer::coalesce(const Node& node, Scope& scope) {
+  std::vector<Value> given = expressions(node["args"], scope);
+  Value out{.sql = "", .kind = conversions_.unify(given)};
+  if (given.size() == 1) return given.front();
+  out.sql = fmt::format("coalesce({})", listed(given));
+  out.kind.nullable = std::ranges::all_of(given, [](const Value& value) { return value.kind.nullable; });
+  return out;
+}
+
+Value Writer::extreme(const Node& node, Scope& scope) {
+  const std::string name = result_name(node);
+  std::vector<Value> given = expressions(node["args"], scope);
+  Value out{.sql = "", .kind = conversions_.unify(given)};
+  if (is_record(out.type())) unsupported(name + "() of records", node.offset());
+  if (out.type() == oid::jsonb)
+    for (Value& value : given) value = ordered(std::move(value));
+  const std::string order = order_of(out.kind);
+  out.sql = out.kind.exact  ? fmt::format("pg_numeric_{}({})", name, listed(given))
+            : order.empty() ? fmt::format("{}({})", name, listed(given))
+                            : fmt::format("pg_{}({}, {})", name, sql::quote_text(sql::unquote(order)), listed(given));
+  return out;
+}
+
+Value Writer::session_value(const Node& node, Scope& scope) {
+  const SessionValue& known = session_value_of(node);
+  // SQLite lets a column have such a name without quotes.
+  if (scope.has_column(known.name)) stop("42702", fmt::format("column reference \"{}\" is ambiguous", known.name), node.offset());
+  Value out{.sql = fmt::format("{}()", known.function), .kind = {.type = known.type, .nullable = known.type == oid::name}};
+  // Other clients of a view have only SQLite's own.
+  if (context_.view && known.name == "current_date") out.sql = "CURRENT_DATE";
+  if (context_.view && known.name == "current_timestamp") out.sql = "(CURRENT_TIMESTAMP || '+00')";
+  if (node["op"].text().ends_with("_N")) out = called("pg_places", out, known.type, fmt::format(", {}", node["typmod"].number()));
+  return out;
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,185 @@
+// Operators, comparisons and tests.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/writer.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+Value infix(const Value& left, std::string_view symbol, const Value& right, Level level) {
+  return truth(fmt::format("{} {} {}", operand(left, Level::bits), symbol, operand(right, Level::bits)), level,
+               left.kind.nullable || right.kind.nullable);
+}
+
+}  // namespace
+
+Value Writer::operation(const Node& node, Scope& scope) {
+  const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
+  if (kind == "AEXPR_OP_ANY" || kind == "AEXPR_OP_ALL") return any_of_array(node, scope);
+  if (kind == "AEXPR_LIKE" || kind == "AEXPR_ILIKE") return like(node, scope);
+  if (kind.contains("BETWEEN")) return between(node, scope);
+  if (kind == "AEXPR_NULLIF") return null_if(node, scope);
+  if (!node["lexpr"]) return resolve(symbol, {expression(node["rexpr"], scope)}, conversions_, node.offset()).value();
+  Value left = expression(node["lexpr"], scope);
+  if (kind == "AEXPR_IN") return among(std::move(left), expressions(node["rexpr"], scope), symbol == "<>");
+  if (left.form == Form::row && node["rexpr"]["subLinkType"].text() == "EXPR_SUBLINK") {
+    Select select = wrapped(query(node["rexpr"]["subselect"], &scope));
+    Value right{.sql = "", .form = Form::row};
+    for (const Target& target : select.targets)
+      right.parts.push_back(called("pg_sole", target.value, target.value.type())), right.parts.back().kind = target.value.kind;
+    conversions_.compare(left, right, symbol == "=" || symbol == "<>");
+    right = {.sql = fmt::format("(SELECT {}{})", right.sql.substr(1, right.sql.size() - 2), select.body)};
+    return infix(left, kind == "AEXPR_OP" ? symbol : kind == "AEXPR_DISTINCT" ? "IS NOT" : "IS", right, Level::equality);
+  }
+  Value right = expression(node["rexpr"], scope);
+  if (!kind.ends_with("DISTINCT")) return apply(symbol, std::move(left), std::move(right), node.offset());
+  if (left.form == Form::null) std::swap(left, right);
+  if (right.form == Form::null) left = conversions_.resolved(std::move(left));
+  else conversions_.compare(left, right, true);
+  Value out = infix(left, kind == "AEXPR_DISTINCT" ? "IS NOT" : "IS", right, Level::equality);
+  return out.kind.nullable = false, out;
+}
+
+Value Writer::apply(std::string_view symbol, Value left, Value right, size_t offset) {
+  const bool equality = symbol == "=" || symbol == "<>";
+  if (equality || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=") {
+    if (left.type() != oid::unknown) left.offset = offset;
+    conversions_.compare(left, right, equality);
+    return infix(left, symbol, right, equality ? Level::equality : Level::order);
+  }
+  if (symbol.starts_with("!~")) return negated(apply(symbol.substr(1), std::move(left), std::move(right), offset));
+  // ddb-pg(7) promises these types for a parameter, where PostgreSQL takes the other side's or finds several.
+  if ((symbol == "+" || symbol == "-") && right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()))
+    right = conversions_.convert(std::move(right), left.type() == oid::date ? oid::int4 : oid::interval);
+  if (symbol == "@@@") symbol = "@@";
+  std::vector<Value> both;
+  both.push_back(std::move(left)), both.push_back(std::move(right));
+  return resolve(symbol, std::move(both), conversions_, offset).value();
+}
+
+Value Writer::logic(const Node& node, Scope& scope) {
+  std::vector<Value> conditions;
+  for (const Node& one : node["args"]) conditions.push_back(condition(one, scope));
+  const std::string_view what = node["boolop"].text();
+  return what == "NOT_EXPR" ? negated(conditions.front()) : connected(conditions, what == "AND_EXPR" ? Level::ands : Level::ors);
+}
+
+/// A row is null if all its fields are, and not null if none is.
+Value Writer::null_test(const Node& node, Scope& scope) {
+  const bool filled = node["nulltesttype"].text() == "IS_NOT_NULL";
+  const auto test = [&](Value value) {
+    return truth(fmt::format("{} IS {}NULL", operand(checked(std::move(value)), Level::bits), filled ? "NOT " : ""),
+                 Level::equality, false);
+  };
+  Value value = expression(node["arg"], scope);
+  if (!value.is_row() && is_record(value.type()))
+    return truth(fmt::format("pg_record_is({}, {:d})", value.sql, filled), Level::atom, false);
+  if (!value.is_row()) return test(std::move(value));
+  for (Value& part : value.parts) part = test(std::move(part));
+  return connected(value.parts, Level::ands);
+}
+
+Value Writer::truth_test(const Node& node, Scope& scope) {
+  std::string test{node["booltesttype"].text()};  // IS_NOT_TRUE
+  std::ranges::replace(test, '_', ' ');
+  if (test.ends_with("UNKNOWN")) test.replace(test.rfind(' ') + 1, test.npos, "NULL");
+  return truth(fmt::format("{} {}", operand(condition(node["arg"], scope), Level::bits), test), Level::equality, false);
+}
+
+Value Writer::like(const Node& node, Scope& scope) {
+  const std::string_view symbol = node["name"].back().text();
+  const Node& right = node["rexpr"];
+  const bool escapes = right.is("FuncCall") && function_name(right) == "like_escape";
+  std::vector<Value> both{expression(node["lexpr"], scope), expression(escapes ? right["args"].at(0) : right, scope)};
+  const bool is_column = both[0].form == Form::column && both[0].type() != oid::bpchar && both[0].kind.collation.empty();
+  Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
+  if (escapes) resolved.arguments.push_back(conversions_.convert(expression(right["args"].at(1), scope), oid::text));
+  const Value matches = resolved.value();
+  const Value &text = resolved.arguments[0], &pattern = resolved.arguments[1];
+  if (symbol.starts_with('!')) return negated(matches);
+  const std::string start =
+      symbol == "~~" && is_column && pattern.form == Form::constant && !escapes ? like_start(pattern.said) : "";
+  if (start.empty()) return matches;
+  // An index can find these.
+  return connected(std::array{matches, infix(text, ">=", text_constant(start), Level::order),
+                              infix(text, "<", text_constant(behind(start)), Level::order)},
+                   Level::ands);
+}
+
+/// Prepares the others for a comparison with `left`, and returns what that has to be for all of them. nullopt: it differs, and nothing has changed.
+std::optional<Value> Writer::compare_each(const Value& left, std::vector<Value>& others, bool equality) {
+  std::optional<Value> shared;
+  std::vector<Value> prepared = others;
+  for (Value& other : prepared) {
+    Value own = left;
+    conversions_.compare(own, other, equality);
+    if (shared && shared->sql != own.sql) return std::nullopt;
+    if (!shared) shared = std::move(own);
+  }
+  others = std::move(prepared);
+  return shared;
+}
+
+Value Writer::between(const Node& node, Scope& scope) {
+  const std::string_view kind = node["kind"].text();
+  const Value value = expression(node["lexpr"], scope);
+  const std::vector<Value> bounds = expressions(node["rexpr"], scope);
+  const auto within = [&](const Value& low, const Value& high) {
+    std::vector<Value> both{low, high};
+    if (const auto shared = compare_each(value, both, false))
+      return truth(fmt::format("{} BETWEEN {} AND {}", operand(*shared, Level::bits), operand(both[0], Level::bits),
+                               operand(both[1], Level::bits)),
+                   Level::equality);
+    return connected(std::array{apply(">=", value, low, node.offset()), apply("<=", value, high, node.offset())}, Level::ands);
+  };
+  Value out = within(bounds[0], bounds[1]);
+  if (kind.ends_with("_SYM")) out = connected(std::array{out, within(bounds[1], bounds[0])}, Level::ors);
+  return kind.contains("_NOT_") ? negated(out) : out;
+}
+
+Value Writer::among(Value left, std::vector<Value> items, bool negate) {
+  const auto has_number = [](const Value& value) { return is_number(value.type()); };
+  // 1 IN ('1.0', 2.5): literals get the type that all share.
+  const bool mixed = (has_number(left) || left.type() == oid::unknown) && std::ranges::any_of(items, has_number);
+  uint32_t shared_number = left.type();
+  for (const Value& item : items)
+    shared_number = mixed ? shared_type(shared_number, item.type()).value_or(shared_number) : shared_number;
+  if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), conversions_.common(items).type);
+  for (Value& item : items)
+    if (mixed && (item.form == Form::untyped || (item.form == Form::constant && shared_number == oid::float4)))
+      item = conversions_.convert(std::move(item), shared_number);
+  if (const auto shared = compare_each(left, items, true))
+    return truth(fmt::format("{} {}IN ({}{})", operand(*shared, Level::bits), negate ? "NOT " : "",
+                             left.form == Form::row ? "VALUES " : "", listed(items)),
+                 Level::equality);
+  for (Value& item : items) item = apply("=", left, std::move(item), left.offset);
+  return negate ? negated(connected(items, Level::ors)) : connected(items, Level::ors);
+}
+
+/// Its result is the first value, as its comparison has converted it.
+Value Writer::null_if(const Node& node, Scope& scope) {
+  Value first = expression(node["lexpr"], scope), second = expression(node["rexpr"], scope);
+  const bool keeps_type =
+      (is_integer(first.type()) && is_integer(second.type())) || is_real(first.type()) || is_time(first.type());
+  const uint32_t type = shared_type(first.type(), second.type()).value_or(first.type());
+  if (type == oid::unknown || first.type() == oid::varchar) first = conversions_.convert(std::move(first), oid::text);
+  else if (!keeps_type)
+    first = conversions_.convert(std::move(first), is_real(type) && first.type() != oid::unknown ? oid::float8 : type);
+  first = conversions_.resolved(std::move(first));
+  Value left = first, right = second;
+  conversions_.compare(left, right, true);
+  const bool same_value = left.sql == first.sql || left.sql == ordered(first).sql;
+  Value out{.sql = same_value ? fmt::format("nullif({}, {})", left.sql, right.sql)
+                              : fmt::format("CASE WHEN {} THEN NULL ELSE {} END", infix(left, "=", right, Level::equality).sql,
+                                            first.sql),
+            .kind = first.kind};
+  out.kind.nullable = true, out.kind.table = 0;
+  return out;
+}
+
+}  // namespace ddb::pg::queries

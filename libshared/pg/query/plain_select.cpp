@@ -1,0 +1,295 @@
+// One SELECT: its results, their order, DISTINCT and LIMIT.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/writer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+constexpr size_t no_target = SIZE_MAX;
+
+/// The result that ORDER BY 2 or ORDER BY name means.
+size_t named_target(const Node& key, const std::vector<Target>& targets) {
+  if (const Node& number = key["ival"]) {
+    if (number.number() < 1 || std::cmp_greater(number.number(), targets.size()))
+      stop("42P10", fmt::format("ORDER BY position {} is not in select list", number.text()), key.offset());
+    return static_cast<size_t>(number.number()) - 1;
+  }
+  size_t found = no_target;
+  for (size_t i = 0; key["fields"].size() == 1 && i < targets.size(); ++i) {
+    if (targets[i].name != key["fields"].at(0).text()) continue;
+    if (found != no_target && targets[found].value.sql != targets[i].value.sql)
+      stop("42702", fmt::format("ORDER BY \"{}\" is ambiguous", targets[i].name), key.offset());
+    if (found == no_target) found = i;
+  }
+  return found;
+}
+
+}  // namespace
+
+Select Writer::plain(const Node& node, Scope* outer) {
+  Scope scope{.outer = outer, .windows = &node["windowClause"]};
+  const std::string sources = from(node["fromClause"], scope);
+  const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
+  if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
+  const std::string rows = sources.empty() ? "" : " FROM " + sources;
+  scope.needs_groups = std::ranges::any_of(node["groupClause"], [](const Node& item) { return item.is("GroupingSet"); });
+  std::vector<SortKey> keys;
+  Select select = scope.needs_groups ? Select{} : clauses(node, scope, rows, where, keys);
+  if (scope.needs_groups) {
+    scope.row_functions.clear(), scope.row_calls = 0;
+    select = clauses(node, scope, rows, where, keys);
+  }
+  scope.windows->skip();  // those that nothing uses
+  if (const size_t partitions = node["distinctClause"].at(0) ? scope.distinct_keys : 0; partitions > 0)
+    select = ranked(std::move(select), keys, partitions, "row_number", "= 1");
+  if (node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") select = with_peers(node, std::move(select), keys, outer);
+  sort(select, std::move(keys), outer);
+  return select;
+}
+
+void Writer::sort(Select& select, std::vector<SortKey> keys, const Scope* outer) {
+  if (outer != nullptr &&
+      std::ranges::any_of(keys, [&](const SortKey& key) { return outer->is_read_by(checked(key.value).sql); })) {
+    const size_t shown = select.targets.size();
+    select = with_keys_below(std::move(select), keys);
+    select.targets.resize(shown);
+  }
+  select.order = sorting(keys, &select);
+}
+
+/// A query of all that this one returns, and then of the keys, which become columns of its source.
+Select Writer::with_keys_below(Select select, std::vector<SortKey>& keys) {
+  const size_t shown = select.targets.size();
+  for (const SortKey& key : keys)
+    select.targets.push_back({"pg_key", select.distinct ? ordered(conversions_.resolved(key.value)) : key.value});
+  select = wrapped(std::move(select));
+  for (size_t i = 0; i < keys.size(); ++i) keys[i].value = select.targets[shown + i].value, keys[i].target = no_target;
+  return select;
+}
+
+/// All but FROM and WHERE. `keys`: of ORDER BY, beginning with those of DISTINCT ON.
+Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, const std::string& where,
+                       std::vector<SortKey>& keys) {
+  const bool in_subquery = scope.needs_groups;
+  const Node& distinct = node["distinctClause"];
+  scope.takes_rows = true;
+  const std::string group = in_subquery ? (begin_groups(node, scope), "") : group_by(node, scope);
+  const auto arrays = [&] {
+    return scope.row_functions.empty() ? 0 : scope.row_functions.size() + scope.row_functions.front().arrays.size();
+  };
+  const size_t grouped_arrays = arrays();
+  const std::string grouped_rows =
+      in_subquery ? fmt::format("{}{}{}", from, join_row_functions(scope, !from.empty()), where) : "";
+  const size_t calls_before = scope.row_calls;
+  Select out{.distinct = distinct && !distinct.at(0), .targets = targets(node["targetList"], scope)};
+  const bool shows_aggregate = scope.aggregates > 0;
+  keys = sort_keys(node["sortClause"], scope, &out.targets);
+  if (distinct.at(0)) distinct_on(distinct, scope, out.targets, keys);
+  scope.takes_rows = false;
+  const std::string having = node["havingClause"] ? condition(node["havingClause"], scope).sql : "";
+  out.aggregates = node["groupClause"] || node["havingClause"] || scope.aggregates > 0;
+  out.windows = scope.window_calls > 0;
+  if (out.windows && scope.row_calls > calls_before)
+    unsupported("a window function beside a function that returns rows", node["targetList"].at(0).offset(),
+                "call that function in FROM");
+  // SQLite aggregates only if GROUP BY or a result says so, and would join the rows of a function before it does.
+  if (scope.outer != nullptr && scope.outer->is_read_by(group)) scope.needs_groups = true;
+  if (out.aggregates && ((group.empty() && !shows_aggregate) || arrays() > grouped_arrays)) scope.needs_groups = true;
+  out.single = scope.row_calls == 0 && (out.aggregates ? !node["groupClause"] : from.empty());
+  if (in_subquery) {
+    const std::string expanded = join_row_functions(scope, true);
+    out.body =
+        fmt::format(" FROM {}{}{}{}", groups_source(scope, grouped_rows), expanded, having.empty() ? "" : " WHERE ", having);
+  } else {
+    out.body = fmt::format("{}{}{}{}{}{}", from, join_row_functions(scope, !from.empty()), where, group,
+                           having.empty() ? "" : " HAVING ", having);
+  }
+  for (size_t i = 0; out.distinct && i < out.targets.size(); ++i) {
+    Value& value = out.targets[i].value;
+    if (value.type() == oid::json) stop("42883", "could not identify an equality operator for type json", value.offset);
+    value = conversions_.in_one_form(std::move(value));
+    value = ordered(conversions_.resolved(
+        value.form == Form::parameter && value.type() == oid::unknown ? conversions_.convert(value, oid::text) : value));
+  }
+  return out;
+}
+
+std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
+  std::vector<Target> out;
+  out.reserve(list.size());
+  for (const Node& item : list) {
+    const Node& node = item["val"];
+    if (node["fields"].back().is("A_Star")) {
+      star(node, scope, out);
+      continue;
+    }
+    const size_t references = scope.references;
+    Value value = expression(node, scope);
+    const bool is_own = scope.references > references, expands = node["indirection"].back().is("A_Star");
+    const auto fields = expands && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
+    if (expands && !fields) stop("42809", fmt::format("type {} is not composite", words_of(value.type())), value.offset);
+    for (size_t i = 0; expands && i < fields->size(); ++i) out.push_back({(*fields)[i].name, conversions_.field(value, i)});
+    if (!expands)
+      out.push_back({.name = item["name"] ? std::string{item["name"].text()} : result_name(node),
+                     .value = std::move(value),
+                     .is_own = is_own});
+  }
+  return out;
+}
+
+void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out) {
+  const auto add = [&](Scope& owner, const Source& source) {
+    const size_t first = out.size();
+    for (const Column& column : source.columns)
+      out.push_back({.name = column.name, .value = owner.seen(column.value()), .column = column.sql, .is_own = &owner == &scope});
+    if (first < out.size() && &owner == &scope) out[first].star = source.star, out[first].star_size = source.columns.size();
+    if (std::ranges::any_of(source.columns, [](const Column& column) { return column.kind.type == oid::unknown; }))
+      stop("42P18", fmt::format("a column of \"{}\" has no type of PostgreSQL's", source.name), reference.offset());
+  };
+  const Node& names = reference["fields"];
+  if (names.size() == 1) {
+    if (scope.sources.empty()) stop("42601", "SELECT * with no tables specified is not valid", reference.offset());
+    for (const Source& source : scope.sources)
+      if (!source.joined) add(scope, source);
+    return;
+  }
+  const std::string_view table = names.at(names.size() - 2).text();
+  const auto [owner, source] = scope.source(table);
+  if (source == nullptr) stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), reference.offset());
+  add(*owner, *source);
+}
+
+/// Of an expression, in ascending order. `targets`: that it may name.
+Writer::SortKey Writer::sort_key(const Node& node, Scope& scope, const std::vector<Target>* targets) {
+  const size_t target = targets == nullptr ? no_target : named_target(node, *targets);
+  SortKey key{.value = target == no_target ? expression(node, scope) : (*targets)[target].value, .target = target};
+  key.value = conversions_.in_one_form(std::move(key.value));
+  const uint32_t type = key.value.type();
+  if (type == oid::json) stop("42883", "could not identify an ordering operator for type json", node.offset());
+  if (type == oid::tsvector || type == oid::tsquery)
+    unsupported("sorting by a tsvector or a tsquery", node.offset(), "cast it to text");
+  return key;
+}
+
+/// A record sorts by its fields.
+std::vector<Writer::SortKey> Writer::sort_keys(const Node& list, Scope& scope, const std::vector<Target>* targets) {
+  std::vector<SortKey> out;
+  const std::function<void(const SortKey&)> add = [&](const SortKey& key) {
+    const auto fields = is_record(key.value.type()) ? conversions_.fields(key.value.kind) : nullptr;
+    if (!fields) return out.push_back(key);
+    const Value whole = checked(key.value);
+    if (whole.kind.nullable)
+      out.push_back({truth(fmt::format("iif({} IS NULL, NULL, 1)", whole.sql), Level::atom), key.descending, key.nulls_first});
+    for (size_t i = 0; i < fields->size(); ++i) add({conversions_.field(key.value, i), key.descending, key.descending});
+  };
+  for (const Node& item : list) {
+    SortKey key = sort_key(item["node"], scope, targets);
+    const std::string_view direction = item["sortby_dir"].text(), nulls = item["sortby_nulls"].text(),
+                           symbol = item["useOp"].back().text();
+    if (item["useOp"] && symbol != "<" && symbol != ">")
+      stop("42809", fmt::format("operator {} is not a valid ordering operator", symbol), item.offset());
+    key.descending = direction == "SORTBY_DESC" || symbol == ">";
+    key.nulls_first = nulls == "SORTBY_NULLS_DEFAULT" ? key.descending : nulls == "SORTBY_NULLS_FIRST";
+    add(key);
+  }
+  return out;
+}
+
+/// " ORDER BY ...". With `select`, a result that has a subquery is named by its number, lest that runs twice.
+std::string Writer::sorting(const std::vector<SortKey>& keys, Select* select) {
+  std::string out;
+  for (const SortKey& key : keys) {
+    const Form form = key.value.form;
+    if (select != nullptr && (form == Form::constant || form == Form::untyped || form == Form::null))
+      continue;  // SQLite would take a number for a place
+    Value value = ordered(conversions_.resolved(key.value));
+    if (select != nullptr && key.target != no_target && value.sql.contains("SELECT ") && value.type() != oid::jsonb) {
+      for (Target& target : select->targets) target.value = conversions_.resolved(std::move(target.value));
+      select->by_position = true;
+      const std::string order = order_of(value.kind);
+      value.sql = fmt::format("{}{}{}", key.target + 1, order.empty() ? "" : " COLLATE ", order);
+    }
+    const bool as_sqlite = !key.value.kind.nullable || key.nulls_first != key.descending;
+    append(out, fmt::format("{}{}{}", value.sql, key.descending ? " DESC" : "",
+                            as_sqlite         ? ""
+                            : key.nulls_first ? " NULLS FIRST"
+                                              : " NULLS LAST"));
+  }
+  return out.empty() ? out : " ORDER BY " + out;
+}
+
+/// Puts the keys of DISTINCT ON first, where ORDER BY does not have them already.
+void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Target>& targets, std::vector<SortKey>& keys) {
+  std::vector<SortKey> first;
+  for (const Node& node : list) first.push_back(sort_key(node, scope, &targets));
+  const auto is_like = [](const SortKey& key) {
+    return [sql = checked(key.value).sql](const SortKey& other) { return checked(other.value).sql == sql; };
+  };
+  size_t count = 0;
+  while (count < keys.size() && std::ranges::any_of(first, is_like(keys[count]))) ++count;
+  const size_t sorted = count;
+  for (const SortKey& key : first)
+    if (std::none_of(keys.begin(), keys.begin() + static_cast<ptrdiff_t>(count), is_like(key)))
+      keys.insert(keys.begin() + static_cast<ptrdiff_t>(count++), key);
+  // A subquery has other aliases each time that it is read, so its SQL does not tell.
+  const bool comparable = std::ranges::none_of(first, [](const SortKey& key) { return key.value.sql.contains("SELECT "); });
+  if (count > sorted && count < keys.size() && comparable)
+    stop("42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions", list.at(0).offset());
+  scope.distinct_keys = count;
+}
+
+/// The rows whose rank by this function is as wanted, among those that share the first keys. The keys become columns of the result's source.
+Select Writer::ranked(Select select, std::vector<SortKey>& keys, size_t partitions, std::string_view function,
+                      std::string_view wanted) {
+  const size_t shown = select.targets.size();
+  if (select.windows || select.distinct) select = with_keys_below(std::move(select), keys), select.targets.resize(shown);
+  std::string shared;
+  for (size_t i = 0; i < partitions; ++i) append(shared, ordered(conversions_.resolved(keys[i].value)).sql);
+  const std::string order = sorting({keys.begin() + static_cast<ptrdiff_t>(partitions), keys.end()});
+  select.targets.push_back(
+      {"pg_rank",
+       {.sql = fmt::format("{}() OVER ({}{}{})", function, shared.empty() ? "" : "PARTITION BY ", shared, order),
+        .kind = {.type = oid::int8}}});
+  select = with_keys_below(std::move(select), keys);
+  select.body += fmt::format(" WHERE {} {}", select.targets[shown].value.sql, wanted);
+  select.targets.resize(shown);
+  return select;
+}
+
+/// FETCH FIRST ... WITH TIES
+Select Writer::with_peers(const Node& node, Select select, std::vector<SortKey>& keys, Scope* outer) {
+  const std::string skipped = node["limitOffset"] ? operand(amount(node["limitOffset"], outer, "OFFSET")) : "0";
+  const std::string count = operand(amount(node["limitCount"], outer, "LIMIT"));
+  return ranked(std::move(select), keys, 0, "rank", fmt::format("<= {0} + {1} AND {0} > 0", count, skipped));
+}
+
+void Writer::limit(const Node& node, Select& select, Scope* outer) {
+  const bool counts = node["limitOption"].text() == "LIMIT_OPTION_COUNT" && node["limitCount"];
+  if (!counts && !node["limitOffset"]) return;
+  const Value count = counts ? amount(node["limitCount"], outer, "LIMIT") : number_constant("-1", oid::int8);
+  select.single = select.single || (count.form == Form::constant && (count.said == "0" || count.said == "1"));
+  const std::string skipped = node["limitOffset"] ? amount(node["limitOffset"], outer, "OFFSET").sql : "";
+  select.limit = fmt::format(" LIMIT {}{}{}", count.sql, skipped.empty() ? "" : " OFFSET ", skipped);
+  if (outer == nullptr || !outer->is_read_by(select.limit)) return;
+  select.limit = " LIMIT -1";  // without which SQLite may leave the ORDER BY out
+  std::vector<SortKey> none;
+  const std::string first = fmt::format("max({}, 0)", skipped.empty() ? "0" : skipped);
+  select = ranked(wrapped(std::move(select)), none, 0, "row_number",
+                  fmt::format("- {0} BETWEEN 1 AND iif({1} < 0, 9e18, {1})", first, count.sql));
+}
+
+/// To SQLite a negative one means what NULL means to PostgreSQL: there is none.
+Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
+  Scope scope{.outer = outer};
+  const Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
+  if (value.form == Form::null) return number_constant("-1", oid::int8);
+  // The ranges can only sort and cut by a constant or a parameter.
+  if ((value.form == Form::constant && !value.said.starts_with('-')) || value.form == Form::parameter) return value;
+  return called("pg_amount", value, oid::int8, fmt::format(", '{}'", clause));
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,73 @@
+#include "pg/query/query.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/writer.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+Writer::Writer(const Context& context, size_t size)
+    : context_{context}, conversions_{context}, steps_left_{10'000 + 8 * size}, bytes_max_{(size_t{4} << 20) + 32 * size} {}
+
+Writer::Descent::Descent(Writer& writer) : writer_{writer} {
+  constexpr size_t depth_max = 200;  // SQLite's expressions may be no deeper
+  if (writer.depth_ == depth_max || writer.steps_left_ == 0)
+    stop(refuse("54001", "statement is too complex", "it has too many expressions or queries within each other").error());
+  ++writer.depth_, --writer.steps_left_;
+}
+
+std::string Writer::new_alias(std::string_view wanted) {
+  const std::string name = sql::to_lower(wanted);
+  aliases_.insert(name);
+  const size_t count = aliases_.count(name);
+  return count == 1 ? sql_name(wanted) : new_alias(fmt::format("{}_{}", wanted, count));
+}
+
+void Writer::note_locks(const Node& clauses) {
+  for (const Node& clause : clauses) {
+    const std::string_view strength = clause["strength"].text();
+    const env::LockMode mode = strength == "LCS_FORKEYSHARE"      ? env::LockMode::key_share
+                               : strength == "LCS_FORSHARE"       ? env::LockMode::share
+                               : strength == "LCS_FORNOKEYUPDATE" ? env::LockMode::no_key_update
+                                                                  : env::LockMode::update;
+    lock_mode_ = std::max(lock_mode_, mode);
+    minds_locks_ = minds_locks_ || clause["waitPolicy"].text() != "LockWaitBlock";
+    clause.skip();  // OF is for LockingQuery
+  }
+}
+
+Written Writer::statement(const Node& node) {
+  const bool reads = node.is("SelectStmt");
+  Select select = reads ? query(node, nullptr) : change(node, nullptr);
+  if (reads && select.targets.empty()) stop("0A000", "a query without columns is not supported", 0);
+  if (reads) {
+    edit(select, [&](Value value, size_t) {
+      value = conversions_.resolved(std::move(value));
+      // The reader of tokens learns from the collation that a view's numeric is exact.
+      if (context_.view)
+        return value.kind.exact && value.kind.table == 0 ? ordered(std::move(value)) : without_collation(std::move(value));
+      return is_object_number(value.type()) ? as_shown(std::move(value)) : value;
+    });
+  }
+  if (const std::string_view clause = node.unread(); !clause.empty())
+    stop("0A000", fmt::format("this statement has a part that is not supported: {}", clause));
+  Written out{.sql = select.text(context_.view),
+              .parameters = conversions_.parameters(),
+              .lock_mode = lock_mode_,
+              .minds_locks = minds_locks_};
+  for (Target& target : select.targets) out.columns.push_back({std::move(target.name), std::move(target.value.kind)});
+  return out;
+}
+
+std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context) {
+  try {
+    return Writer{context, size}.statement(statement);
+  } catch (Refusal& refusal) {
+    return std::unexpected(std::move(refusal));
+  }
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,71 @@
+// Rows as values: their fields, and their JSON.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/conversions.hpp"
+#include "pg/query/refusal.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+std::shared_ptr<const std::vector<NamedKind>> Conversions::fields(const Kind& kind) const {
+  if (kind.fields) return kind.fields;
+  const uint32_t type = is_composite_array(kind.type) ? type_of(kind.type).element : kind.type;
+  const auto composite = is_composite(type) ? Composite::find(context_.schema, type) : std::nullopt;
+  if (!composite) return nullptr;
+  std::vector<NamedKind> out;
+  for (const auto& [name, written] : composite->attributes) {
+    const DeclaredType declared = type_written(context_.schema, written);
+    out.push_back({name, {.type = declared.oid == oid::unknown ? oid::text : declared.oid, .modifier = declared.modifier}});
+  }
+  return std::make_shared<const std::vector<NamedKind>>(std::move(out));
+}
+
+Value Conversions::field(const Value& record, size_t place) const {
+  if (record.is_row()) return record.parts.at(place);
+  return of_element(fmt::format("pg_field({}, {})", record.sql, place), fields(record.kind)->at(place).kind);
+}
+
+Value Conversions::field(const Value& record, std::string_view name) const {
+  const auto all = is_record(record.type()) ? fields(record.kind) : nullptr;
+  for (size_t place = 0; all && place < all->size(); ++place)
+    if (sql::same_name((*all)[place].name, name)) return field(record, place);
+  stop("42703", fmt::format("column \"{}\" not found in data type {}", name, words_of(record.type())), record.offset);
+}
+
+/// For pg_record_json(): an array with the name, type and shape of each field. Empty for what has no fields.
+std::string Conversions::shape_of(const Kind& kind) const {
+  const auto all = fields(kind);
+  if (!all) return {};
+  Array shape;
+  for (const auto& [name, inner] : *all) shape.insert(shape.end(), {name, std::to_string(inner.type), shape_of(inner)});
+  return array_text(shape);
+}
+
+Value Conversions::as_json(Value value) {
+  constexpr size_t members_max = 63;  // each takes two of a function's 127 arguments
+  Value out{.sql = "", .kind = {.type = oid::json, .nullable = false}};
+  if (value.is_row() && value.parts.size() <= members_max && !value.kind.nullable) {
+    for (size_t i = 0; i < value.parts.size(); ++i)
+      append(out.sql,
+             fmt::format("{}, {}", sql::quote_text((*value.kind.fields)[i].name), as_json(std::move(value.parts[i])).sql));
+    out.sql = fmt::format("pg_json_row({})", out.sql);
+    return out;
+  }
+  value = resolved(std::move(value));
+  if (const std::string shape = shape_of(value.kind); !shape.empty()) {
+    out.sql = fmt::format("pg_record_json({}, {})", value.sql, sql::quote_text(shape));
+    return out;
+  }
+  if (value.type() == oid::record && value.form != Form::null)
+    unsupported("JSON of a record whose fields are not known", value.offset);
+  if (is_object_number(value.type())) value = as_shown(std::move(value));
+  value = value.type() == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
+  out.sql = fmt::format("pg_to_json({}, {})", value.sql, value.type());
+  return out;
+}
+
+}  // namespace ddb::pg::queries

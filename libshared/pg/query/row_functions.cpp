@@ -1,0 +1,200 @@
+// Functions that return rows, in FROM and in the select list. Most give arrays, which unnest.hpp turns into rows.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/lateral.hpp"
+#include "pg/query/unnest.hpp"
+#include "pg/query/writer.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+constexpr size_t arrays_max = 60;
+
+std::string unnested_name(size_t place) { return place == 0 ? "value" : fmt::format("value{}", place); }
+
+/// Its columns are called by unnested_name(), and are texts. A last one numbers the rows.
+std::string unnested(const std::vector<std::string>& arrays) {
+  if (arrays.size() > arrays_max) stop("54011", "too many functions that return rows");
+  std::vector<std::string> names;
+  for (size_t i = 0; i <= arrays.size(); ++i) names.push_back(unnested_name(i));
+  return fmt::format("{}({})", unnest_function(arrays.size(), names, (uint64_t{1} << arrays.size()) - 1),
+                     fmt::join(arrays, ", "));
+}
+
+/// Of numerics and timestamps, which `plus` adds.
+std::string counted(const Resolved& call, std::string_view plus, std::string_view order) {
+  const std::string step = call.arguments.size() > 2 ? call.arguments[2].sql : "1";
+  const std::string next = fmt::format("{}(value, step){}", plus, order);
+  const std::string within = fmt::format(
+      "CASE WHEN {0} < value THEN value{1} >= stop WHEN {0} > value THEN value{1} <= stop WHEN {0} = value THEN "
+      "raise_error('step size cannot equal zero', '22023') END",
+      next, order);
+  return fmt::format(
+      "(WITH RECURSIVE pg_series(value, stop, step) AS (SELECT {}, {}, {} UNION ALL SELECT {}, stop, step FROM pg_series WHERE "
+      "{}) SELECT value FROM pg_series WHERE {})",
+      call.arguments[0].sql, call.arguments[1].sql, step, next, within, within);
+}
+
+}  // namespace
+
+Writer::Rows Writer::rows(const Node& call, Scope& scope) {
+  const std::string_view name = function_name(call);
+  const size_t references = scope.references;
+  std::vector<Value> given = arguments(call, scope);
+  Rows out;
+  for (size_t i = 0; name == "unnest" && given.size() > 1 && i < given.size(); ++i) {
+    const Resolved one = resolve(name, {given[i]}, conversions_, call.offset());
+    out.columns.push_back({"unnest", one.returned()}), out.arrays.push_back(one.arguments.front().sql);
+  }
+  if (!out.arrays.empty()) return out;
+  Resolved resolved = resolve(name, std::move(given), conversions_, call.offset());
+  for (const auto& [column, type] : resolved.signature.returns)
+    out.columns.push_back({std::string{column}, resolved.returned(out.columns.size())});
+  if (name != "generate_series") {
+    for (std::string_view rest = resolved.signature.sql; !rest.empty();
+         rest.remove_prefix(std::min(rest.find("; "), rest.size() - 2) + 2))
+      out.arrays.push_back(resolved.filled(rest.substr(0, rest.find("; "))));
+    return out;
+  }
+  const uint32_t type = out.columns.front().kind.type;
+  for (Value& argument : resolved.arguments)
+    argument = type == oid::numeric ? as_exact(std::move(argument)) : std::move(argument);
+  out.series = is_integer(type)       ? resolved.filled(name)
+               : type == oid::numeric ? counted(resolved, "pg_numeric_add", " COLLATE decimal")
+                                      : counted(resolved, "pg_plus", "");
+  out.arrays.push_back(fmt::format("(SELECT pg_array_agg('', value) FROM {})", out.series));
+  if (!is_integer(type) && scope.references > references) out.series.clear();  // a subquery does not see the sources beside it
+  return out;
+}
+
+Value Writer::row_function(const Node& call, Scope& scope) {
+  if (!scope.takes_rows || scope.in_aggregate) stop("0A000", "set-returning functions are not allowed here", call.offset());
+  const size_t before = scope.row_calls, windows = scope.window_calls;
+  const Rows found = rows(call, scope);
+  if (scope.window_calls > windows)
+    unsupported("a window function within a function that returns rows", call.offset(), "compute it in a subquery");
+  // A call within the arguments of another is expanded first.
+  const size_t generation = scope.row_calls == before ? 0 : scope.row_generation + 1;
+  ++scope.row_calls, ++scope.references;
+  scope.row_generation = generation;
+  if (generation == scope.row_functions.size())
+    scope.row_functions.push_back({.alias = new_alias("pg_rows"), .series = found.series});
+  RowFunctions& together = scope.row_functions.at(generation);
+  Value row{
+      .sql = "",
+      .kind = {.type = oid::record, .nullable = false, .fields = std::make_shared<const std::vector<NamedKind>>(found.columns)},
+      .form = Form::whole};
+  for (size_t i = 0; i < found.arrays.size(); ++i) {
+    const size_t place = static_cast<size_t>(std::ranges::find(together.arrays, found.arrays[i]) - together.arrays.begin());
+    if (place == together.arrays.size()) together.arrays.push_back(found.arrays[i]);
+    row.parts.push_back(of_element(fmt::format("{}.{}", together.alias, unnested_name(place)), found.columns[i].kind));
+  }
+  return row.parts.size() == 1 ? row.parts.front() : row;
+}
+
+std::string Writer::join_row_functions(Scope& scope, bool has_from) {
+  std::string out;
+  for (const RowFunctions& together : std::exchange(scope.row_functions, {})) {
+    const bool counts = together.arrays.size() == 1 && !together.series.empty();
+    out += fmt::format("{}{} AS {}", has_from || !out.empty() ? " CROSS JOIN " : " FROM ",
+                       counts ? together.series : unnested(together.arrays), together.alias);
+  }
+  return out;
+}
+
+Select Writer::elements(const Value& array) {
+  const std::string alias = new_alias("pg_rows");
+  return {.targets = {{"value", of_element(alias + ".value", element_kind(array.kind))}},
+          .body = fmt::format(" FROM {} AS {}", unnested({array.sql}), alias)};
+}
+
+/// json_to_recordset(x) AS t(a int), json_populate_record(NULL::t, x) and their like. nullopt: it is another function.
+std::optional<Source> Writer::json_records(const Node& call, const Node& definitions, const std::string& alias, Scope& scope,
+                                           std::string& sql) {
+  const std::string_view name = call.is("FuncCall") ? function_name(call) : "";
+  const bool populates = name.contains("_populate_record");
+  if (!name.starts_with("json") || (!populates && !name.contains("_to_record"))) return std::nullopt;
+  const std::vector<Value> given = arguments(call, scope);
+  std::vector<NamedKind> fields;
+  for (const Node& column : definitions)
+    fields.push_back({std::string{column["colname"].text()}, conversions_.named(column["typeName"])}), column.skip();
+  if (const auto of_type = populates && !given.empty() ? conversions_.fields(given.front().kind) : nullptr) fields = *of_type;
+  if (given.size() != (populates ? 2 : 1) || fields.empty())
+    stop("42601", "a column definition list is required for functions returning \"record\"", call.offset());
+  const Value json = conversions_.convert(given.back(), name.starts_with("jsonb") ? oid::jsonb : oid::json);
+  sql = unnested({fmt::format(fmt::runtime(name.ends_with("set") ? "pg_json_elements({})" : "pg_array({})"), json.sql)});
+  Source out;
+  for (const auto& [field, kind] : fields) {
+    const Value member{.sql = fmt::format("pg_json_get({}.value, {})", alias, sql::quote_text(field))};
+    const Value text = is_json(kind.type)
+                           ? called("nullif", member, oid::text, ", 'null'")
+                           : called(is_array(kind.type) ? "pg_json_array_text" : "pg_json_words", member, oid::text);
+    Value value = conversions_.cast(text, {.type = kind.type, .modifier = kind.modifier});
+    if (populates && given.front().form != Form::null) {
+      std::array both{value, conversions_.field(given.front(), field)};
+      value.kind = conversions_.unify(both);
+      value.sql = fmt::format("iif({} IS NULL, {}, {})", member.sql, both[1].sql, both[0].sql);
+    }
+    out.columns.push_back({field, value.level < Level::atom ? operand(value) : value.sql, value.kind});
+  }
+  return out;
+}
+
+Writer::From Writer::function_source(const Node& node, Scope& scope) {
+  (void)node["lateral"], (void)node["is_rowsfrom"];
+  const Node &calls = node["functions"], &first = calls.at(0).at(0);
+  const bool numbered = bool{node["ordinality"]}, alone = calls.size() == 1 && !numbered;
+  const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = new_alias(name);
+  std::string sql;
+  if (auto records = alone ? json_records(first, node["coldeflist"] ? node["coldeflist"] : calls.at(0).at(1), alias, scope, sql)
+                           : std::nullopt) {
+    records->name = name;
+    return add_source(*std::move(records), node["alias"], scope), From{fmt::format("{} AS {}", sql, alias)};
+  }
+  if (node["coldeflist"])
+    stop("42601", "a column definition list is only allowed for functions returning \"record\"", first.offset());
+  Source source{.name = name, .columns = {}};
+  std::vector<std::string> arrays;
+  for (const Node& item : calls) {
+    const Node& call = item.at(0);
+    const auto known = signatures_of(call.is("FuncCall") ? function_name(call) : "");
+    Rows found;
+    if (!known.empty() && known.front().role == Role::rows) {
+      found = rows(call, scope);
+    } else {
+      const size_t references = scope.references;
+      const Value value = conversions_.resolved(expression(call, scope));
+      found = {.columns = {{"", value.kind}}, .arrays = {fmt::format("pg_array({})", as_element(value).sql)}};
+      if (scope.references == references) found.series = fmt::format("(SELECT {} AS value)", value.sql);
+    }
+    if (alone) sql = found.series;
+    for (size_t i = 0; i < found.columns.size(); ++i) {
+      const auto& [own_name, kind] = found.columns[i];
+      const std::string column = fmt::format("{}.{}", alias, unnested_name(arrays.size()));
+      const Value value = sql.empty() ? of_element(column, kind) : Value{.sql = column, .kind = kind};
+      arrays.push_back(found.arrays[i]);
+      const auto fields = is_record(kind.type) ? conversions_.fields(kind) : nullptr;
+      for (size_t place = 0; fields && place < fields->size(); ++place) {
+        const Value field = conversions_.field(value, place);
+        source.columns.push_back({(*fields)[place].name, field.sql, field.kind});
+      }
+      if (!fields)
+        source.columns.push_back({!own_name.empty()   ? own_name
+                                  : calls.size() == 1 ? name
+                                                      : result_name(call),
+                                  value.sql, value.kind});
+      source.scalar = !fields && !numbered && arrays.size() == 1;
+    }
+  }
+  if (numbered)
+    source.columns.push_back(
+        {"ordinality", fmt::format("{}.{}", alias, unnested_name(arrays.size())), {.type = oid::int8, .nullable = false}});
+  add_source(std::move(source), node["alias"], scope);
+  return {fmt::format("{} AS {}", sql.empty() ? unnested(arrays) : sql, alias)};
+}
+
+}  // namespace ddb::pg::queries

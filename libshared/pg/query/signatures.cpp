@@ -1,0 +1,268 @@
+#include "pg/query/signatures.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "base/assert.hpp"
+#include "pg/query/refusal.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+// Reading the table.
+
+/// A capital letter makes one signature for each of its types.
+struct Family {
+  char letter;
+  std::array<uint32_t, 3> types;
+};
+constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Family{'F', {oid::float8, oid::float4}},
+                              Family{'M', {oid::timestamptz, oid::timestamp}}, Family{'J', {oid::jsonb, oid::json}}};
+
+uint32_t type_in_table(std::string_view word, uint32_t of_family) {
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 11> others{{{"shown", pseudo::shown},
+                                                                                 {"tojson", pseudo::to_json},
+                                                                                 {"totext", pseudo::to_text},
+                                                                                 {"anyvalue", pseudo::value},
+                                                                                 {"any", pseudo::any},
+                                                                                 {"anyarray", pseudo::array},
+                                                                                 {"anyelement", pseudo::element},
+                                                                                 {"anyrange", pseudo::range},
+                                                                                 {"regclass", regclass},
+                                                                                 {"jsonpath", jsonpath},
+                                                                                 {"bit", bit}}};
+  if (word.size() == 1) return of_family;
+  if (word.ends_with("[]")) return array_type_of(type_in_table(word.substr(0, word.size() - 2), of_family)).oid;
+  if (const auto type = std::ranges::find(types(), word, &Type::name); type != types().end()) return type->oid;
+  const auto* const other = std::ranges::find(others, word, &std::pair<std::string_view, uint32_t>::first);
+  DDB_ASSERT(other != others.end());
+  return other->second;
+}
+
+/// Cuts the text before the separator off, and the separator.
+std::string_view take_until(std::string_view& text, std::string_view separator) {
+  const std::string_view head = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(head.size() + separator.size(), text.size()));
+  return head;
+}
+
+Signature read_signature(std::string_view line, Role role, uint32_t of_family) {
+  Signature out{.name = take_until(line, "("), .role = role};
+  for (std::string_view arguments = take_until(line, ") "); !arguments.empty();) {
+    std::string_view word = take_until(arguments, ", ");
+    out.variadic = word.ends_with("...");
+    if (out.variadic) word.remove_suffix(3);
+    if (word.ends_with('?')) word.remove_suffix(1);
+    else ++out.required;
+    out.takes.push_back(type_in_table(word, of_family));
+  }
+  for (std::string_view results = take_until(line, " = "); !results.empty();) {
+    std::string_view word = take_until(results, ", ");
+    const std::string_view name = word.contains(' ') ? take_until(word, " ") : std::string_view{};
+    out.returns.emplace_back(name, type_in_table(word, of_family));
+  }
+  out.sql = line.empty() ? out.name : line;
+  return out;
+}
+
+std::vector<Signature> read_table() {
+  std::vector<Signature> out;
+  for (const auto& [role, lines] : function_table()) {
+    for (const std::string_view line : lines) {
+      const std::string_view head = line.substr(0, line.find(" = "));
+      const auto* const family = std::ranges::find_if(families, [&](const Family& one) { return head.contains(one.letter); });
+      if (family == families.end()) out.push_back(read_signature(line, role, oid::unknown));
+      for (size_t i = 0; family != families.end() && i < family->types.size() && family->types[i] != oid::unknown; ++i)
+        out.push_back(read_signature(line, role, family->types[i]));
+    }
+  }
+  std::ranges::stable_sort(out, {}, &Signature::name);
+  return out;
+}
+
+// Choosing.
+
+bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
+
+uint32_t wanted_at(const Signature& signature, size_t i) { return signature.takes[std::min(i, signature.takes.size() - 1)]; }
+
+/// How well arguments fit a signature. Earlier counts weigh more.
+struct Fit {
+  std::array<int, 4>
+      counts{};  // as if an unknown operand were the other's type; exact; converted to a preferred type; unknown ones
+  Kind element;
+  uint32_t range = oid::unknown;
+
+  /// False: it cannot have the type of those before it.
+  bool binds(const Kind& kind) {
+    const auto type = shared_type(element.type, kind.type);
+    if (type && *type == kind.type && element.type != kind.type) element = kind;
+    return type.has_value();
+  }
+  bool takes(const Value& given, uint32_t wanted) {
+    const uint32_t type = given.type();
+    if (type == oid::unknown) return counts[3] += wanted == oid::text ? 3 : is_preferred(wanted) ? 1 : 0, true;
+    switch (wanted) {
+      case pseudo::any:
+      case pseudo::shown:
+      case pseudo::to_json: return true;
+      case pseudo::to_text: return !is_array(type);
+      case pseudo::value: return binds(given.kind);
+      case pseudo::element: return !is_array(type) && !(is_range(type) && range != oid::unknown) && binds(given.kind);
+      case pseudo::array: return is_array(type) && binds(element_kind(given.kind));
+      case pseudo::range:
+        if (!is_range(type) || (range != oid::unknown && range != type)) return false;
+        range = type;
+        return binds({.type = element_of_range(type)}) && element.type == element_of_range(type);
+      default: break;
+    }
+    if (type == wanted) return ++counts[1], true;
+    counts[2] += is_preferred(wanted) && type_of(wanted).category == type_of(type).category ? 1 : 0;
+    return is_implicit(type, wanted);
+  }
+};
+
+std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> given) {
+  if (given.size() < signature.required || (given.size() > signature.takes.size() && !signature.variadic)) return std::nullopt;
+  Fit fit;
+  for (size_t i = 0; i < given.size(); ++i)
+    if (!fit.takes(given[i], wanted_at(signature, i))) return std::nullopt;
+  if (std::ranges::count(signature.takes, pseudo::range) > 0 && fit.range == oid::unknown) return std::nullopt;
+  const bool one_unknown = given.size() == 2 && (given[0].type() == oid::unknown) != (given[1].type() == oid::unknown);
+  fit.counts[0] = is_operator(signature.name) && one_unknown && fit.counts[1] == 1 && signature.takes[0] == signature.takes[1];
+  if (fit.element.type == oid::unknown) fit.element.type = oid::text;
+  return fit;
+}
+
+[[noreturn]] void no_such(std::string_view name, std::span<const Value> given, size_t offset) {
+  if (is_operator(name))
+    stop("42883",
+         fmt::format("operator does not exist: {}{} {}", given.size() > 1 ? words_of(given[0].type()) + " " : "", name,
+                     words_of(given.back().type())),
+         offset);
+  std::string words;
+  for (const Value& one : given) append(words, words_of(one.type()));
+  stop("42883", fmt::format("function {}({}) does not exist", name, words), offset);
+}
+
+/// "$1 + $2" and its like are operators to SQLite, too.
+std::optional<Level> infix_level(std::string_view sql) {
+  if (sql.size() > 8 || !sql.starts_with("$1 ") || !sql.ends_with(" $2")) return std::nullopt;
+  const std::string_view symbol = sql.substr(3, sql.size() - 6);
+  if (symbol == "||") return Level::concatenation;
+  if (symbol == "&" || symbol == "|") return Level::bits;
+  return symbol == "*" ? Level::products : symbol == "+" || symbol == "-" ? Level::sums : Level::order;
+}
+
+Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& conversions) {
+  const auto typed = [&] {
+    return value.type() == oid::unknown ? conversions.convert(std::move(value), oid::text) : std::move(value);
+  };
+  switch (wanted) {
+    case pseudo::any: return conversions.resolved(std::move(value));
+    case pseudo::shown: return as_shown(typed());
+    case pseudo::to_text: return as_text(typed());
+    case pseudo::to_json: return conversions.as_json(std::move(value));
+    case pseudo::value: return conversions.resolved(conversions.convert(std::move(value), fit.element.type));
+    case pseudo::element: return as_element(conversions.convert(std::move(value), fit.element.type));
+    case pseudo::range: return conversions.convert(std::move(value), fit.range);
+    case pseudo::array:
+      value = conversions.in_one_form(std::move(value));
+      if (is_array(value.type()) && element_kind(value.kind).type == fit.element.type) return value;
+      return conversions.convert(std::move(value), array_kind(fit.element).type);
+    case oid::numeric: return as_digits(conversions.convert(std::move(value), wanted));
+    case oid::bpchar: return with_spaces(conversions.convert(std::move(value), wanted));
+    default: return conversions.convert(std::move(value), wanted);
+  }
+}
+
+}  // namespace
+
+std::span<const Signature> signatures() {
+  static const std::vector<Signature> all = read_table();
+  return all;
+}
+
+std::span<const Signature> signatures_of(std::string_view name) {
+  return std::ranges::equal_range(signatures(), name, {}, &Signature::name);
+}
+
+Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversions& conversions, size_t offset) {
+  const Signature* best = nullptr;
+  Fit best_fit;
+  for (const Signature& signature : signatures_of(name)) {
+    auto fit = fit_of(signature, arguments);
+    if (fit && (best == nullptr || fit->counts > best_fit.counts)) best = &signature, best_fit = *std::move(fit);
+  }
+  if (best == nullptr) no_such(name, arguments, offset);
+  // One check of the result does for a chain of sums.
+  const bool sums = infix_level(best->sql) >= Level::sums && is_integer(best->returns.front().second);
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    arguments[i] = argument_for(std::move(arguments[i]), wanted_at(*best, i), best_fit, conversions);
+    if (!sums) arguments[i] = checked(std::move(arguments[i]));
+  }
+  return {*best, std::move(arguments), std::move(best_fit.element), best_fit.range};
+}
+
+std::string Resolved::filled(std::string_view sql) const {
+  if (!sql.contains('$') && !sql.contains('(')) return fmt::format("{}({})", sql, listed(arguments));
+  std::string out;
+  for (size_t i = 0; i < sql.size(); ++i) {
+    if (sql[i] != '$') {
+      out += sql[i];
+    } else if (sql[++i] == '*') {
+      out += listed(arguments);
+    } else if (sql[i] == 'T') {
+      out += std::to_string(range);
+    } else {
+      const Value& argument = arguments.at(static_cast<size_t>(sql[i] - '1'));
+      const bool alone =
+          (out.ends_with('(') || out.ends_with(", ")) && i + 1 < sql.size() && (sql[i + 1] == ',' || sql[i + 1] == ')');
+      out += alone ? argument.sql : operand(argument);
+    }
+  }
+  return out;
+}
+
+Kind Resolved::returned(size_t column) const {
+  const uint32_t type = signature.returns.at(column).second;
+  Kind kind{.type = type, .exact = type == oid::numeric};
+  if (type == pseudo::array) kind = array_kind(element);
+  if (type == pseudo::range) kind.type = range;
+  if (type == pseudo::element) kind = {.type = element.type, .exact = element.type == oid::numeric, .fields = element.fields};
+  if (type == pseudo::value) kind = arguments.front().kind, kind.nullable = true, kind.table = 0;
+  for (const Value& argument : arguments)
+    if (is_string(kind.type) && kind.collation.empty()) kind.collation = argument.kind.collation;
+  return kind;
+}
+
+Value Resolved::result(std::string sql) const {
+  if (signature.returns.front().second == pseudo::element) return of_element(std::move(sql), returned());
+  return {.sql = std::move(sql), .kind = returned()};
+}
+
+Value Resolved::value() const {
+  const auto level = infix_level(signature.sql);
+  if (!level) {
+    // The least integer has no positive counterpart.
+    const bool negates = signature.name == "-" || signature.name == "@" || signature.name == "abs" ||
+                         (signature.name == "/" && (arguments[1].form != Form::constant || arguments[1].said == "-1"));
+    Value out = result(filled(signature.sql));
+    out.unchecked = negates && is_integer(out.type()) && is_integer(arguments[0].type());
+    return out;
+  }
+  const auto stronger = static_cast<Level>(static_cast<uint8_t>(*level) + 1);
+  Value out = result(fmt::format("{}{}{}", operand(arguments[0], *level), signature.sql.substr(2, signature.sql.size() - 4),
+                                 operand(arguments[1], stronger)));
+  out.level = *level;
+  out.unchecked = is_integer(out.type()) && *level >= Level::sums;
+  out.kind.nullable = arguments[0].kind.nullable || arguments[1].kind.nullable;
+  return out;
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,280 @@
+// FROM: tables, subqueries and joins.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/lateral.hpp"
+#include "pg/query/writer.hpp"
+#include "pg/type/system_relations.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+Column column_in(const std::string& alias, const std::string& name, const Kind& kind) {
+  return {name, fmt::format("{}.{}", alias, sql_name(name)), kind};
+}
+
+/// All that can be named without a table, of one side of a join.
+Source visible_columns(std::span<const Source> sources) {
+  Source out;
+  for (const Source& source : sources) {
+    if (source.joined) continue;
+    out.columns.insert(out.columns.end(), source.columns.begin(), source.columns.end());
+    out.star = source.star;  // a side has one such source
+  }
+  return out;
+}
+
+void make_optional(std::span<Source> sources) {
+  for (Source& source : sources) {
+    source.optional = true;
+    for (Column& column : source.columns) column.kind.nullable = true;
+  }
+}
+
+}  // namespace
+
+Source source_of(const sql::Table& table, const std::string& alias) {
+  Source out{.name = table.name, .columns = {}, .star = alias + ".*", .type = type_of_composite(table.name)};
+  out.columns.reserve(table.columns.size());
+  for (const sql::Column& column : table.columns) {
+    const bool key = std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0;
+    const bool filled = column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid()));
+    Kind kind = kind_of(declaration_of(table, column), !filled);
+    kind.table = table.id;
+    kind.place = static_cast<int16_t>(out.columns.size() + 1);
+    out.columns.push_back(column_in(alias, column.name, kind));
+  }
+  return out;
+}
+
+std::string Writer::from(const Node& list, Scope& scope) {
+  std::string out;
+  for (const Node& node : list) {
+    const From one = source(node, scope);
+    // To SQLite a comma is a join like the others.
+    append(out, one.keeps_right && !out.empty() ? fmt::format("({})", one.sql) : one.sql);
+  }
+  return out;
+}
+
+Writer::From Writer::source(const Node& node, Scope& scope) {
+  const Descent descent{*this};
+  if (node.is("RangeVar")) return relation(node, scope);
+  if (node.is("RangeSubselect")) return derived(node, scope);
+  if (node.is("RangeFunction")) return function_source(node, scope);
+  if (node.is("JoinExpr")) return join(node, scope);
+  unsupported(node.is("RangeTableSample") ? "TABLESAMPLE" : "XMLTABLE", node.offset());
+}
+
+void Writer::add_source(Source source, const Node& alias, Scope& scope) {
+  if (alias) source.name = alias["aliasname"].text();
+  const Node& names = alias["colnames"];
+  if (names.size() > source.columns.size())
+    stop("42P10", fmt::format("table \"{}\" has {} columns available but {} columns specified", source.name,
+                              source.columns.size(), names.size()));
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (source.type != oid::record) source.fields.push_back(source.columns[i].name);
+    source.columns[i].name = names.at(i).text();
+  }
+  if (names) source.star.clear();
+  if (!source.name.empty() && std::ranges::count(scope.sources, source.name, &Source::name) > 0)
+    stop("42712", fmt::format("table name \"{}\" specified more than once", source.name));
+  scope.sources.push_back(std::move(source));
+}
+
+Writer::From Writer::relation(const Node& node, Scope& scope) {
+  const std::string_view space = node["schemaname"].text();
+  const std::string name{node["relname"].text()}, alias = new_alias(node["alias"] ? node["alias"]["aliasname"].text() : name);
+  auto common =
+      std::find_if(commons_.rbegin(), commons_.rend(), [&](const Common& one) { return space.empty() && one.name == name; });
+  if (common == commons_.rend())
+    common = std::find_if(commons_.rbegin(), common,
+                          [&](const Common& one) { return space.empty() && sql::same_name(one.name, name); });
+  const bool is_users = space.empty() || space == "public";
+  const sql::Table* const table = is_users ? context_.schema.find_table(name) : nullptr;
+  const sql::View* const view = is_users && context_.columns_of_view ? context_.schema.find_view(name) : nullptr;
+  const SystemRelation* const catalog = space.empty() || space == "pg_catalog" ? find_system_relation(name)
+                                        : space == "information_schema" ? find_system_relation("information_schema." + name)
+                                                                        : nullptr;
+  Source source{.name = name, .columns = {}, .star = alias + ".*"};
+  std::string stored = sql_name(name);
+  if (common != commons_.rend()) {
+    stored = common->sql_name;
+    for (const Column& column : common->columns)
+      source.columns.push_back({column.name, fmt::format("{}.{}", alias, column.sql), column.kind});
+    if (std::ranges::any_of(common->columns, [](const Column& column) { return sql_name(column.name) != column.sql; }))
+      source.star.clear();
+    ++common->reads;
+  } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {
+    source = source_of(*table, alias);
+    tables_read_.push_back(table);
+  } else if (view != nullptr) {
+    for (const auto& [column, kind] : context_.columns_of_view(*view)) {
+      Value value = column_in(alias, column, kind).value();
+      // Releases differ in which of a view's numerics they keep as text.
+      if (kind.type == oid::numeric && kind.table == 0) value.kind.exact = false, value = as_exact(std::move(value));
+      source.columns.push_back({column, value.sql, value.kind});
+    }
+    if (std::ranges::any_of(source.columns, [](const Column& column) { return column.sql.ends_with(')'); })) source.star.clear();
+    tables_read_.push_back(nullptr);
+  } else if (catalog != nullptr && table == nullptr) {
+    stored = sql_name(catalog->sql_name);
+    for (const auto& [column, type] : catalog->columns)
+      source.columns.push_back(column_in(alias, std::string{column}, {.type = type}));
+  }
+  if (source.columns.empty())
+    stop(table == nullptr && view == nullptr ? "42P01" : "0A000",
+         table == nullptr && view == nullptr ? fmt::format("relation \"{}\" does not exist", name)
+                                             : fmt::format("the columns of \"{}\" have no types of PostgreSQL's", name),
+         node.offset());
+  add_source(std::move(source), node["alias"], scope);
+  return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
+}
+
+Writer::From Writer::derived(const Node& node, Scope& scope) {
+  const size_t references = scope.references;
+  Select inner = query(node["subquery"], node["lateral"] ? &scope : scope.outer);
+  const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
+  const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
+  if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});
+  const Select rows = wrapped(std::move(inner), node["alias"]["aliasname"].text());
+  Source source{.name = "", .columns = {}, .star = has_star ? rows.alias + ".*" : ""};
+  for (const Target& target : rows.targets) source.columns.push_back({target.name, target.value.sql, target.value.kind});
+  std::string sql = rows.body.substr(std::string_view{" FROM "}.size());
+  if (scope.references > references) {
+    std::vector<std::string> names;
+    std::string list;
+    for (const Column& column : source.columns)
+      names.push_back(sql::unquote(column.sql.substr(rows.alias.size() + 1))), append(list, column.sql);
+    if (names.empty()) names.emplace_back("none"), list = "NULL";
+    sql = fmt::format("{}((SELECT pg_rows({}){})) AS {}", lateral_function(names), list, rows.body, rows.alias);
+    for (Column& column : source.columns) column.kind.is_copy = true;
+  }
+  if (is_empty) source.found = source.columns.front().sql, source.columns.clear();
+  add_source(std::move(source), node["alias"], scope);
+  return {std::move(sql)};
+}
+
+Writer::From Writer::join(const Node& node, Scope& scope) {
+  const std::string_view type = node["jointype"].text();
+  const bool keeps_left = type == "JOIN_LEFT" || type == "JOIN_FULL", keeps_right = type == "JOIN_RIGHT" || type == "JOIN_FULL";
+  const size_t begin = scope.sources.size();
+  const bool before_right_join = std::exchange(scope.before_right_join, scope.before_right_join || keeps_right);
+  const From first = source(node["larg"], scope);
+  scope.before_right_join = before_right_join;
+  const size_t middle = scope.sources.size();
+  From second = source(node["rarg"], scope);
+  // SQLite loses the arguments when it looks for the rows that nothing has matched.
+  if (keeps_right && node["rarg"].is("RangeFunction"))
+    second.sql = fmt::format("(SELECT * FROM {}){}", second.sql, second.sql.substr(second.sql.rfind(" AS ")));
+  const std::span<Source> both = std::span{scope.sources}.subspan(begin), left_side = both.first(middle - begin),
+                          right_side = both.subspan(middle - begin);
+  if (keeps_left) make_optional(right_side);
+  if (keeps_right) make_optional(left_side);
+  std::string on;
+  if (const Node& quals = node["quals"]) {
+    const size_t visible = std::exchange(scope.first_visible, begin);
+    on = before_right_join && type == "JOIN_INNER" ? condition_of_each_row(quals, scope).sql : condition(quals, scope).sql;
+    scope.first_visible = visible;
+  }
+  Source left = visible_columns(left_side), right = visible_columns(right_side), joined;
+  if (node["isNatural"] || node["usingClause"]) on = merge_columns(node, left, right, joined);
+  else if (!left.star.empty() && !right.star.empty()) joined.star = fmt::format("{}, {}", left.star, right.star);
+  const Source shared{.name = "", .columns = joined.columns, .joined = true};
+  for (const Source* const side : {&left, &right})
+    joined.columns.insert(joined.columns.end(), side->columns.begin(), side->columns.end());
+  for (Source& one : both) one.joined = true;
+  if (node["alias"]) scope.sources.resize(begin);
+  if (const Node& alias = node["join_using_alias"]) add_source(shared, alias, scope);
+  add_source(std::move(joined), node["alias"], scope);
+  const std::string_view words = type == "JOIN_INNER" ? (on.empty() ? "CROSS " : "")
+                                 : !keeps_right       ? "LEFT "
+                                 : keeps_left         ? "FULL "
+                                                      : "RIGHT ";
+  return {.sql = fmt::format("{} {}JOIN {}{}{}", first.sql, words, second.is_join ? fmt::format("({})", second.sql) : second.sql,
+                             on.empty() ? "" : " ON ", on),
+          .is_join = true,
+          .keeps_right = keeps_right || first.keeps_right};
+}
+
+/// SQLite 3.40 tests a constant part of an ON before all else, and returns nothing if it is false, even where a RIGHT JOIN follows.
+Value Writer::condition_of_each_row(const Node& node, Scope& scope) {
+  const Descent descent{*this};
+  if (node["boolop"].text() == "AND_EXPR") {
+    std::vector<Value> parts;
+    for (const Node& part : node["args"]) parts.push_back(condition_of_each_row(part, scope));
+    return connected(parts, Level::ands);
+  }
+  const size_t references = scope.references;
+  const Value value = condition(node, scope);
+  return scope.references > references ? value : truth(fmt::format("iif(random() IS NULL, NULL, {})", value.sql), Level::atom);
+}
+
+/// Moves the columns of USING from both sides to `joined`, and returns the condition.
+std::string Writer::merge_columns(const Node& join, Source& left, Source& right, Source& joined) {
+  std::vector<std::string> names;
+  for (const Node& name : join["usingClause"]) names.emplace_back(name.text());
+  for (const Column& column : left.columns)
+    if (join["isNatural"] && std::ranges::count(right.columns, column.name, &Column::name) > 0) names.push_back(column.name);
+  const auto take = [](Source& side, const std::string& name) {
+    const Column* const column = find_column({&side, 1}, name, std::string_view::npos);
+    if (column == nullptr || column->kind.type == oid::unknown)
+      stop("42703", fmt::format("column \"{}\" specified in USING clause does not exist in both tables", name));
+    const Value value = column->value();
+    side.columns.erase(side.columns.begin() + (column - side.columns.data()));
+    return value;
+  };
+  const std::string_view type = join["jointype"].text();
+  std::vector<Value> equalities;
+  for (const std::string& name : names) {
+    std::array both{take(left, name), take(right, name)};
+    equalities.push_back(apply("=", both[0], both[1], std::string_view::npos));
+    const Kind common = conversions_.common(both);
+    const auto is_common = [&](const Value& side) { return side.type() == common.type && side.kind.modifier == common.modifier; };
+    const Value& kept = both[type == "JOIN_RIGHT" || (type == "JOIN_INNER" && !is_common(both[0]) && is_common(both[1])) ? 1 : 0];
+    Value merged = conversions_.convert(kept, common.type);
+    if (type == "JOIN_FULL") merged.kind = conversions_.unify(both), merged.sql = fmt::format("coalesce({})", listed(both));
+    joined.columns.push_back({name, operand(merged), merged.kind});
+  }
+  return connected(equalities, Level::ands).sql;
+}
+
+Select Writer::wrapped(Select select, std::string_view alias) {
+  if (select.shape == Select::Shape::plain) {
+    for (Target& target : select.targets) {
+      if (target.value.form == Form::parameter && target.value.type() == oid::unknown)
+        target.value = conversions_.convert(std::move(target.value), oid::text);
+      target.value = conversions_.resolved(std::move(target.value));
+      if (order_of(target.value.kind).empty()) target.value = without_collation(std::move(target.value));
+    }
+  }
+  Select out{.alias = new_alias(alias), .single = select.single};
+  const std::vector<std::string> names = select.names();
+  for (size_t i = 0; i < names.size(); ++i)
+    out.targets.push_back({.name = select.targets[i].name,
+                           .value = column_in(out.alias, names[i], select.targets[i].value.kind).value(),
+                           .is_own = true});
+  out.body = fmt::format(" FROM ({}) AS {}", select.text(), out.alias);
+  return out;
+}
+
+/// A query that cannot be changed in place is wrapped, unless only the types of its results change.
+void Writer::edit(Select& select, const Edit& change) {
+  if (!select.is_editable()) {
+    std::vector<Kind> kinds;
+    for (size_t i = 0; i < select.targets.size(); ++i) {
+      const Value changed = change({.sql = "same", .kind = select.targets[i].value.kind, .form = Form::column}, i);
+      if (changed.sql == "same") kinds.push_back(changed.kind);
+    }
+    if (kinds.size() < select.targets.size()) select = wrapped(std::move(select));
+    for (size_t i = 0; !select.is_editable() && i < kinds.size(); ++i) select.targets[i].value.kind = kinds[i];
+  }
+  for (size_t i = 0; select.is_editable() && i < select.targets.size(); ++i)
+    select.targets[i].value = change(std::move(select.targets[i].value), i);
+}
+
+}  // namespace ddb::pg::queries

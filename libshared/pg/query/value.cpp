@@ -1,0 +1,237 @@
+#include "pg/query/value.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "pg/query/refusal.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+constexpr size_t arguments_max = 127;  // of a function of SQLite
+
+/// Of a numeric that is a number; negative: it has none.
+int scale_of(const Kind& kind) { return kind.type == oid::numeric && kind.modifier >= 4 ? (kind.modifier - 4) & 0x7ff : -1; }
+
+Value as_record(Value row) {
+  if (row.parts.size() > arguments_max) stop("54011", "a row as one value can have at most 127 columns", row.offset);
+  for (Value& part : row.parts) part = as_shown(std::move(part));
+  row.sql = fmt::format("pg_record({})", listed(row.parts));
+  // An outer join has found no row where there is not even a key.
+  if (row.kind.nullable)
+    row.sql = fmt::format("nullif({}, '({})')", row.sql, std::string(std::max<size_t>(row.parts.size(), 1) - 1, ','));
+  row.parts.clear();
+  row.form = Form::computed;
+  return row;
+}
+
+}  // namespace
+
+bool is_array(uint32_t type) { return type != oid::unknown && type_of(type).category == 'A'; }
+
+/// An array of anonymous records is one of texts that knows their fields.
+Kind element_kind(const Kind& array) {
+  const uint32_t type = array.fields && array.type == oid::text_array ? oid::record : type_of(array.type).element;
+  return {.type = type, .exact = type == oid::numeric, .fields = array.fields};
+}
+
+Kind array_kind(const Kind& element) {
+  return {.type = is_array(element.type) ? element.type : array_type_of(element.type).oid, .fields = element.fields};
+}
+
+std::string words_of(uint32_t type) {
+  switch (type) {
+    case oid::unknown: return "unknown";
+    case regclass: return "regclass";
+    case regnamespace: return "regnamespace";
+    case jsonpath: return "jsonpath";
+    case bit: return "bit";
+    case varbit: return "bit varying";
+    default: return std::string{type_of(type).words};
+  }
+}
+
+std::string sql_name(std::string_view name) {
+  const auto is_plain = [](char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; };
+  const bool plain = !name.empty() && !sql::is_digit(name.front()) && std::ranges::all_of(name, is_plain);
+  if (plain && sqlite3_keyword_check(name.data(), static_cast<int>(name.size())) == 0) return std::string{name};
+  std::string out = "`";
+  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
+  return out + '`';
+}
+
+std::string operand(const Value& value, Level level) { return value.level < level ? "(" + value.sql + ")" : value.sql; }
+
+std::string listed(std::span<const Value> values) {
+  std::string out;
+  for (const Value& value : values) append(out, value.sql);
+  return out;
+}
+
+void append(std::string& list, std::string_view item, std::string_view separator) {
+  if (!list.empty()) list += separator;
+  list += item;
+}
+
+Value text_constant(std::string text, uint32_t type) {
+  return {
+      .sql = sql::quote_text(text), .kind = {.type = type, .nullable = false}, .form = Form::constant, .said = std::move(text)};
+}
+
+Value number_constant(std::string digits, uint32_t type) {
+  const Level level = digits.starts_with('-') ? Level::sign : Level::atom;
+  return {.sql = digits,
+          .kind = {.type = type, .nullable = false},
+          .form = Form::constant,
+          .level = level,
+          .said = std::move(digits)};
+}
+
+Value truth(std::string sql, Level level, bool nullable) {
+  return {.sql = std::move(sql), .kind = {.type = oid::boolean, .nullable = nullable}, .level = level};
+}
+
+Value called(std::string_view function, const Value& value, uint32_t type, std::string_view more) {
+  return {.sql = fmt::format("{}({}{})", function, value.sql, more),
+          .kind = {.type = type, .nullable = value.kind.nullable, .exact = type == oid::numeric},
+          .offset = value.offset};
+}
+
+Value connected(std::span<const Value> conditions, Level level) {
+  if (conditions.size() == 1) return conditions.front();
+  if (conditions.empty()) return truth(level == Level::ands ? "TRUE" : "FALSE", Level::atom, false);
+  Value out = truth("", level, false);
+  for (const Value& one : conditions) {
+    append(out.sql, operand(one, level), level == Level::ands ? " AND " : " OR ");
+    out.kind.nullable = out.kind.nullable || one.kind.nullable;
+  }
+  return out;
+}
+
+Value negated(const Value& condition) {
+  return truth("NOT " + operand(condition, Level::nots), Level::nots, condition.kind.nullable);
+}
+
+Value collated(Value value, std::string_view collation) {
+  const std::string suffix = fmt::format(" COLLATE {}", collation);
+  if (value.level == Level::collation && value.sql.ends_with(suffix)) return value;
+  value.sql = operand(value, Level::collation) + suffix;
+  value.level = Level::collation;
+  return value;
+}
+
+Value checked(Value value) {
+  if (value.is_row()) return as_record(std::move(value));
+  return value.unchecked ? called(fmt::format("pg_{}", type_of(value.type()).name), value, value.type()) : value;
+}
+
+Value as_exact(Value value) {
+  if (value.kind.exact) return value;
+  const int32_t modifier = value.kind.modifier;
+  if (value.form == Form::constant) value.sql = sql::quote_text(value.said), value.level = Level::atom;
+  else if (scale_of(value.kind) >= 0)
+    value = called("pg_numeric", value, oid::numeric, fmt::format(", {}", scale_of(value.kind)));
+  else if (value.form != Form::null) value = called("pg_numeric", checked(value), oid::numeric);
+  value.kind.type = oid::numeric, value.kind.modifier = modifier, value.kind.exact = true;
+  return value;
+}
+
+Value as_digits(Value value) {
+  const bool lacks_digits = value.type() == oid::numeric && (value.form == Form::constant || scale_of(value.kind) > 0);
+  return lacks_digits ? as_exact(std::move(value)) : checked(std::move(value));
+}
+
+Value as_number(Value value) {
+  if (value.form == Form::constant && value.kind.exact) return number_constant(std::move(value.said), oid::numeric);
+  const int32_t modifier = value.kind.modifier;
+  if (value.kind.exact && value.form != Form::null) value = called("pg_number", value, oid::numeric);
+  value.kind.exact = false, value.kind.modifier = modifier;
+  return checked(std::move(value));
+}
+
+Value without_spaces(Value value) {
+  if (value.type() != oid::bpchar || value.kind.modifier >= 4 || value.kind.table != 0 || value.form == Form::null) return value;
+  if (value.form == Form::constant) return text_constant(value.said.erase(value.said.find_last_not_of(' ') + 1), oid::bpchar);
+  return called("rtrim", value, oid::bpchar);
+}
+
+Value with_spaces(Value value) {
+  if (value.type() != oid::bpchar || value.kind.modifier < 4) return value;
+  return called("rpad", value, oid::bpchar, fmt::format(", {}", value.kind.modifier - 4));
+}
+
+Value as_element(Value value) {
+  if (value.form == Form::null) return value;
+  switch (value.type()) {
+    case oid::boolean: return called("pg_letter", value, oid::text);
+    case oid::float4: return called("pg_text4", value, oid::text);
+    case oid::float8: return called("pg_text8", value, oid::text);
+    case oid::numeric: return as_exact(std::move(value));
+    case oid::bpchar: return with_spaces(std::move(value));
+    case oid::jsonb: return value.form == Form::constant ? value : called("pg_jsonb", value, oid::jsonb);
+    case oid::bytea: return called("pg_bytes_text", value, oid::text);
+    default: return checked(std::move(value));
+  }
+}
+
+Value of_element(std::string sql, const Kind& kind) {
+  Value value{.sql = std::move(sql), .kind = kind};
+  value.kind.nullable = true, value.kind.table = 0, value.kind.exact = kind.type == oid::numeric;
+  if (kind.type == oid::bpchar) value.kind.modifier = -1;
+  const uint32_t type = kind.type == oid::oid || kind.type == oid::regtype ? oid::int8 : kind.type;
+  const bool is_read =
+      is_integer(type) || is_real(type) || type == oid::boolean || type == oid::bytea || type == oid::timestamptz;
+  if (is_read) value.sql = fmt::format("pg_{}({})", type_of(type).name, value.sql);
+  return value;
+}
+
+Value as_shown(Value value) {
+  const uint32_t type = value.type();
+  if (value.form == Form::null) return value;
+  if (type == oid::timestamptz) return called("pg_local", value, oid::text);
+  if (type == oid::timestamptz_array || type == oid::tstzrange)
+    return called("pg_local", value, oid::text, fmt::format(", {}", type));
+  if (is_object_number(type))
+    return called(type == regclass       ? "pg_relation"
+                  : type == regnamespace ? "pg_regnamespace"
+                                         : "pg_type_words",
+                  value, oid::text);
+  return as_element(std::move(value));
+}
+
+Value as_text(Value value) {
+  if (value.type() == oid::boolean && value.form != Form::null) return called("pg_truth", value, oid::text);
+  if (value.type() == oid::inet && value.form != Form::null) return called("pg_address_text", value, oid::text);
+  if (value.type() == oid::bpchar) return without_spaces(std::move(value));
+  // A column's collation would pass through the cast.
+  if (value.kind.exact && value.form == Form::column) return called("pg_numeric", value, oid::text);
+  return as_shown(std::move(value));
+}
+
+std::string order_of(const Kind& kind) {
+  if (kind.exact) return "decimal";
+  if (kind.type == oid::jsonb) return "pg_json";
+  if (kind.type == oid::bpchar && kind.modifier < 4 && kind.table == 0 && kind.collation.empty()) return "RTRIM";
+  return kind.type == oid::unknown ? std::string{} : collation_of(kind);
+}
+
+Value ordered(Value value) {
+  value = checked(std::move(value));
+  // A column keeps the jsonb 1 as a number.
+  if (value.type() == oid::jsonb && value.form != Form::constant && value.level != Level::collation)
+    value.sql = fmt::format("CAST({} AS text)", value.sql), value.level = Level::atom, value.form = Form::computed;
+  const std::string order = order_of(value.kind);
+  return order.empty() ? without_collation(std::move(value)) : collated(std::move(value), order);
+}
+
+Value without_collation(Value value) {
+  const bool is_text_there = !is_number(value.type()) && value.type() != oid::boolean;
+  const bool inherits = is_text_there && value.form == Form::computed && value.sql.contains(" COLLATE ");
+  return inherits ? collated(std::move(value), "BINARY") : value;
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,209 @@
+// The inside of this room: one statement on its way to SQLite's words. Each function takes a node, and returns SQL with its types.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "pg/query/conversions.hpp"
+#include "pg/query/query.hpp"
+#include "pg/query/scope.hpp"
+#include "pg/query/select.hpp"
+#include "pg/query/signatures.hpp"
+
+namespace ddb::pg::queries {
+
+/// What PostgreSQL calls a result that has no AS.
+std::string result_name(const Node& expression);
+/// The last part of a function's name. 42883 if the first is a schema of the user's.
+std::string_view function_name(const Node& call);
+/// Of a table's columns, read under this alias.
+Source source_of(const sql::Table& table, const std::string& alias);
+
+class Writer {
+ public:
+  Writer(const Context& context, size_t size);
+  Written statement(const Node& node);
+
+ private:
+  /// Counts a step into the tree. 54001.
+  class Descent {
+   public:
+    explicit Descent(Writer& writer);
+    Descent(const Descent&) = delete;
+    Descent& operator=(const Descent&) = delete;
+    ~Descent() { --writer_.depth_; }
+
+   private:
+    Writer& writer_;
+  };
+  /// Something in FROM, in SQLite's words.
+  struct From {
+    std::string sql;
+    bool is_join = false;
+    bool keeps_right = false;  // it has a RIGHT or FULL JOIN
+  };
+  /// A part of WITH.
+  struct Common {
+    std::string name;
+    std::string sql_name;
+    std::vector<Column> columns;  // their SQL has no alias yet
+    size_t reads = 0;
+  };
+  struct SortKey {
+    Value value;
+    bool descending = false;
+    bool nulls_first = false;
+    size_t target = SIZE_MAX;  // that it names
+  };
+  /// The values of a function that returns rows.
+  struct Rows {
+    std::vector<NamedKind> columns;
+    std::vector<std::string> arrays;  // one for each
+    std::string series = {};          // a source with the column `value`, which is cheaper than the array
+  };
+  /// What stands before and behind each = of a SET.
+  using Assignments = std::vector<std::pair<std::string, std::string>>;
+  using Edit = std::function<Value(Value, size_t place)>;
+
+  // query.cpp
+  /// No two sources of a statement have the same, so a column cannot be mistaken for another wherever its SQL ends up.
+  std::string new_alias(std::string_view wanted);
+  void note_locks(const Node& clauses);
+
+  // expressions.cpp
+  Value expression(const Node& node, Scope& scope);
+  Value any_expression(const Node& node, Scope& scope);
+  std::vector<Value> expressions(const Node& list, Scope& scope);
+  Value condition(const Node& node, Scope& scope);
+  Value constant(const Node& node);
+  Value column(const Node& node, Scope& scope);
+  Value cast(const Node& node, Scope& scope);
+  Value interval_fields(Value value, int64_t fields);
+  Value array(const Node& node, Scope& scope, const Kind* wanted);
+  Value row(const Node& node, Scope& scope);
+  Value indirection(const Node& node, Scope& scope);
+  Value subscript(Value value, const Node& indices, Scope& scope, bool last);
+  Value collation(const Node& node, Scope& scope);
+  Value cases(const Node& node, Scope& scope);
+  Value coalesce(const Node& node, Scope& scope);
+  Value extreme(const Node& node, Scope& scope);
+  Value session_value(const Node& node, Scope& scope);
+
+  // operators.cpp
+  Value operation(const Node& node, Scope& scope);
+  Value apply(std::string_view symbol, Value left, Value right, size_t offset);
+  Value logic(const Node& node, Scope& scope);
+  Value null_test(const Node& node, Scope& scope);
+  Value truth_test(const Node& node, Scope& scope);
+  Value like(const Node& node, Scope& scope);
+  Value between(const Node& node, Scope& scope);
+  Value null_if(const Node& node, Scope& scope);
+  Value among(Value left, std::vector<Value> items, bool negate);
+  std::optional<Value> compare_each(const Value& left, std::vector<Value>& others, bool equality);
+
+  // subqueries.cpp
+  Value subquery(const Node& node, Scope& scope);
+  Value sole_value(Select select);
+  Value any_of_array(const Node& node, Scope& scope);
+  Value quantified(std::string_view symbol, bool all, Value left, Select select, size_t offset);
+  Value movable(const Node& node, Scope& scope, bool moves);
+
+  // calls.cpp
+  Value call(const Node& node, Scope& scope);
+  std::vector<Value> arguments(const Node& call, Scope& scope);
+  std::optional<Value> special_call(std::string_view name, std::vector<Value>& given, size_t offset);
+  Value json_object(std::vector<Value> given, size_t offset);
+  Value labels(std::string_view name, const Value& value);
+  Value extract(std::string_view name, std::vector<Value> given, size_t offset);
+
+  // aggregates.cpp
+  Value aggregate(const Node& node, Scope& scope);
+  Value aggregate_call(const Node& node, Scope& scope);
+  std::string window(const Node& definition, Scope& scope);
+  std::string frame(const Node& definition, std::vector<SortKey>& keys, Scope& scope);
+  std::string range_offset(const Value& offset, const Kind& key);
+
+  // row_functions.cpp
+  Rows rows(const Node& call, Scope& scope);
+  Value row_function(const Node& call, Scope& scope);
+  std::string join_row_functions(Scope& scope, bool has_from);
+  From function_source(const Node& node, Scope& scope);
+  std::optional<Source> json_records(const Node& call, const Node& definitions, const std::string& alias, Scope& scope,
+                                     std::string& sql);
+  Select elements(const Value& array);
+
+  // sources.cpp
+  std::string from(const Node& list, Scope& scope);
+  From source(const Node& node, Scope& scope);
+  From relation(const Node& node, Scope& scope);
+  From derived(const Node& node, Scope& scope);
+  From join(const Node& node, Scope& scope);
+  Value condition_of_each_row(const Node& node, Scope& scope);
+  std::string merge_columns(const Node& join, Source& left, Source& right, Source& joined);
+  void add_source(Source source, const Node& alias, Scope& scope);
+  /// A plain SELECT of all that this one returns.
+  Select wrapped(Select select, std::string_view alias = "pg_rows");
+  void edit(Select& select, const Edit& change);
+
+  // queries.cpp
+  Select query(const Node& node, Scope* outer);
+  std::string with(const Node& clause, Scope* outer);
+  Select common_query(const Node& node, Common& common, Scope* outer, bool recursive);
+  Select values(const Node& node, Scope* outer);
+  Select set_operation(const Node& node, Scope* outer);
+  Select combine(const Node& operation, Select left, Select right, bool recursive = false);
+  void sort_results(const Node& node, Select& select, Scope* outer);
+
+  // plain_select.cpp
+  Select plain(const Node& node, Scope* outer);
+  Select clauses(const Node& node, Scope& scope, const std::string& from, const std::string& where, std::vector<SortKey>& keys);
+  std::vector<Target> targets(const Node& list, Scope& scope);
+  void star(const Node& reference, Scope& scope, std::vector<Target>& out);
+  SortKey sort_key(const Node& node, Scope& scope, const std::vector<Target>* targets);
+  std::vector<SortKey> sort_keys(const Node& list, Scope& scope, const std::vector<Target>* targets);
+  std::string sorting(const std::vector<SortKey>& keys, Select* select = nullptr);
+  void sort(Select& select, std::vector<SortKey> keys, const Scope* outer);
+  Select with_keys_below(Select select, std::vector<SortKey>& keys);
+  void distinct_on(const Node& list, Scope& scope, const std::vector<Target>& targets, std::vector<SortKey>& keys);
+  Select ranked(Select select, std::vector<SortKey>& keys, size_t partitions, std::string_view function, std::string_view wanted);
+  Select with_peers(const Node& node, Select select, std::vector<SortKey>& keys, Scope* outer);
+  void limit(const Node& node, Select& select, Scope* outer);
+  Value amount(const Node& node, Scope* outer, const char* clause);
+
+  // grouping.cpp
+  std::pair<const Node*, Value> group_key(const Node& key, const Node& select, Scope& scope);
+  std::string group_by(const Node& select, Scope& scope);
+  void begin_groups(const Node& select, Scope& scope);
+  std::vector<std::vector<size_t>> grouping_sets(const Node& item, const Node& select, Groups& groups, Scope& scope);
+  std::string groups_source(Scope& scope, const std::string& rows);
+  std::optional<size_t> key_of(const Node& node, Scope& scope);
+  bool is_same(const Node& a, const Node& b, Scope& scope);
+  Value grouping(const Node& node, Scope& scope);
+
+  // changes.cpp
+  /// Its text is in `body`, and what it returns in `targets`.
+  Select change(const Node& node, Scope* outer);
+  const sql::Table& changed_table(const Node& relation, Scope& scope);
+  std::string insert(const Node& node, const sql::Table& table, Scope& scope);
+  std::string inserted_values(const Node& lists, const sql::Table& table, std::vector<const sql::Column*>& columns, Scope* outer);
+  std::string on_conflict(const Node& clause, const sql::Table& table, Scope& scope);
+  Assignments assignments(const Node& list, const sql::Table& table, Scope& scope);
+  Value with_element(const Node& subscripts, Value whole, Value element, Scope& scope);
+  std::string returning(const Node& list, const std::string& key, Scope& scope, Select& out);
+
+  const Context& context_;
+  Conversions conversions_;
+  std::vector<Common> commons_;         // that are visible, inner ones last
+  std::multiset<std::string> aliases_;  // in lower case
+  std::set<std::string> common_names_;
+  std::vector<const sql::Table*> tables_read_;  // nullptr: a view
+  env::LockMode lock_mode_ = env::LockMode::none;
+  bool minds_locks_ = false;
+  size_t depth_ = 0;
+  size_t steps_left_;  // some nodes are read twice, and nested ones would take for ever
+  const size_t bytes_max_;
+};
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,124 @@
+// Queries and changes from their trees. ../answers.txt has most of what they answer; here are parameters, limits and the table of functions.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <string>
+
+#include "pg/query/signatures.hpp"
+#include "unit/pg/talk.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr std::string_view two_prices =
+    "CREATE TABLE m (id int PRIMARY KEY, p numeric(5,2)); INSERT INTO m VALUES (1, 0.10), (2, NULL)";
+
+std::string times(size_t count, std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < count; ++i) out += text;
+  return out;
+}
+
+/// A NULL that only this argument of a signature takes.
+std::string null_for(uint32_t type, bool of_ranges) {
+  if (type == queries::pseudo::array) return "NULL::int4[]";
+  if (type == queries::pseudo::range) return "NULL::int4range";
+  if (type == queries::pseudo::element || (of_ranges && type == queries::pseudo::value)) return "NULL::int4";
+  if (type <= queries::pseudo::value || type == queries::pseudo::any) return "NULL::text";
+  return "NULL::" + queries::words_of(type);
+}
+
+/// A statement that uses this line of the table.
+std::string use_of(const queries::Signature& signature) {
+  const bool of_ranges = std::ranges::count(signature.takes, queries::pseudo::range) > 0;
+  std::vector<std::string> given;
+  given.reserve(signature.takes.size());
+  for (const uint32_t type : signature.takes) given.push_back(null_for(type, of_ranges));
+  const std::string_view name = signature.name;
+  if (name.front() != '_' && (name.front() < 'a' || name.front() > 'z'))
+    return fmt::format("SELECT {} {} {}", given.size() > 1 ? given.front() : "", name, given.back());
+  std::string behind = signature.role == queries::Role::window ? " OVER ()" : "";
+  if (name == "mode" || name.starts_with("percentile_")) {
+    behind = fmt::format(" WITHIN GROUP (ORDER BY {})", given.back());
+    given.pop_back();
+  }
+  return fmt::format("SELECT {}\"{}\"({}){}", signature.role == queries::Role::rows ? "* FROM " : "", name,
+                     fmt::join(given, ", "), behind);
+}
+
+}  // namespace
+
+TEST_CASE("parentheses and quotes mean what they do to PostgreSQL") {
+  Talk talk;
+  REQUIRE(does(talk, two_prices));
+  CHECK(rows(talk, "(SELECT id, p FROM m ORDER BY p LIMIT 1) UNION ALL (SELECT 9, 1.5)") == "1|0.10 9|1.5");
+  CHECK(rows(talk, "(SELECT 7 / 0, 1.5) UNION ALL (SELECT 1, 2.5)").starts_with("E 22012"));
+  CHECK(rows(talk, "SELECT id FROM m WHERE ('true') ORDER BY id") == "1 2");
+  CHECK(rows(talk, "SELECT row_to_json((SELECT e FROM (SELECT m.id, m.p) AS e)) FROM m WHERE id = 1") == R"({"id":1,"p":0.10})");
+}
+
+TEST_CASE("SQLite's dialect still runs, unless its answer may be another than PostgreSQL's") {
+  Talk talk;
+  REQUIRE(does(talk, two_prices));
+  CHECK(rows(talk, "SELECT ifnull(p, 7) FROM m WHERE id = 2").starts_with("7"));
+  CHECK(rows(talk, "SELECT rowid FROM m WHERE 'abc' GLOB 'a*' ORDER BY 1") == "1 2");
+  CHECK(rows(talk, "SELECT typeof(id), id = '1' FROM m WHERE id == 1") == "integer|t");
+  CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
+}
+
+TEST_CASE("a parameter gets its type from where it stands, at any depth") {
+  Talk talk;
+  REQUIRE(does(talk, two_prices));
+  const auto described = [&](std::string_view sql, const std::vector<uint32_t>& declared = {}) {
+    const std::string said = talk.ask(parse("", sql, declared) + describe('S', "") + sync_point());
+    const size_t line = said.find("\nt ");
+    return line == std::string::npos ? said : said.substr(line + 3, said.find('\n', line + 1) - line - 3);
+  };
+  CHECK(described("(SELECT id FROM m WHERE p > $1 LIMIT $2) UNION SELECT $3") == "1700,20,23");
+  CHECK(described("SELECT lpad($1, $2), id = ANY ($3) FROM m") == "25,23,1007");
+  CHECK(described("SELECT $1 + 1, $2", {oid::float8}) == "701,25");
+  CHECK(talk.ask(parse("", "SELECT p * $1 FROM m WHERE id = $2") + bound("", "", {"1.50", "1"}) + execute("") + sync_point())
+            .contains("D 0.1500\n"));
+}
+
+TEST_CASE("a change returns the columns of other tables as it found them") {
+  Talk talk;
+  REQUIRE(
+      does(talk, "CREATE TABLE job (id int PRIMARY KEY, state text); INSERT INTO job VALUES (1, 'new'), (2, 'new'), (3, 'new')"));
+  const std::string next = "SELECT id, state FROM job WHERE state = 'new' ORDER BY id LIMIT 1";
+  CHECK(rows(talk, "UPDATE job SET state = 'taken' FROM (" + next + ") j WHERE job.id = j.id RETURNING *") == "1|taken|1|new");
+  CHECK(rows(talk, "WITH j AS (" + next +
+                       "), u AS (UPDATE job SET state = 'taken' FROM j WHERE job.id = j.id) SELECT * FROM j") == "2|new");
+  CHECK(rows(talk, "DELETE FROM job a USING job b WHERE b.id = a.id + 2 RETURNING a.state, b.state") == "taken|new");
+}
+
+TEST_CASE("what SQLite 3.40 answers wrongly is said to it in other words") {
+  Talk talk;
+  REQUIRE(does(talk, two_prices));
+  CHECK(rows(talk, "SELECT a.id, c.id FROM m a JOIN m b ON a.id = b.id AND 1 > 2 RIGHT JOIN m c ON c.id = a.id ORDER BY 2") ==
+        "NULL|1 NULL|2");
+  CHECK(rows(talk, "SELECT (SELECT DISTINCT 7 FROM m LIMIT 1 OFFSET 1), EXISTS (SELECT DISTINCT 7 FROM m OFFSET 1)") == "NULL|f");
+  CHECK(rows(talk, "SELECT id, x FROM m RIGHT JOIN unnest(ARRAY[2, 3]) x ON id = x ORDER BY 2") == "2|2 NULL|3");
+  CHECK(rows(talk, "SELECT id, x FROM m RIGHT JOIN generate_series(2, 3) x ON id = x ORDER BY 2") == "2|2 NULL|3");
+}
+
+TEST_CASE("statements that are deep or would grow without end are refused at once") {
+  Talk talk;
+  CHECK(rows(talk, "SELECT " + times(20'000, "(") + "1" + times(20'000, ")")).starts_with("E "));
+  CHECK(rows(talk, "SELECT 1" + times(20'000, " + 1")).starts_with("E "));
+  CHECK(rows(talk, "SELECT " + times(40, "nullif(") + "1.5" + times(40, " + 0, 2::float8)")).starts_with("E "));
+  CHECK(rows(talk, "SELECT 1 IN (0" + times(50'000, ", 1") + ")") == "t");
+  CHECK(rows(talk, "SELECT count(*) FROM (SELECT 1" + times(300, " UNION ALL SELECT 1") + ") t") == "301");
+}
+
+TEST_CASE("SQLite has what each line of the table of functions asks of it") {
+  Talk talk;
+  for (const queries::Signature& signature : queries::signatures()) {
+    const std::string statement = use_of(signature);
+    CAPTURE(statement);
+    CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point()).starts_with("1\n"));
+  }
+}
+
+}  // namespace ddb::pg
