@@ -1,11 +1,18 @@
-// The same answers as PostgreSQL's: those of a real one are recorded in answers.txt. With DDB_PSQL="psql -X -h ... postgres" in the
-// environment they are asked for and written anew, for the statements that are there and those of Statements.
+// The same answers as PostgreSQL's: those of a real one are recorded in answers.txt. The environment may have:
+//   DDB_REPORT=1                    print each statement that differs in any way, shortest first, and the counts
+//   DDB_PSQL="psql -X -h ... db"    ask anew and write the file, for the statements that are there and the seeded ones
+//   DDB_SEEDS=100-199               with DDB_PSQL: leave the file alone, and report on NestedQueries of these seeds, 100 each
 #include "unit/pg/answers.hpp"
 
 #include <doctest/doctest.h>
 
+#include <array>
+#include <csignal>
 #include <cstdlib>
+#include <iostream>
+#include <tuple>
 
+#include "unit/pg/nested_queries.hpp"
 #include "unit/pg/statements.hpp"
 #include "unit/pg/talk.hpp"
 
@@ -15,35 +22,219 @@ using namespace ddb::pg;
 namespace {
 
 constexpr const char* recorded = "t/unit/pg/answers.txt";
-constexpr uint64_t seeds = 4;
-constexpr size_t statements_each = 150;
 
-void record(const std::string& psql, std::vector<Answer> answers) {
-  for (uint64_t seed = 1; seed <= seeds; ++seed) {
-    Statements random{seed};
+template <class Generator>
+void add_seeded(std::vector<Answer>& answers, uint64_t first_seed, uint64_t last_seed, size_t statements_each) {
+  for (uint64_t seed = first_seed; seed <= last_seed; ++seed) {
+    Generator random{seed};
     for (size_t i = 0; i < statements_each; ++i) answers.push_back({random.next(), ""});
   }
-  std::vector<std::string> setup = tables_of_statements();
-  setup.insert(setup.begin(), "DROP TABLE IF EXISTS m, u, e, c");
-  record_answers(psql, recorded, setup, std::move(answers));
+}
+
+std::vector<Answer> answers_of_postgres(const std::string& psql, std::vector<Answer> asked) {
+  std::vector<std::string> setup;
+  for (const std::string& table : names_of_tables()) setup.push_back("DROP TABLE IF EXISTS " + table + " CASCADE");
+  setup.insert(setup.end(), tables_of_statements().begin(), tables_of_statements().end());
+  return ask_postgres(psql, setup, names_of_tables(), std::move(asked));
+}
+
+/// Those of the file, unless the environment says otherwise.
+std::vector<Answer> expected_answers() {
+  const char* const psql = std::getenv("DDB_PSQL");
+  if (const char* const seeds = std::getenv("DDB_SEEDS")) {
+    REQUIRE_MESSAGE(psql != nullptr, "DDB_SEEDS needs a PostgreSQL to compare with: set DDB_PSQL");
+    const std::string range = seeds;
+    std::vector<Answer> asked;
+    add_seeded<NestedQueries>(asked, std::stoull(range), std::stoull(range.substr(range.find('-') + 1)), 100);
+    REQUIRE_MESSAGE(!asked.empty(), "DDB_SEEDS is a seed, or the first and the last: 100-199");
+    return answers_of_postgres(psql, std::move(asked));
+  }
+  if (psql != nullptr) {
+    std::vector<Answer> asked = read_answers(recorded);
+    add_seeded<Statements>(asked, 1, 4, 150);
+    add_seeded<NestedQueries>(asked, 1, 11, 100);
+    write_answers(recorded, answers_of_postgres(psql, std::move(asked)));
+  }
+  std::vector<Answer> answers = read_answers(recorded);
+  REQUIRE(answers.size() > 4000);
+  return answers;
+}
+
+/// Cancels a statement that does not end in time. Names one during which the process crashes, which doctest does not.
+class Watch {
+ public:
+  Watch(Backend& backend, const std::string& statement) {
+    watched = &backend;
+    running = statement;
+    struct sigaction action {};
+    action.sa_handler = on_signal;
+    action.sa_flags = SA_ONSTACK;
+    for (size_t i = 0; i < signals.size(); ++i) sigaction(signals[i], &action, &before_[i]);
+    alarm(seconds_max);
+  }
+  ~Watch() {
+    alarm(0);
+    for (size_t i = 0; i < signals.size(); ++i) sigaction(signals[i], &before_[i], nullptr);
+  }
+
+ private:
+  static constexpr unsigned seconds_max = 3;
+  static constexpr std::array signals{SIGALRM, SIGSEGV, SIGABRT};
+  static inline Backend* watched = nullptr;
+  static inline std::string_view running;
+
+  static void on_signal(int number) {
+    if (number == SIGALRM) return watched->interrupt();
+    for (const std::string_view part : {std::string_view{"ended during: "}, running, std::string_view{"\n"}})
+      std::ignore = write(STDERR_FILENO, part.data(), part.size());
+    (void)std::signal(number, SIG_DFL);
+    (void)std::raise(number);
+  }
+
+  std::array<struct sigaction, signals.size()> before_{};
+};
+
+/// ddb with the tables of the statements.
+class Examinee {
+ public:
+  Examinee() {
+    for (const std::string& statement : tables_of_statements()) REQUIRE(does(talk_, statement));
+    first_rows_ = all_rows();
+  }
+
+  /// A change is rolled back.
+  Answer ask(const std::string& statement) {
+    const Watch watch{*talk_.backend, statement};
+    const bool change = is_change(statement);
+    if (change) REQUIRE(does(talk_, "BEGIN"));
+    said_ = talk_.sql(statement);
+    Answer out{statement, answer_of(said_), message('T')};
+    for (size_t at = 0; (at = out.columns.find("?column?:")) != std::string::npos;) out.columns.erase(at, 8);
+    if (!change) return out;
+    out.rows = sorted_lines(out.rows);
+    const std::string tag = message('C');
+    if (!out.failed()) out.changes = changes_between(tag.substr(tag.rfind(' ') + 1), first_rows_, all_rows());
+    REQUIRE(does(talk_, "ROLLBACK"));
+    return out;
+  }
+
+  /// Why the reader of tokens has to take it; empty: it is written from its tree.
+  std::string without_tree(const std::string& statement) const {
+    const auto translation = Translation::of(statement, talk_.memory.catalog->schema().get());
+    if (!translation || translation->by_tree()) return "";
+    return translation->without_tree().empty() ? "it is no query or change" : translation->without_tree();
+  }
+
+  /// The first message of this type in the last answer, or nothing.
+  std::string message(char type) const {
+    for (const std::string& line : lines_of(said_))
+      if (line.starts_with(std::string{type, ' '})) return line.substr(2);
+    return "";
+  }
+
+ private:
+  std::string all_rows() {
+    std::string out;
+    for (const std::string& table : names_of_tables()) out += answer_of(talk_.sql(query_of_rows(table)));
+    return out;
+  }
+
+  Talk talk_;
+  std::string first_rows_;
+  std::string said_;
+};
+
+enum class Verdict { wrong, columns, refused, accepted, state, known, same };
+constexpr std::array verdict_names{"WRONG", "COLUMNS", "REFUSED", "ACCEPTED", "STATE", "KNOWN", "SAME"};
+
+/// The beginnings of statements whose answers differ as ddb-pg(7) says. The test fails when one of them stops to differ.
+constexpr std::string_view known_differences[]{
+    // PostgreSQL finds a literal malformed, and releases have taken it.
+    "VALUES (1), ('x')", "SELECT ARRAY[1, 'a']", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'",
+    "SELECT meta = 'nonsense'", "SELECT tags || 'x'", "SELECT CASE WHEN id > 0 THEN id ELSE 'x'",
+    R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)",
+    // Only the result of a sum has to fit its type.
+    "SELECT 2147483647 + id - id",
+    // The value is equal, and has other zeros or spaces at its end.
+    "SELECT a FROM c UNION SELECT 'ab'", "SELECT id, min(n) OVER (ORDER BY id ROWS 1 PRECEDING), sum(n)",
+    "INSERT INTO journal (at, doc, list) VALUES ('2024-1-2 3:04'",
+    // An array of records is one of texts.
+    "SELECT ARRAY(SELECT (id, name)",
+    // A RANGE counts in 15 digits.
+    "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)",
+    // A subquery in RETURNING sees the change.
+    "INSERT INTO stock (sku) VALUES ('d'), ('e') RETURNING (SELECT",
+    "DELETE FROM stock WHERE qty < (SELECT avg(qty) FROM stock) RETURNING sku, (SELECT",
+    "UPDATE stock SET qty = qty + 1 WHERE sku = 'a' RETURNING qty, (SELECT",
+    // ON CONFLICT updates a row twice.
+    "INSERT INTO stock (sku, qty) VALUES ('a', 1), ('a', 2) ON CONFLICT (sku) DO UPDATE",
+    "INSERT INTO stock (sku, qty) VALUES ('d', 1), ('d', 2) ON CONFLICT (sku) DO UPDATE"};
+
+bool is_known_difference(std::string_view statement) {
+  return std::ranges::any_of(known_differences, [&](std::string_view start) { return statement.starts_with(start); });
+}
+
+/// A * stands for any oid. The names of types and relations are texts in ddb.
+bool same_columns(std::string said, std::string_view given) {
+  for (const char* const type : {":2205", ":2206"})
+    for (size_t at = 0; (at = said.find(type)) != std::string::npos;) said.replace(at, 5, ":25");
+  std::string_view expected = said;
+  for (size_t star = 0; (star = expected.find(":*")) != expected.npos; expected.remove_prefix(star + 2)) {
+    if (!given.starts_with(expected.substr(0, star + 1))) return false;
+    given.remove_prefix(std::min(given.find(',', star), given.size()));
+  }
+  return expected == given;
+}
+
+Verdict verdict_on(const Answer& expected, const Answer& given) {
+  if (given.rows == "ERROR 57014\n") return Verdict::wrong;  // cancelled by Watch
+  if (expected.failed() && given.failed()) return expected.rows == given.rows ? Verdict::same : Verdict::state;
+  if (given.failed()) return Verdict::refused;
+  if (expected.failed()) {
+    // What PostgreSQL cannot read may work. But for too many rows, a bad value or a broken constraint, no answer is right.
+    const std::string error_class = expected.rows.substr(6, 2);
+    return error_class == "21" || error_class == "22" || error_class == "23" ? Verdict::wrong : Verdict::accepted;
+  }
+  if (expected.rows != given.rows || expected.changes != given.changes) return Verdict::wrong;
+  return expected.columns.empty() || same_columns(expected.columns, given.columns) ? Verdict::same : Verdict::columns;
 }
 
 }  // namespace
 
 TEST_CASE("PostgreSQL's answers") {
-  if (const char* psql = std::getenv("DDB_PSQL")) record(psql, read_answers(recorded));
-  const auto answers = read_answers(recorded);
-  REQUIRE(answers.size() > 500);
-  Talk talk;
-  for (const auto& table : tables_of_statements()) REQUIRE(!talk.sql(table).contains("\nE "));
-  size_t missing = 0;
-  for (const auto& [statement, rows] : answers) {
-    const std::string given = answer_of(talk.sql(statement));
-    CAPTURE(statement);
-    // What is missing is named; another answer is never given. What PostgreSQL refuses may work.
-    const bool refused = given.starts_with("ERROR ") && !rows.starts_with("ERROR ");
-    missing += refused;
-    if (!refused && !rows.starts_with("ERROR ")) CHECK(given == rows);
+  const std::vector<Answer> answers = expected_answers();
+  const bool report = std::getenv("DDB_REPORT") != nullptr || std::getenv("DDB_SEEDS") != nullptr;
+  Examinee examinee;
+  std::array<size_t, verdict_names.size()> counts{};
+  size_t by_tokens = 0;
+  std::multimap<size_t, std::string> differences;  // by the length of the statement
+  for (const Answer& expected : answers) {
+    CAPTURE(expected.statement);
+    const Answer given = examinee.ask(expected.statement);
+    Verdict verdict = verdict_on(expected, given);
+    if (verdict <= Verdict::columns && is_known_difference(expected.statement)) verdict = Verdict::known;
+    ++counts[static_cast<size_t>(verdict)];
+    const std::string reason = expected.failed() ? "" : examinee.without_tree(expected.statement);
+    by_tokens += reason.empty() ? 0 : 1;
+    if (report && !reason.empty()) std::cout << "TOKENS " << expected.statement << "\n  " << reason << "\n";
+    if (verdict == Verdict::same) continue;
+    const std::string difference = verdict_names[static_cast<size_t>(verdict)] + (" " + expected.statement) + "\n" +
+                                   marked_lines("  pg  ", marked_answer(expected)) +
+                                   marked_lines("  ddb ", given.failed() ? examinee.message('E') : marked_answer(given));
+    if (report) differences.emplace(expected.statement.size(), difference);
+    else if (verdict == Verdict::wrong || verdict == Verdict::columns) FAIL_CHECK(difference);
   }
-  CHECK(missing * 50 < answers.size());
+  if (report) {
+    for (const auto& [length, difference] : differences) std::cout << difference;
+    std::cout << answers.size() << " statements";
+    for (size_t i = 0; i < counts.size(); ++i) std::cout << ", " << counts[i] << " " << verdict_names[i];
+    std::cout << ", " << by_tokens << " TOKENS\n";
+  }
+  // What is missing is named; another answer is never given.
+  CHECK(counts[static_cast<size_t>(Verdict::wrong)] == 0);
+  CHECK(counts[static_cast<size_t>(Verdict::columns)] == 0);
+  CHECK(counts[static_cast<size_t>(Verdict::refused)] * 100 < answers.size());
+  if (std::getenv("DDB_SEEDS") != nullptr) return;
+  CHECK(counts[static_cast<size_t>(Verdict::known)] == std::size(known_differences));
+  CHECK(by_tokens <= 6);  // this number only falls
 }

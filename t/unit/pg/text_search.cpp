@@ -42,15 +42,15 @@ TEST_CASE("text search: PostgreSQL's answers") {
     const char* const count = std::getenv("DDB_SEARCHES");
     Searches random{1};
     for (int left = count == nullptr ? 500 : std::stoi(count); left > 0; --left) asked.push_back({random.statement(), ""});
-    record_answers(psql, file, articles(), std::move(asked));
+    write_answers(file, ask_postgres(psql, articles(), {}, std::move(asked)));
   }
   const auto answers = read_answers(file);
   REQUIRE(answers.size() > 500);
   Talk talk;
   for (const std::string& statement : articles()) REQUIRE(does(talk, statement));
-  for (const auto& [statement, rows] : answers) {
-    CAPTURE(statement);
-    CHECK(answer_of(talk.sql(statement)) == rows);
+  for (const Answer& one : answers) {
+    CAPTURE(one.statement);
+    CHECK(answer_of(talk.sql(one.statement)) == one.rows);
   }
 }
 
