@@ -52,7 +52,7 @@ Written Writer::statement(const Node& node) {
       return is_object_number(value.type()) ? as_shown(std::move(value)) : value;
     });
   }
-  if (const std::string_view clause = node.unread(); !clause.empty())
+  if (const std::string_view clause = node.unread(); !clause.empty())  // TY2
     stop("0A000", fmt::format("this statement has a part that is not supported: {}", clause));
   Written out{.sql = select.text(context_.view),
               .parameters = conversions_.parameters(),

@@ -24,7 +24,7 @@ std::string_view integer_check(uint32_t type) {
 
 void Typing::settle(Part& part) {
   if (part.form == Form::row) return as_record(part);
-  if (part.kind.exact) {
+  if (part.kind.exact) {  // TY3
     call(part, "pg_number");
     part.kind.exact = false;
   } else if (is_integer(part.kind.type) && (part.level == sums || part.level == products) && part.form == Form::other) {
