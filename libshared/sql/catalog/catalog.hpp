@@ -15,6 +15,7 @@
 //
 // SC1. A new version is written only when every living gateway is at the one before: two neighbours at most are in use.
 // SC2. A gateway announces a version once nothing there uses an older one. A transaction uses it only for tables that it has touched.
+//      So it may commit under the older one, unless the change freezes one of these (SC15 in frozen_tables.hpp).
 // SC3. A gateway whose lease may have run out, by its own clock from before it asked, neither begins nor commits until it
 //      has registered again and reloaded the schema.
 // SC5. What is begun under a lease takes effect under it: a commit takes timestamps that were given while the lease went on, and its
@@ -100,7 +101,8 @@ class SchemaPin final : public env::Lease {
   const std::shared_ptr<const Schema>& schema() const { return schema_; }
   /// Must succeed right before KvTxn::commit with writes: from then until release the version stays in use.
   /// conflict: the schema has moved on or the lease has run out (SC3); restart the transaction with a new pin. `under`: the lease that the
-  /// client's locks depend on, which the gateway must still have; zero: it has no locks.
+  /// client's locks depend on, which the gateway must still have; zero: it has no locks. Waits while a table that it has touched is
+  /// frozen (SC15). busy: the caller is to share the lock on the definition whose key is in detail, and to call again (SC16).
   Result<void> enter_commit(LeaseId under = {});
   /// How long the version surely stays in use; zero: it may not be any more.
   Duration left() const override;
