@@ -468,7 +468,16 @@ std::string Translator::index_name(size_t on) const {
   std::vector<std::string> included;
   behind_included(match(open) + 1, included);
   for (const std::string& column : included) name += "_" + column;
-  return sql::quote_name(name + "_idx");
+  const auto is_taken = [&](const std::string& wanted) {
+    const auto has_it = [&](const auto& entry) {
+      return std::ranges::any_of(entry.second.indexes,
+                                 [&](const sql::Index& index) { return sql::same_name(index.name, wanted); });
+    };
+    return schema_ != nullptr && std::ranges::any_of(schema_->tables, has_it);
+  };
+  std::string unused = name + "_idx";
+  for (int number = 1; is_taken(unused); ++number) unused = name + "_idx" + std::to_string(number);
+  return sql::quote_name(unused);
 }
 
 /// varchar_pattern_ops and NULLS LAST tell PostgreSQL what is so here anyway, or not needed.

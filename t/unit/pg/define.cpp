@@ -121,6 +121,12 @@ TEST_CASE("UNIQUE is a constraint, by the name that it was given or PostgreSQL w
   CHECK(rows(talk, constraints) == "t_a_b_key|u t_a_key|u t_a_key1|u");
 }
 
+TEST_CASE("indexes without a name get numbers where theirs would be the same") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (a int, b int); CREATE INDEX ON t ((a + b)); CREATE INDEX ON t ((a - b))"));
+  CHECK(rows(talk, "SELECT indexname FROM pg_indexes WHERE tablename = 't' ORDER BY 1") == "t_expr_idx t_expr_idx1");
+}
+
 TEST_CASE("constraints without a name are found by the one that catalogs show") {
   Talk talk;
   talk.sql("CREATE TABLE p (a int PRIMARY KEY)");
