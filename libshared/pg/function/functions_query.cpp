@@ -93,17 +93,21 @@ void array_part(const Call& call) {
   call.give(first >= end ? "{}" : array_of_parts({items.begin() + first, items.begin() + end}, holds_arrays(text)));
 }
 
-/// pg_array_set(array, place, element)
+/// pg_array_set(array, first place, last place, an array of the new elements)
 void array_set(const Call& call) {
-  if (call.null(1)) return fail_with(call, "22004", "array subscript in assignment must not be null");
+  if (call.null(1) || call.null(2)) return fail_with(call, "22004", "array subscript in assignment must not be null");
+  if (call.null(3)) return call.give_value(call.view(0));
   Array items = call.null(0) ? Array{} : array_of(call.text(0));
-  const int64_t place = call.integer(1);
-  if (holds_arrays(call.text(0))) return fail_with(call, "2202E", "wrong number of array subscripts");
-  if (place < 1 || (items.empty() && place > 1))
+  const Array given = leaves_of(call.text(3));
+  const int64_t first = call.integer(1), last = call.integer(2);
+  if (holds_arrays(call.text(0))) return fail_with(call, "0A000", "assignment to a part of an array of arrays is not supported");
+  if (last < first) return fail_with(call, "2202E", "upper bound cannot be less than lower bound");
+  if (last - first >= std::ssize(given)) return fail_with(call, "2202E", "source array too small");
+  if (first < 1 || (items.empty() && first > 1))
     return fail_with(call, "0A000", "arrays that do not begin at 1 are not supported");
-  if (std::cmp_greater(place, result_bytes_max / 16)) return fail_with(call, "54000", "array size exceeds the maximum allowed");
-  items.resize(std::max(items.size(), static_cast<size_t>(place)));
-  items[static_cast<size_t>(place) - 1] = call.null(2) ? std::nullopt : std::optional{call.text(2)};
+  if (std::cmp_greater(first, result_bytes_max / 16)) return fail_with(call, "54000", "array size exceeds the maximum allowed");
+  items.resize(std::max(items.size(), static_cast<size_t>(last)));
+  std::copy_n(given.begin(), last - first + 1, items.begin() + first - 1);
   call.give(array_text(items));
 }
 
@@ -242,6 +246,15 @@ void bits_of_number(const Call& call) {
 
 // Others.
 
+void stored_bits(const Call& call) {
+  constexpr size_t digits_max = 18;
+  const std::string bits = call.text(0);
+  if (call.type(0) == SQLITE_TEXT && (bits.size() > digits_max || (bits.size() > 1 && bits.front() == '0')))
+    return fail_with(call, "0A000",
+                     "a column of bits would keep this value as a number, and change it: declare the column as text");
+  call.give_value(call.view(0));
+}
+
 void bytes_text(const Call& call) { call.give(call.type(0) == SQLITE_BLOB ? "\\x" + to_hex(call.text(0)) : call.text(0)); }
 
 /// As a text, an address always has the length of its mask.
@@ -265,7 +278,7 @@ constexpr std::array of_queries{
     Function{"pg_amount", 2, entry<amount>},
     Function{"pg_keep", -1, entry<keep>},
     Function{"pg_kept", 2, entry<kept_value>},
-    Function{"pg_array_set", 3, entry<array_set>},
+    Function{"pg_array_set", 4, entry<array_set>},
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},
     Function{"pg_array_cast", -1, strict<array_cast>},
@@ -274,6 +287,7 @@ constexpr std::array of_queries{
     Function{"pg_json_scalar", 2, strict<json_scalar>},
     Function{"pg_json_array_text", 1, strict<json_array_text>},
     Function{"pg_bits", 1, strict<bits_of_text>},
+    Function{"pg_stored_bits", 1, entry<stored_bits>},
     Function{"pg_bits_number", 2, strict<number_of_bits>},
     Function{"pg_number_bits", 2, strict<bits_of_number>},
     Function{"pg_bytes_text", 1, strict<bytes_text>},

@@ -67,6 +67,10 @@ std::optional<double> determination(const Pairs& of) {
 }
 std::optional<double> mean_x(const Pairs& of) { return of.x / of.count; }
 std::optional<double> mean_y(const Pairs& of) { return of.y / of.count; }
+template <double Pairs::*sum>
+std::optional<double> products(const Pairs& of) {
+  return of.*sum;
+}
 
 template <Measure measure>
 void give_measure(sqlite3_context* context) {
@@ -188,6 +192,9 @@ int add_statistics(sqlite3* db) {
       Aggregate{"regr_r2", 2, add_pair, give_measure<determination>},
       Aggregate{"regr_avgx", 2, add_pair, give_measure<mean_x>},
       Aggregate{"regr_avgy", 2, add_pair, give_measure<mean_y>},
+      Aggregate{"regr_sxx", 2, add_pair, give_measure<products<&Pairs::xx>>},
+      Aggregate{"regr_syy", 2, add_pair, give_measure<products<&Pairs::yy>>},
+      Aggregate{"regr_sxy", 2, add_pair, give_measure<products<&Pairs::xy>>},
       Aggregate{"regr_count", 2, add_pair, give_count},
       Aggregate{"pg_percentile_cont", -1, add_value<true>, give_percentile<true>},
       Aggregate{"pg_percentile_disc", -1, add_value<true>, give_percentile<false>},

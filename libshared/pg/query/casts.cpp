@@ -31,6 +31,12 @@ bool is_read_by_cast(uint32_t type) { return is_object_number(type) || is_bits(t
 /// "12:00+01"
 bool names_zone(std::string_view time) { return time.contains(':') && time.find_first_of("+-", time.find(':')) != time.npos; }
 
+/// To SQLite such a column is numeric.
+bool holds_bits(const sql::Column& column) {
+  const std::string type = sql::to_lower(column.type);
+  return type.starts_with("bit(") || type.starts_with("bit varying") || type.starts_with("varbit");
+}
+
 Value retyped(Value value, uint32_t type) {
   value.kind.type = type, value.kind.modifier = -1, value.kind.exact = false;
   return value;
@@ -189,6 +195,8 @@ Value Conversions::literal(Value value, uint32_t type) const {
   }
   if (const auto number = type == oid::numeric ? Decimal::of(trimmed(value.said)) : std::nullopt)
     return placed(number_constant(number->text(), type));
+  if (is_array(type) && type != oid::int2vector && type != oid::oidvector && !value.said.contains('{'))
+    stop("22P02", fmt::format("malformed array literal: \"{}\"", value.said), offset);
   const uint32_t inner = is_array(type) ? type_of(type).element : type;
   // 'now' is another moment at each run, and so is the zone of a time that names none.
   const bool depends = (inner == oid::timetz && !names_zone(value.said)) ||
@@ -342,6 +350,7 @@ Value Conversions::condition(Value value) {
 
 Value Conversions::stored(Value value, const Kind& kind, const sql::Column& column) {
   const uint32_t from = value.type(), type = kind.type;
+  if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
   if (type == oid::unknown) return as_number(std::move(value));  // SQLite stores anything there
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;
   if (mismatch || (!is_assignable(from, type) && !is_convertible(from, type)))

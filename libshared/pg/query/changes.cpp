@@ -161,6 +161,8 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   const Node& given = node["selectStmt"];
   std::vector<const sql::Column*> columns;
   for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target));
+  if (std::set(columns.begin(), columns.end()).size() < columns.size())
+    stop("42701", "a column is specified more than once", node["cols"].at(0).offset());
   const bool is_list =
       given["valuesLists"] && !given["withClause"] && !given["sortClause"] && !given["limitCount"] && !given["limitOffset"];
   Select select = given && !is_list ? query(given, scope.outer) : Select{};
@@ -179,7 +181,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   std::string rows;
   if (is_list) {
     (void)given["op"], (void)given["limitOption"];
-    rows = inserted_values(given["valuesLists"], table, columns, scope.outer);
+    rows = inserted_values(given["valuesLists"], node["cols"], table, columns, scope.outer);
   } else if (given) {
     edit(select, [&](Value value, size_t place) {
       return conversions_.stored(std::move(value), stored_kind(table, *columns[place]), *columns[place]);
@@ -196,8 +198,8 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
 }
 
 /// Columns that get their DEFAULT in every row are taken out.
-std::string Writer::inserted_values(const Node& lists, const sql::Table& table, std::vector<const sql::Column*>& columns,
-                                    Scope* outer) {
+std::string Writer::inserted_values(const Node& lists, const Node& targets, const sql::Table& table,
+                                    std::vector<const sql::Column*>& columns, Scope* outer) {
   std::vector<std::pair<size_t, Kind>> kept;
   for (const Node& list : lists)
     if (list.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
@@ -213,8 +215,14 @@ std::string Writer::inserted_values(const Node& lists, const sql::Table& table, 
     for (const auto& [place, kind] : kept) {
       const Node& value = list.at(place);
       if (place != kept.front().first) out += ", ";
-      out += value.is("SetToDefault") ? default_of(table, *columns[place], value, true)
-                                      : conversions_.stored(expression(value, scope), kind, *columns[place]).sql;
+      if (value.is("SetToDefault")) {
+        out += default_of(table, *columns[place], value, true);
+        continue;
+      }
+      Value given = expression(value, scope);
+      if (const Node& subscripts = targets.at(place)["indirection"])
+        given = with_element(subscripts, {.sql = "NULL", .kind = kind}, std::move(given), scope);
+      out += conversions_.stored(std::move(given), kind, *columns[place]).sql;
     }
     out += ')';
   }
@@ -287,11 +295,17 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
 /// SET whole[subscript] = element
 Value Writer::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
   const Node& subscript = subscripts.at(0);
-  if (subscripts.size() != 1 || !subscript["uidx"] || subscript["is_slice"] || !is_array(whole.type()))
+  if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
     unsupported("assignment to this part of a value", element.offset, "assign the whole value");
-  const Value place = checked(conversions_.convert(expression(subscript["uidx"], scope), oid::int4));
-  element = as_element(conversions_.convert(std::move(element), element_kind(whole.kind).type));
-  return called("pg_array_set", whole, whole.type(), fmt::format(", {}, {}", place.sql, element.sql));
+  const auto bound = [&](const Node& node) {
+    return node ? checked(conversions_.convert(expression(node, scope), oid::int4)).sql : "1";
+  };
+  const std::string last = bound(subscript["uidx"]), first = subscript["is_slice"] ? bound(subscript["lidx"]) : last;
+  const std::string elements =
+      subscript["is_slice"]
+          ? conversions_.convert(std::move(element), whole.type()).sql
+          : fmt::format("pg_array({})", as_element(conversions_.convert(std::move(element), element_kind(whole.kind).type)).sql);
+  return called("pg_array_set", whole, whole.type(), fmt::format(", {}, {}, {}", first, last, elements));
 }
 
 /// SQLite returns only columns of the changed table. Those of other sources are kept under the row's `key`: returns the arguments of pg_keep() for that.

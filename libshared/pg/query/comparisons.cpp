@@ -67,6 +67,9 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
       value = called("pg_formed", value, oid::float4, fmt::format(", {}", oid::float4));
   };
   as_float4(left, right), as_float4(right, left);
+  // An index on abs(x) is found only by the same words.
+  for (Value* const side : {&left, &right})
+    side->unchecked = side->unchecked && !(side->level == Level::atom && side->sql.starts_with("abs("));
   // SQLite compares an integer with a double exactly, where PostgreSQL rounds it first.
   for (auto [whole, other] : {std::pair{&left, &right}, std::pair{&right, &left}})
     if (whole->type() == oid::int8 && is_real(other->type()) && whole->form != Form::column)

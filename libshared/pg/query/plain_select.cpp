@@ -288,7 +288,9 @@ Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
   const Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
   // The ranges can only sort and cut by a constant or a parameter.
-  if ((value.form == Form::constant && !value.said.starts_with('-')) || value.form == Form::parameter) return value;
+  const bool is_sqlites = std::string_view{clause} == "LIMIT";  // LIMIT -1
+  if ((value.form == Form::constant && (is_sqlites || !value.said.starts_with('-'))) || value.form == Form::parameter)
+    return value;
   return called("pg_amount", value, oid::int8, fmt::format(", '{}'", clause));
 }
 

@@ -165,10 +165,7 @@ constexpr std::string_view known_differences[]{
     // A subquery in RETURNING sees the change.
     "INSERT INTO stock (sku) VALUES ('d'), ('e') RETURNING (SELECT",
     "DELETE FROM stock WHERE qty < (SELECT avg(qty) FROM stock) RETURNING sku, (SELECT",
-    "UPDATE stock SET qty = qty + 1 WHERE sku = 'a' RETURNING qty, (SELECT",
-    // ON CONFLICT updates a row twice.
-    "INSERT INTO stock (sku, qty) VALUES ('a', 1), ('a', 2) ON CONFLICT (sku) DO UPDATE",
-    "INSERT INTO stock (sku, qty) VALUES ('d', 1), ('d', 2) ON CONFLICT (sku) DO UPDATE"};
+    "UPDATE stock SET qty = qty + 1 WHERE sku = 'a' RETURNING qty, (SELECT"};
 
 bool is_known_difference(std::string_view statement) {
   return std::ranges::any_of(known_differences, [&](std::string_view start) { return statement.starts_with(start); });

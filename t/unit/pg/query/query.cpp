@@ -64,6 +64,8 @@ TEST_CASE("SQLite's dialect still runs, unless its answer may be another than Po
   CHECK(rows(talk, "SELECT ifnull(p, 7) FROM m WHERE id = 2").starts_with("7"));
   CHECK(rows(talk, "SELECT rowid FROM m WHERE 'abc' GLOB 'a*' ORDER BY 1") == "1 2");
   CHECK(rows(talk, "SELECT typeof(id), id = '1' FROM m WHERE id == 1") == "integer|t");
+  CHECK(rows(talk, "SELECT id FROM m ORDER BY id LIMIT -1 OFFSET 1") == "2");
+  CHECK(rows(talk, "SELECT json_object('a', 'b')") == R"({"a":"b"})");
   CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 
@@ -91,6 +93,27 @@ TEST_CASE("a change returns the columns of other tables as it found them") {
   CHECK(rows(talk, "WITH j AS (" + next +
                        "), u AS (UPDATE job SET state = 'taken' FROM j WHERE job.id = j.id) SELECT * FROM j") == "2|new");
   CHECK(rows(talk, "DELETE FROM job a USING job b WHERE b.id = a.id + 2 RETURNING a.state, b.state") == "taken|new");
+}
+
+TEST_CASE("parts of an array are assigned") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a int[])"));
+  CHECK(rows(talk, "INSERT INTO t (a[1:2]) VALUES ('{1,2,3}') RETURNING a") == "{1,2}");
+  CHECK(rows(talk, "UPDATE t SET a[2:3] = ARRAY[7, 8], a[5] = 9 RETURNING a") == "{1,7,8,NULL,9}");
+  CHECK(rows(talk, "UPDATE t SET a[1:3] = '{1}'").starts_with("E 2202E"));
+  CHECK(rows(talk, "UPDATE t SET a[0] = 1").starts_with("E 0A000"));
+}
+
+TEST_CASE("a column of bits takes no value that it would change") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a bit(4))"));
+  CHECK(rows(talk, "INSERT INTO t VALUES (B'1010'); SELECT a FROM t") == "1010");
+  CHECK(rows(talk, "UPDATE t SET a = '0010'").starts_with("E 0A000"));
+}
+
+TEST_CASE("sums of squares and products") {
+  Talk talk;
+  CHECK(rows(talk, "SELECT regr_sxx(y, x), regr_syy(y, x), regr_sxy(y, x) FROM (VALUES (1, 2), (3, 8)) v (x, y)") == "2|18|6");
 }
 
 TEST_CASE("what SQLite 3.40 answers wrongly is said to it in other words") {
