@@ -102,8 +102,7 @@ SqlResult<void> Executor::define(std::string_view ddl) {
     const auto done = catalog_.execute(ddl);
     return done ? SqlResult<void>{} : std::unexpected(to_sql_error(done.error()));
   }
-  return in_draft(
-      [&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
+  return in_draft([&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
 }
 
 SqlResult<void> Executor::alter(const AlterTable& wanted) {
@@ -218,7 +217,7 @@ SqlResult<void> Executor::place_own() {
 }
 
 SqlResult<void> Executor::commit_draft() {
-  const bool freezes = needs_freeze(draft_->base(), *draft_->schema(), txn_->used());  // SC15
+  const bool freezes = needs_freeze(draft_->base(), *draft_->schema(), txn_->used());           // SC15
   const bool shared = txn_->writes_shared() || hangs_on_rows_ || freezes || named_ != nullptr;  // whose marker has to go with it
   draft_->set_scanned(txn_->scanned());
   auto done = shared && !txn_->has_placed() ? Result<void>{} : txn_->place_own(true);  // few rows go with the others

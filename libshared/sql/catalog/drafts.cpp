@@ -206,8 +206,9 @@ Result<bool> Drafts::prepare(DraftTicket& ticket, const StoredSchema& seen, cons
   // Ids that it has not used are a gap: the record stands under the first of them, in the way of whoever would take them next.
   committing.schema.next_id = std::max(after.next_id, before.schema.next_id);
   committing.committing = ticket.key();
-  const auto saved = gateway_.save_head(before, std::move(committing), {{{ticket.key(), ticket.seen}}, {put(ticket.key(), next.record)}},
-                                        frozen_tables(before.schema, after));
+  const auto saved =
+      gateway_.save_head(before, std::move(committing), {{{ticket.key(), ticket.seen}}, {put(ticket.key(), next.record)}},
+                         frozen_tables(before.schema, after));
   if (!saved && saved.error().code == Code::unknown_outcome) return prepared_after_all(ticket, std::move(next));
   if (!saved) return std::unexpected(saved.error());
   if (!*saved) return not_swept(ticket);

@@ -186,7 +186,8 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
       if (const Column* const same = is->find_column(column.name)) all.back().columns.emplace(column.id, same->id);
   }
   for (const auto& [id, was] : before.views)
-    if (const View* const is = after.views.contains(id) ? nullptr : after.find_view(was.name)) all.push_back({.of = id, .id = is->id});
+    if (const View* const is = after.views.contains(id) ? nullptr : after.find_view(was.name))
+      all.push_back({.of = id, .id = is->id});
   return all;
 }
 
