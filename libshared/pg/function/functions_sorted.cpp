@@ -4,6 +4,8 @@
 //
 // `how` has a + or - for each key, or < or > where NULLs come first in ascending or last in descending order. Before them, D drops values whose keys
 // are equal, d those whose texts are, and n starts a line for each. After them, "|" and a collation may follow for each key.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <deque>
@@ -67,7 +69,7 @@ struct Sorted {
       if (a.keys[i].collated == b.keys[i].collated) continue;
       if (!comparers.contains(i)) {
         const std::string left = "?1 COLLATE " + sql::quote_name(collations[i]);
-        auto query = sql::Query::prepare(db, "SELECT (" + left + " > ?2) - (" + left + " < ?2)");
+        auto query = sql::Query::prepare(db, fmt::format("SELECT ({0} > ?2) - ({0} < ?2)", left));
         if (!query) throw std::runtime_error{query.error().message};
         comparers.emplace(i, *std::move(query));
       }

@@ -120,7 +120,7 @@ Value Writer::extract(std::string_view name, std::vector<Value> given, size_t of
   if ((field.starts_with("timezone") && (type == oid::date || type == oid::timestamp)) ||
       (of_day && type == oid::date && name == "extract"))
     stop("0A000", fmt::format("unit \"{}\" not supported for type {}", field, words_of(type)), offset);
-  const Value part = resolve(name, std::move(given), conversions_, offset).value();
+  Value part = resolve(name, std::move(given), conversions_, offset).value();
   if (name != "extract") return part;
   const int scale = type == oid::date ? 0 : field == "second" || field == "epoch" ? 6 : field == "milliseconds" ? 3 : 0;
   return called("pg_numeric", part, oid::numeric, field == "julian" ? "" : fmt::format(", {}", scale));

@@ -99,7 +99,7 @@ Value Writer::like(const Node& node, Scope& scope) {
   const bool is_column = both[0].form == Form::column && both[0].type() != oid::bpchar && both[0].kind.collation.empty();
   Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
   if (escapes) resolved.arguments.push_back(conversions_.convert(expression(right["args"].at(1), scope), oid::text));
-  const Value matches = resolved.value();
+  Value matches = resolved.value();
   const Value &text = resolved.arguments[0], &pattern = resolved.arguments[1];
   if (symbol.starts_with('!')) return negated(matches);
   const std::string start =
@@ -168,8 +168,7 @@ Value Writer::null_if(const Node& node, Scope& scope) {
       (is_integer(first.type()) && is_integer(second.type())) || is_real(first.type()) || is_time(first.type());
   const uint32_t type = shared_type(first.type(), second.type()).value_or(first.type());
   if (type == oid::unknown || first.type() == oid::varchar) first = conversions_.convert(std::move(first), oid::text);
-  else if (!keeps_type)
-    first = conversions_.convert(std::move(first), is_real(type) && first.type() != oid::unknown ? oid::float8 : type);
+  else if (!keeps_type) first = conversions_.convert(first, is_real(type) && first.type() != oid::unknown ? oid::float8 : type);
   first = conversions_.resolved(std::move(first));
   Value left = first, right = second;
   conversions_.compare(left, right, true);

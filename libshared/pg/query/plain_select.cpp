@@ -285,7 +285,7 @@ void Writer::limit(const Node& node, Select& select, Scope* outer) {
 /// To SQLite a negative one means what NULL means to PostgreSQL: there is none.
 Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
   Scope scope{.outer = outer};
-  const Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
+  Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
   // The ranges can only sort and cut by a constant or a parameter.
   const bool is_sqlites = std::string_view{clause} == "LIMIT";  // LIMIT -1
