@@ -18,6 +18,13 @@ namespace {
 constexpr int attempts_max = 10;
 constexpr int steps_between_yields = 1000;
 
+/// `name`: as it is written, perhaps with its schema. nullptr: there is none.
+const sql::Table* table_named(const sql::Schema& schema, const std::string& name) {
+  const sql::ParsedStatement s = sql::parse_statement(name);
+  if (s.tokens.size() != 3 || !s.symbol(1, ".")) return schema.find_table(sql::unquote(name));
+  return schema.find_table(sql::same_name(s.name(0), "public") ? s.name(2) : s.name(0) + "." + s.name(2));
+}
+
 /// The next step follows, or all is over.
 template <class Flow>
 SqlResult<Flow> done(const SqlResult<void>& result, Flow then) {
@@ -32,7 +39,7 @@ SqlResult<Backend::BlockRun::Flow> Backend::BlockRun::run(const Block& block) {
   if (block.conflicts != Block::Conflicts::error) conflicts_ = block.conflicts;
   for (const Block::Variable& variable : block.variables) {
     const std::string type = declared(variable.type);
-    if (const sql::Table* const table = backend_.with_temporaries()->find_table(sql::unquote(type)); table != nullptr) {
+    if (const sql::Table* const table = table_named(*backend_.with_temporaries(), type); table != nullptr) {
       define_row(variable.name, *table, {});
       continue;
     }

@@ -266,6 +266,9 @@ SqlResult<void> Backend::BlockRun::take(const std::vector<std::string>& into, co
     first->fields = there ? rows.rows[row] : std::vector<codec::Value>(rows.columns.size());
     return {};
   }
+  if (first != nullptr && there && rows.columns.size() > 1 &&
+      Composite::find(*backend_.with_temporaries(), sql::unquote(first->type)))
+    return assign(into.front(), record_of(rows.rows[row]));
   for (size_t i = 0; i < into.size(); ++i) {
     const bool has = there && i < rows.rows[row].size();
     if (auto done = assign(into[i], has ? rows.rows[row][i] : codec::Value{}); !done) return done;

@@ -90,3 +90,14 @@ TEST_CASE("a function in SQL reads literals by the types of its arguments, in pg
   CHECK(does(talk, "BEGIN; CREATE FUNCTION pg_temp.gone() RETURNS int AS 'SELECT 1' LANGUAGE sql; ROLLBACK"));
   CHECK(talk.sql("SELECT pg_temp.gone()").contains("E 42883"));
 }
+
+TEST_CASE("a variable of a composite type, or of a table in a schema, takes a whole row") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE SCHEMA s; CREATE TABLE s.job (id int, what text); INSERT INTO s.job VALUES (1, 'a')"));
+  REQUIRE(does(talk, "CREATE TYPE pair AS (id int, what text)"));
+  for (const std::string type : {"s.job", "\"s\".job", "pair"}) {
+    CAPTURE(type);
+    const std::string block = "DO $$ DECLARE v " + type + "; BEGIN SELECT * INTO v FROM s.job; RAISE 'is %', v; END $$";
+    CHECK(rows(talk, block).contains("is (1,a)"));
+  }
+}
