@@ -26,8 +26,8 @@ constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Fa
 
 uint32_t type_in_table(std::string_view word, uint32_t of_family) {
   static constexpr std::array<std::pair<std::string_view, uint32_t>, 11> others{{{"shown", pseudo::shown},
-                                                                                 {"tojson", pseudo::to_json},
-                                                                                 {"totext", pseudo::to_text},
+                                                                                 {"tojson", pseudo::in_json},
+                                                                                 {"totext", pseudo::in_text},
                                                                                  {"anyvalue", pseudo::value},
                                                                                  {"any", pseudo::any},
                                                                                  {"anyarray", pseudo::array},
@@ -110,8 +110,8 @@ struct Fit {
     switch (wanted) {
       case pseudo::any:
       case pseudo::shown:
-      case pseudo::to_json: return true;
-      case pseudo::to_text: return !is_array(type);
+      case pseudo::in_json: return true;
+      case pseudo::in_text: return !is_array(type);
       case pseudo::value: return binds(given.kind);
       case pseudo::element: return !is_array(type) && !(is_range(type) && range != oid::unknown) && binds(given.kind);
       case pseudo::array: return is_array(type) && binds(element_kind(given.kind));
@@ -166,8 +166,8 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
   switch (wanted) {
     case pseudo::any: return conversions.resolved(std::move(value));
     case pseudo::shown: return as_shown(typed());
-    case pseudo::to_text: return as_text(typed());
-    case pseudo::to_json: return conversions.as_json(std::move(value));
+    case pseudo::in_text: return as_text(typed());
+    case pseudo::in_json: return conversions.as_json(std::move(value));
     case pseudo::value: return conversions.resolved(conversions.convert(std::move(value), fit.element.type));
     case pseudo::element: return as_element(conversions.convert(std::move(value), fit.element.type));
     case pseudo::range: return conversions.convert(std::move(value), fit.range);

@@ -5,8 +5,8 @@
 #include <map>
 #include <optional>
 
-#include "pg/translate/scan.hpp"
 #include "pg/query/type_rules.hpp"
+#include "pg/translate/scan.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 
@@ -462,7 +462,7 @@ SqlResult<std::string> routine_value(const Routine& routine, const std::vector<s
     const std::string_view sole = parts.size() == 1 ? parts.front() : std::string_view{};
     if (!sql::equal_nocase(sole.substr(0, 6), "SELECT") && !sql::equal_nocase(sole.substr(0, 4), "WITH"))
       return refuse("0A000", "function " + routine.name + " is not a single SELECT, and cannot be called");
-    const std::string query = "(" + std::string{sole} + ")";
+    std::string query = "(" + std::string{sole} + ")";
     if (filled.empty()) return query;
     if (!routine.rows && type_of_cast(routine.returns) != oid::unknown)
       return "(SELECT CASE WHEN " + filled + " THEN " + query + " END)";

@@ -332,7 +332,7 @@ class RoutineParser {
 /// In a function in SQL a column hides an argument of its name, and the function's name before it says that it is the argument.
 void number_arguments(Routine& routine, const sql::Schema& schema) {
   if (routine.language != "sql" || std::ranges::all_of(routine.arguments, &std::string::empty, &Routine::Column::name)) return;
-  const Place place = place_of(schema, routine.name);
+  const Place place = pg::place_of(schema, routine.name);
   std::string body;
   bool needed = false;
   for (const std::string_view statement : split(routine.body)) {
