@@ -233,5 +233,5 @@ TEST_CASE("PostgreSQL's answers") {
   CHECK(counts[static_cast<size_t>(Verdict::refused)] * 100 < answers.size());
   if (std::getenv("DDB_SEEDS") != nullptr) return;
   CHECK(counts[static_cast<size_t>(Verdict::known)] == std::size(known_differences));
-  CHECK(by_tokens <= 6);  // this number only falls
+  CHECK(by_tokens <= 5);  // this number only falls
 }
