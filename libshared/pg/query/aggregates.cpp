@@ -175,6 +175,9 @@ std::string Writer::range_offset(const Value& offset, const Kind& key) {
                                                    : is_integer(key.type) ? oid::int8
                                                                           : key.type);
   if (is_integer(key.type) || is_real(key.type)) return operand(checked(given));
+  // SQLite counts rightly by itself only where the key is a number.
+  if (given.form != Form::constant && key.type == oid::numeric && !key.exact)
+    not_by_tree("this offset of a RANGE", offset.offset, "write a constant");
   if (given.form != Form::constant || (key.type != oid::numeric && !is_time(key.type)))
     unsupported("this offset of a RANGE", offset.offset, "write a constant");
   if (key.type == oid::numeric) return Decimal::of(given.said)->times(Decimal{range_units}).text();

@@ -172,7 +172,7 @@ Kind Conversions::named(const Node& type) const {
     stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
   std::string numbers;
   for (const Node& number : type["typmods"]) append(numbers, number["ival"].text(), ",");
-  if (numbers.contains('-')) unsupported("a negative scale", type.offset(), "call round()");
+  if (numbers.contains('-')) not_by_tree("a negative scale", type.offset(), "call round()");
   if (is_bits(kind.type) && !numbers.empty()) kind.modifier = static_cast<int32_t>(type["typmods"].at(0)["ival"].number());
   else if (kind.type == oid::interval && !numbers.empty())
     kind.modifier = type["typmods"].size() > 1 ? type["typmods"].at(1)["ival"].number() : -1;
@@ -224,7 +224,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (is_array(type))
     return called(is_composite_array(type) ? "pg__composite" : fmt::format("pg_{}", type_of(type).name), value, type, number);
   if (type == oid::oid) return called("pg_int8", value, type);
-  if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
+  if (type == oid::record) not_by_tree("input of anonymous composite types", value.offset);
   if (is_text(type) || type == jsonpath || type == oid::xml || type == oid::aclitem)
     return called("CAST", value, type, " AS text");
   return called(fmt::format("pg_{}", type_of(type).name), value, type);

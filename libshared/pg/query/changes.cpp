@@ -52,6 +52,17 @@ bool has_single_key(const sql::Table& table) {
   return key.size() == 1 && (table.clustering != sql::Clustering::primary_key || table.column(key[0].column)->not_null);
 }
 
+/// The key that a row has once these assignments are made.
+std::string key_after(const sql::Table& table, const auto& assignments) {
+  std::string out;
+  for (const sql::KeyColumn& part : table.key_columns()) {
+    const std::string name = key_columns(table, {part});
+    const auto given = std::ranges::find_if(assignments, [&](const auto& one) { return one.first == name; });
+    append(out, given != assignments.end() ? given->second : fmt::format("{}.{}", sql_name(table.name), name));
+  }
+  return out;
+}
+
 size_t reads_of(const auto& commons) {
   size_t out = 0;
   for (const auto& common : commons) out += common.reads;
@@ -123,13 +134,12 @@ Select Writer::change(const Node& node, Scope* outer) {
   if (scope.aggregates > 0 || scope.window_calls > 0) stop("42803", "aggregate and window functions are not allowed here");
   const std::string kept = returning(node["returningList"], key, scope, out);
   const auto keeping = [&](const std::string& value) {
-    return kept.empty() ? value : fmt::format("pg_keep({}, {})", value, kept);
+    return kept.empty() ? value : fmt::format("pg_keep({}, pg_record({}), {})", value, key_after(table, changes), kept);
   };
   if (updates) {
-    for (const auto& [columns, value] : changes)
-      if (!kept.empty() && (columns.starts_with('(') || (key + ",").contains(fmt::format(".{},", columns))))
-        unsupported("RETURNING of another table's column, where the key is changed or a subquery sets several columns,",
-                    node["returningList"].at(0).offset());
+    if (!kept.empty() && std::ranges::any_of(changes, [](const auto& one) { return one.first.starts_with('('); }))
+      unsupported("RETURNING of another table's column, where a subquery sets several columns,",
+                  node["returningList"].at(0).offset());
     changes.front().second = keeping(changes.front().second);
     out.body = fmt::format("UPDATE {} SET {}{}{}{}", name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
   } else if (!inserts && others.empty()) {
@@ -308,7 +318,8 @@ Value Writer::with_element(const Node& subscripts, Value whole, Value element, S
   return called("pg_array_set", whole, whole.type(), fmt::format(", {}, {}, {}", first, last, elements));
 }
 
-/// SQLite returns only columns of the changed table. Those of other sources are kept under the row's `key`: returns the arguments of pg_keep() for that.
+/// SQLite returns only columns of the changed table. Those of other sources are kept under the row's `key`.
+/// Returns their numbers and values, for pg_keep().
 std::string Writer::returning(const Node& list, const std::string& key, Scope& scope, Select& out) {
   std::vector<std::pair<std::string, std::string>> others;  // how each column is read, before the change and after it
   for (Source& source : scope.sources) {
@@ -329,7 +340,7 @@ std::string Writer::returning(const Node& list, const std::string& key, Scope& s
   for (size_t number = 0; number < others.size(); ++number)
     if (std::ranges::any_of(out.targets, [&](const Target& target) { return target.value.sql.contains(others[number].second); }))
       append(kept, fmt::format("{}, {}", number, others[number].first));
-  return kept.empty() ? kept : fmt::format("pg_record({}), {}", key, kept);
+  return kept;
 }
 
 }  // namespace ddb::pg::queries

@@ -24,6 +24,10 @@ struct Refusal {
 [[noreturn]] inline void stop(const char* sqlstate, std::string message, size_t offset = std::string_view::npos) {
   stop(refuse(sqlstate, std::move(message)).error(), offset);
 }
+/// The reader of tokens may have an answer, which releases gave.
+[[noreturn]] inline void not_by_tree(const std::string& what, size_t offset, std::string remedy = {}) {
+  stop(refuse("0A000", what + " is not supported", std::move(remedy)).error(), offset);
+}
 /// PostgreSQL has an answer, and SQLite would give another one.
 [[noreturn]] inline void unsupported(const std::string& what, size_t offset, std::string remedy = {}) {
   stop(refuse("0A000", what + " is not supported", std::move(remedy)).error(), offset, true);

@@ -61,7 +61,7 @@ Value Writer::movable(const Node& node, Scope& scope, bool moves) {
   const size_t aggregates = scope.aggregates, windows = scope.window_calls;
   Value value = expression(node, scope);
   if (moves && scope.window_calls > windows)
-    unsupported("a window function in this ANY or ALL", node.offset(), "compute it in a subquery");
+    not_by_tree("a window function in this ANY or ALL", node.offset(), "compute it in a subquery");
   if (moves && scope.aggregates > aggregates) scope.needs_groups = true;
   return value;
 }

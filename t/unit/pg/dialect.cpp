@@ -12,8 +12,7 @@ TEST_CASE("rows without their last columns, and RETURNING of a table") {
   CHECK(talk.sql("INSERT INTO t SELECT x, 'one' FROM u RETURNING t.*").contains("D 1|one|7\n"));
   CHECK(talk.sql("UPDATE t SET c = 8 FROM u WHERE a = x RETURNING t.*").contains("D 1|one|8\n"));
   CHECK(talk.sql("UPDATE t SET c = 9 FROM u WHERE a = x RETURNING *").contains("D 1|one|9|1\n"));
-  CHECK(talk.sql("UPDATE t SET a = 2 FROM u WHERE a = x RETURNING *").contains("E 0A000 "));
-  CHECK(talk.sql("SELECT a FROM t").contains("D 1\n"));
+  CHECK(talk.sql("UPDATE t SET a = 2 FROM u WHERE a = x RETURNING *").contains("D 2|one|9|1\n"));
 }
 
 TEST_CASE("a key that was drawn for the last row is a duplicate, in a transaction too") {

@@ -69,6 +69,15 @@ TEST_CASE("SQLite's dialect still runs, unless its answer may be another than Po
   CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 
+TEST_CASE("what only the reader of tokens can write still runs") {
+  Talk talk;
+  REQUIRE(does(talk, two_prices));
+  CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM m WHERE id = 1") == "1");
+  CHECK(rows(talk, "SELECT (row_number() OVER (), 1) IN (SELECT id, 1 FROM m) FROM m") == "t t");
+  CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p::numeric * 2 RANGE 1 + 1 PRECEDING) FROM m").starts_with("E 0A000"));
+  CHECK(rows(talk, "SELECT 1234::numeric(5,-1) = 1230") == "t");
+}
+
 TEST_CASE("a parameter gets its type from where it stands, at any depth") {
   Talk talk;
   REQUIRE(does(talk, two_prices));
