@@ -9,7 +9,7 @@ namespace ddb::client {
 
 namespace {
 
-constexpr int attempts_max = 16;  // times that ranges may change meanwhile
+constexpr int moves_max = 16;  // times that ranges may change meanwhile
 
 }  // namespace
 
@@ -36,7 +36,7 @@ Result<std::vector<proto::RowLock>> row_locks(ClusterClient& cluster, Scheduler&
     auto* const list = reply ? std::get_if<proto::ListLocksReply>(&*reply) : nullptr;
     if (list == nullptr) {
       const bool moved = reply || reply.error().code == Code::wrong_range;
-      if (moved && ++attempts < attempts_max) continue;
+      if (moved && ++attempts < moves_max) continue;
       return reply ? fail(Code::unavailable, "a range does not tell who has locked its rows")
                    : std::unexpected(std::move(reply.error()));
     }

@@ -53,7 +53,7 @@ std::pair<size_t, std::span<const codec::Value>> wanted_of(std::span<const codec
   return {limit == 0 ? 0 : limit + offset, row.subspan(row.size() - 2 - key_size, key_size)};
 }
 
-SqlResult<Bytes> place_of(const sql::Table& table, std::span<const codec::Value> key) {
+SqlResult<Bytes> lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
   std::vector<sql::ValueView> values;
   for (const codec::Value& value : key) values.push_back(codec::to_view(value));
   auto place = sql::row_key_of(table, values);
@@ -192,7 +192,7 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
   const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
     const auto [wanted, key] = wanted_of(row, size);
     if (found >= wanted) return false;
-    const auto place = place_of(stored, key);
+    const auto place = lock_key_of(stored, key);
     if (!place) return std::unexpected(place.error());
     if (!seen.insert(*place).second) return true;
     if (query.waits()) {

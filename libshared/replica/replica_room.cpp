@@ -16,7 +16,7 @@ using proto::ReplicaRole;
 using proto::Space;
 
 /// While leadership is being handed over the members cannot change: so it is not tried all the time.
-constexpr Duration make_way_interval = std::chrono::seconds{3};
+constexpr Duration make_room_interval = std::chrono::seconds{3};
 
 /// "node 2", or "nodes 2 and 3"; empty: these are no nodes, but members of an oracle.
 std::string names_of(const std::vector<NodeId>& nodes) {
@@ -85,7 +85,7 @@ void Replica::make_way() {
   for (const ReplicaInfo& member : descriptor_.replicas) {
     if (!has_more_room(member.store) || is_damaged(member.id) || !check_successor(group, member.id)) continue;
     if (!transfer(member.id)) continue;
-    make_way_due_ = context_.now() + make_way_interval;
+    make_way_due_ = context_.now() + make_room_interval;
     return context_.touch(*this);
   }
 }

@@ -20,7 +20,7 @@ constexpr uint64_t databases = 2;     // with a schema, the main one included
 const Bytes next_database = "databases/next";
 
 template <class T>
-const T* get(const ddb::Result<ddb::proto::OracleReply>& reply) {
+const T* reply_as(const ddb::Result<ddb::proto::OracleReply>& reply) {
   return reply ? std::get_if<T>(&*reply) : nullptr;
 }
 
@@ -37,7 +37,7 @@ class IdTaker final : public Loop {
     database_ = world().random().below(databases);
     key_ = (database_ == 0 ? Bytes{} : "database/" + ddb::proto::meta_id(database_) + "/") + ddb::proto::schema_head_key;
     client().oracle().call(ddb::proto::MetaRangeRequest{key_, {}}, 2s, [this](const ddb::Result<ddb::proto::OracleReply>& reply) {
-      const auto* range = get<MetaRange>(reply);
+      const auto* range = reply_as<MetaRange>(reply);
       range != nullptr ? take(*range) : done(false);
     });
   }
@@ -45,7 +45,7 @@ class IdTaker final : public Loop {
   void make_database() {
     client().oracle().call(
         ddb::proto::MetaRangeRequest{next_database, {}}, 2s, [this](const ddb::Result<ddb::proto::OracleReply>& reply) {
-          const auto* range = get<MetaRange>(reply);
+          const auto* range = reply_as<MetaRange>(reply);
           if (range == nullptr) return done(false);
           const bool is_first = range->entries.empty();
           const uint64_t number = is_first ? databases : *ddb::codec::decode<uint64_t>(range->entries.front().value);
@@ -72,7 +72,7 @@ class IdTaker final : public Loop {
   /// Ids from `first` to before `end` are this one's, if nobody was faster.
   void set(ddb::proto::MetaTxnRequest request, uint64_t first, uint64_t end) {
     client().oracle().call(std::move(request), 2s, [this, first, end](const ddb::Result<ddb::proto::OracleReply>& reply) {
-      const auto* result = get<MetaTxnResult>(reply);
+      const auto* result = reply_as<MetaTxnResult>(reply);
       if (result == nullptr || !result->succeeded) return done(false);
       const auto used = given_.used.lower_bound(first);
       require(used == given_.used.end() || *used >= end,

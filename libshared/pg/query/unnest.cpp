@@ -17,7 +17,7 @@ namespace {
 
 /// pg_unnest_2_3_1("a", "b", "n", a0 HIDDEN, a1 HIDDEN): of 2 arrays, with 3 columns, the elements of the first being text. SQLite
 /// reads it as CREATE TABLE.
-constexpr std::string_view prefix = "pg_unnest_";
+constexpr std::string_view module_prefix = "pg_unnest_";
 
 struct UnnestTable : sqlite3_vtab {
   static std::unique_ptr<UnnestTable> connect(void*, const char* name, std::string& declaration) {
@@ -81,7 +81,7 @@ class UnnestCursor : public sqlite3_vtab_cursor {
 }  // namespace
 
 std::string unnest_function(size_t arrays, const std::vector<std::string>& columns, uint64_t texts) {
-  std::string name = std::string{prefix} + std::to_string(arrays) + "_" + std::to_string(columns.size()) +
+  std::string name = std::string{module_prefix} + std::to_string(arrays) + "_" + std::to_string(columns.size()) +
                      (texts == 0 ? "" : "_" + std::to_string(texts)) + "(";
   for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
   for (size_t i = 0; i < arrays; ++i) name += (i == 0 ? "pg_array" : ", pg_array") + std::to_string(i) + " HIDDEN";

@@ -14,7 +14,7 @@ namespace {
 // PostgreSQL's numbers of the families (15, inet.h): AF_INET, and the next.
 constexpr char family_4 = 2;
 constexpr char family_6 = 3;
-constexpr size_t header = 4;  // family, bits of the prefix, whether it is a network, bytes of the address
+constexpr size_t address_header_bytes = 4;  // family, bits of the prefix, whether it is a network, bytes of the address
 
 struct Internet {
   Bytes address;  // 4 or 16 bytes
@@ -83,8 +83,8 @@ std::optional<Bytes> internet_address_bytes(std::string_view text, bool network)
 }
 
 std::optional<std::string> internet_address_of(BytesView bytes) {
-  if (bytes.size() != header + 4 && bytes.size() != header + 16) return std::nullopt;
-  const Internet internet{.address = Bytes{bytes.substr(header)}, .prefix = static_cast<uint8_t>(bytes[1])};
+  if (bytes.size() != address_header_bytes + 4 && bytes.size() != address_header_bytes + 16) return std::nullopt;
+  const Internet internet{.address = Bytes{bytes.substr(address_header_bytes)}, .prefix = static_cast<uint8_t>(bytes[1])};
   const bool known = bytes[0] == (internet.address.size() == 4 ? family_4 : family_6) &&
                      static_cast<size_t>(static_cast<uint8_t>(bytes[3])) == internet.address.size() &&
                      internet.prefix <= internet.bits();

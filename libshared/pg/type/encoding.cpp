@@ -19,7 +19,7 @@ struct Known {
   std::string_view system_name;  // iconv's
   std::string_view alias = {};   // in small letters and digits
 };
-constexpr std::array known{
+constexpr std::array encodings{
     Known{"UTF8", "", "unicode"},
     Known{"SQL_ASCII", ""},
     Known{"LATIN1", "ISO-8859-1", "iso88591"},
@@ -101,8 +101,8 @@ std::string in_hex(std::string_view text, size_t bytes) {
 std::optional<Encoding> Encoding::named(std::string_view name) {
   const std::string wanted = bare(name);
   const auto found = std::ranges::find_if(
-      known, [&](const Known& one) { return bare(one.name) == wanted || (!wanted.empty() && one.alias == wanted); });
-  return found == known.end() ? std::nullopt : std::optional{Encoding{found->name, found->system_name}};
+      encodings, [&](const Known& one) { return bare(one.name) == wanted || (!wanted.empty() && one.alias == wanted); });
+  return found == encodings.end() ? std::nullopt : std::optional{Encoding{found->name, found->system_name}};
 }
 
 SqlResult<std::string> Encoding::to_utf8(std::string_view text) const {

@@ -555,9 +555,8 @@ std::optional<std::vector<WrittenField>> written_fields(std::string_view text) {
   using time_reader::is_digit;
   using time_reader::is_letter;
   using time_reader::is_space;
-  using Field = WrittenField;
   constexpr size_t fields_max = 25;
-  std::vector<Field> out;
+  std::vector<WrittenField> out;
   size_t at = 0;
   const auto next = [&] { return at < text.size() ? text[at] : '\0'; };
   const auto take_while = [&](auto belongs) {
@@ -565,7 +564,7 @@ std::optional<std::vector<WrittenField>> written_fields(std::string_view text) {
     while (at < text.size() && belongs(text[at])) ++at;
     return sql::to_lower(text.substr(first, at - first));
   };
-  const auto numeric = [&]() -> Field {
+  const auto numeric = [&]() -> WrittenField {
     std::string part = take_while(is_digit);
     if (next() == ':') return {FieldKind::time, part + take_while([](char c) { return is_digit(c) || c == ':' || c == '.'; })};
     const char mark = next();
@@ -577,7 +576,7 @@ std::optional<std::vector<WrittenField>> written_fields(std::string_view text) {
     if (next() != mark) return {mark == '.' ? FieldKind::number : FieldKind::date, part};
     return {FieldKind::date, part + take_while([&](char c) { return is_digit(c) || c == mark; })};
   };
-  const auto word = [&]() -> Field {
+  const auto word = [&]() -> WrittenField {
     std::string part = take_while(is_letter);
     const char mark = next();
     const bool joined = mark == '-' || mark == '/' || mark == '.' || mark == '_';

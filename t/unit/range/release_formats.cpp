@@ -64,8 +64,8 @@ uint64_t sum_as_stored(ddb::test::MemoryState& state, env::Table table) {
   return sum;
 }
 
-struct Replica {
-  explicit Replica(uint32_t at_level) : level{at_level} {
+struct AtLevel {
+  explicit AtLevel(uint32_t at_level) : level{at_level} {
     range.id = RangeId{1};
     range.epoch = {1, 1};
   }
@@ -102,7 +102,7 @@ struct Old {
 TEST_CASE("UP2: the same commands come to the same sums by the fields that earlier releases have") {
   for (const uint32_t level : {0U, 2U}) {
     CAPTURE(level);
-    Replica replica{level};
+    AtLevel replica{level};
     const proto::Attempt one{Timestamp{10}, Timestamp{11}}, two{Timestamp{20}, Timestamp{21}},
         three{Timestamp{30}, Timestamp{31}};
     replica.apply(PrepareCommand{.attempt = one,

@@ -37,7 +37,7 @@ struct Rows {
   }
 };
 
-std::vector<Timestamp> ids(std::initializer_list<uint64_t> numbers) {
+std::vector<Timestamp> transactions(std::initializer_list<uint64_t> numbers) {
   std::vector<Timestamp> out;
   for (const uint64_t number : numbers) out.push_back(Timestamp{number});
   return out;
@@ -147,13 +147,13 @@ TEST_CASE("K11: who waits hears for whom, soon if others may wait for it, and ke
   CHECK(rows.after(1).told == Ids{2});
   const auto way = rows.locks.way("a", Timestamp{2}, LockMode::update);
   REQUIRE(way);
-  CHECK(way->blockers == ids({1}));
+  CHECK(way->blockers == transactions({1}));
   CHECK(way->waits.empty());
   CHECK(rows.after(800).told == Ids{3});
   CHECK(rows.lock_in_doubt("a", 2) == Answer::waits);
   SUBCASE("and hears at once if those wait, too") {
     rows.lock_in_doubt("b", 1);
-    const std::vector<proto::Waiting> waits{{.id = Timestamp{1}, .wait = 1, .round = 1, .blockers = ids({2})}};
+    const std::vector<proto::Waiting> waits{{.id = Timestamp{1}, .wait = 1, .round = 1, .blockers = transactions({2})}};
     rows.locks.keep(Timestamp{1}, waits, rows.now);
     CHECK(rows.after(0).told == Ids{2});
     CHECK(rows.locks.way("a", Timestamp{2}, LockMode::update)->waits == waits);

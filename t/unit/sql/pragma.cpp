@@ -10,8 +10,8 @@ using namespace ddb::test;
 
 namespace {
 
-/// Both say the same_script about a script.
-void same_script(std::string_view text) {
+/// Both say the same_with_keys about a script.
+void same_with_keys(std::string_view text) {
   Database database;
   const auto session = database.session();
   run(*session, "PRAGMA foreign_keys = ON");
@@ -26,7 +26,7 @@ constexpr std::string_view family =
 }  // namespace
 
 TEST_CASE("user_version and application_id are kept, for every session, in 32 bits") {
-  same_script("PRAGMA user_version; PRAGMA user_version = 7; PRAGMA user_version; PRAGMA application_id = -3; PRAGMA application_id;"
+  same_with_keys("PRAGMA user_version; PRAGMA user_version = 7; PRAGMA user_version; PRAGMA application_id = -3; PRAGMA application_id;"
        "PRAGMA user_version(0x10); PRAGMA user_version; PRAGMA user_version = 4294967297; PRAGMA user_version;");
   Database database;
   run(*database.session(), "PRAGMA user_version = 5");
@@ -39,7 +39,7 @@ TEST_CASE("foreign_key_check names child, rowid, parent and constraint") {
       "INSERT INTO c VALUES(1, 1, 'a', NULL), (2, 9, 'b', NULL), (3, NULL, 'z', NULL), (4, NULL, NULL, 4);"
       "CREATE TABLE d(a, b, PRIMARY KEY(a, b)) WITHOUT ROWID;"
       "CREATE TABLE e(a, b, FOREIGN KEY(a, b) REFERENCES d(a, b)); INSERT INTO e VALUES(1, 2), (1, NULL);";
-  same_script(text + "PRAGMA foreign_key_check(c); PRAGMA foreign_key_check(e); PRAGMA foreign_key_check(p);");
+  same_with_keys(text + "PRAGMA foreign_key_check(c); PRAGMA foreign_key_check(e); PRAGMA foreign_key_check(p);");
 }
 
 TEST_CASE("foreign_key_check looks at hundreds of keys") {
@@ -64,11 +64,11 @@ TEST_CASE("DROP TABLE does to children what deleting the rows would") {
   for (const char* action : {"", "ON DELETE CASCADE", "ON DELETE SET NULL", "ON DELETE RESTRICT", "ON DELETE SET DEFAULT"}) {
     CAPTURE(action);
     const std::string child = std::string{family} + "CREATE TABLE c(id INTEGER PRIMARY KEY, a INT DEFAULT 2 REFERENCES p " + action + ");";
-    same_script(child + "INSERT INTO c VALUES(1, 1), (2, NULL);" + drop);
-    same_script(child + drop);
-    same_script(child + "INSERT INTO c VALUES(1, 1); PRAGMA foreign_keys = OFF;" + drop);
+    same_with_keys(child + "INSERT INTO c VALUES(1, 1), (2, NULL);" + drop);
+    same_with_keys(child + drop);
+    same_with_keys(child + "INSERT INTO c VALUES(1, 1); PRAGMA foreign_keys = OFF;" + drop);
   }
-  same_script(std::string{family} + "CREATE TABLE c(a INT DEFAULT NULL REFERENCES p ON DELETE SET DEFAULT); INSERT INTO c VALUES(3);" + drop);
+  same_with_keys(std::string{family} + "CREATE TABLE c(a INT DEFAULT NULL REFERENCES p ON DELETE SET DEFAULT); INSERT INTO c VALUES(3);" + drop);
 }
 
 TEST_CASE("a table that is rebuilt keeps the rows that refer to it, unless the session has asked for foreign keys") {
@@ -128,6 +128,6 @@ TEST_CASE("integrity_check finds what does not fit, and ok otherwise") {
 }
 
 TEST_CASE("a column's type may be any text in quotes") {
-  same_script(R"(CREATE TABLE t(a "x.y", b "order", c [odd-one] DEFAULT 5); INSERT INTO t(a, b) VALUES (1, 2); SELECT *, typeof(a) FROM t;
+  same_with_keys(R"(CREATE TABLE t(a "x.y", b "order", c [odd-one] DEFAULT 5); INSERT INTO t(a, b) VALUES (1, 2); SELECT *, typeof(a) FROM t;
 ALTER TABLE t ADD d "p-q" DEFAULT 6; SELECT * FROM t; SELECT name, type FROM pragma_table_info('t');)");
 }
