@@ -132,6 +132,33 @@ test_expect_success 'J9: rows that a transaction has stored before its table is 
 	ddb-backup restore --data fifth kept --to "$early" && ! in_copy fifth "SELECT 1 FROM big"
 '
 
+# slow_backup: starts one whose output nobody reads; sets worker to the process that reads.
+slow_backup() {
+	mkfifo stalled && exec 8<>stalled && test_start slow sh -c 'exec ddb-backup full - >stalled' && test_within 30 has_low_priority && rm stalled
+}
+# stat_of PID FIELD: see proc(5).
+stat_of() {
+	cut -d ' ' -f "$2" "/proc/$1/stat"
+}
+has_low_priority() {
+	worker=$(cat slow.pid)
+	if grep -qsx 1 /proc/sys/kernel/sched_autogroup_enabled; then
+		worker=$(grep -lsx "PPid:.$worker" /proc/[0-9]*/status | cut -d / -f 3) && grep 'nice 10$' "/proc/$worker/autogroup" || return
+	fi
+	test "$(stat_of "$worker" 19)" -ge 10
+}
+both_are() { # STATES
+	stat_of "$worker" 3 | grep "[$1]" && stat_of "$(cat slow.pid)" 3 | grep "[$1]"
+}
+
+test_expect_success 'J16: a backup has a low priority, and is stopped, continued and ended like any program' '
+	slow_backup && kill -TSTP "$(cat slow.pid)" && test_within 10 both_are T &&
+	kill -CONT "$(cat slow.pid)" && test_within 10 both_are RS &&
+	test_expect_code 143 test_stop slow && test_gone "$worker" &&
+	slow_backup && test_expect_code 137 test_stop slow KILL && test_within 10 test_gone "$worker"
+'
+exec 8<&-
+
 test_expect_success 'J15: a restore that is killed leaves no table, and the next one works' '
 	test_start killed ddb-backup restore kept --table big --as bigger &&
 	test_within 60 sh -c "ddb-oracle get --prefix draft/ --no-header | grep -q draft" && { test_stop killed KILL; test $? -eq 137; } &&

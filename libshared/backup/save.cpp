@@ -10,11 +10,11 @@
 #include <filesystem>
 #include <iterator>
 #include <sstream>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "backup/archive.hpp"
+#include "backup/background.hpp"
 #include "backup/hold.hpp"
 #include "backup/moment.hpp"
 #include "backup/scan.hpp"
@@ -76,12 +76,11 @@ class BackgroundWriter {
 
  private:
   static constexpr size_t written_back_bytes_min = 4 << 10;
-  static constexpr int niceness = 10;
 
   Result<void> hand_over(bool is_last) {
     return aside_.start([this, is_last, records = std::exchange(block_, {})]() mutable {
-      // Of this thread alone, and not for the small increments of `follow`. It does most of the computing, maybe on a node's machine.
-      if (!is_last && !std::exchange(is_nice_, true)) std::ignore = ::nice(niceness);
+      // Not for the small increments of `follow`. It does most of the computing, maybe on a node's machine.
+      if (!is_last && !std::exchange(is_nice_, true)) lower_thread_priority();
       auto added = writer_.add(std::move(records));
       return added && is_last ? writer_.end() : added;
     });

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "backup/background.hpp"
 #include "backup/program.hpp"
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
@@ -34,6 +35,8 @@ Result<void> save(cli::Context& context, const Arguments& arguments, Kind kind) 
                                     .hold = arguments.hold ? std::optional{*hold} : std::nullopt,
                                     .rate = uint64_t{arguments.rate} * 1'000'000,
                                     .every = *every};
+  // The increments of `follow` are small, and must not be late.
+  if (kind != Kind::follow && arguments.rate > 0) backup::run_in_background();
   return arguments.cluster.run(context, false,
                                [&](backup::Connection& connection) { return backup::save(connection, kind, options); });
 }
