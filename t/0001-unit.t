@@ -1,7 +1,7 @@
 #!/bin/sh
 # Unit tests of every layer, or of those that DDB_UNITS names: doctest speaks no TAP, so each program is one line here.
 test_seconds=1800
-test_computes=270
+test_computes=140
 . t/lib/tap.sh
 
 for unit in "$top"/t/unit/*/; do

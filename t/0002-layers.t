@@ -14,14 +14,11 @@ misplaced_includes() {
 	above=
 	for dir in $all_dirs; do
 		above="$above $dir"
-		find "$1/$dir" -maxdepth 1 -name '*.[ch]pp' 2>/dev/null | sort | while read -r file; do
-			sed -n 's|^ *# *include *"\([^"]*\)".*|\1|p' "$file" | while read -r include; do
-				case " $above " in
-				*" ${include%/*} "*) ;;
-				*) echo "$file includes \"$include\"" ;;
-				esac
-			done
-		done
+		[ ! -d "$1/$dir" ] || find "$1/$dir" -maxdepth 1 -name '*.[ch]pp' -exec awk -F '"' -v above="$above " '/^ *# *include *"/ {
+			room = $2
+			sub("/[^/]*$", "", room)
+			if (!index(above, " " room " ")) print FILENAME " includes \"" $2 "\""
+		}' {} +
 	done
 }
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # The simulator: a set of seeds, each a whole cluster under every fault. More by hand: build/sim --seeds 10000.
 test_seconds=1800
-test_computes=300
+test_computes=190
 . t/lib/tap.sh
 
 test_expect_success 'no seed finds a violation' '

@@ -1,7 +1,7 @@
 #!/bin/sh
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
 test_seconds=1800
-test_computes=330
+test_computes=220
 . t/lib/tap.sh
 
 first=763055b
@@ -42,7 +42,8 @@ lint() {
 }
 
 test_expect_success 'a fault is noticed' '
-	filter="[]" && printf "int f(int* p) { return p == 0 ? 1 : 2; }\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep nullptr found
+	filter="[]" && printf "int f(int* p) { return p == 0 ? 1 : 2; }\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep nullptr found &&
+	printf "int _Lamps;\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep reserved found
 '
 
 for file in together/*.cpp; do

@@ -3,7 +3,7 @@
 # says. scripts/check builds the simulator alone for this, `make mutants` the unit tests too. What takes the simulator long is dropped by
 # DDB_MUTANTS=all only.
 test_seconds=1800
-test_computes=60
+test_computes=30
 . t/lib/tap.sh
 
 mutants=$top/build-mutants

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Every file includes what it uses, of libraries and of the project. Files are compiled several at a time, and so one may do without until another moves.
 test_seconds=1800
-test_computes=70
+test_computes=25
 . t/lib/tap.sh
 
 missing() {

@@ -86,8 +86,7 @@ test_expect_success 'nodes killed while ranges merge: all is there in the end, a
 		test_start merge ddb-split merge $(of item) && sleep 0.3 && cluster_kill node-$round && cluster_up &&
 		{ wait "$(cat merge.pid)"; rm -f merge.pid; cat merge.err; rows_are_there; } || return
 	done &&
-	test_within 60 ddb-split merge $(of item) >/dev/null 2>&1
-	test_within 30 none_frozen && rows_are_there && test_within 60 cluster_agree && cluster_down
+	test_within 60 merge_all && test_within 30 none_frozen && rows_are_there && test_within 60 cluster_agree && cluster_down
 '
 
 test_done

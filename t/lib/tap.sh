@@ -124,14 +124,17 @@ test_grant() {
 	test_granted=$(($1 * (1 + ${test_load%.*} / test_processors)))
 }
 
-# Runs a command until it succeeds, for at most so many seconds, as test_grant has them.
+# Runs a command until it succeeds, for at most so many seconds, as test_grant has them. After a second it asks less often: starting programs is
+# much of what tests cost.
 test_within() {
-	test_since=$(date +%s) test_limit=$1
+	IFS=. read -r test_since _ </proc/uptime
+	test_limit=$1
 	shift
 	until "$@"; do
+		IFS=. read -r test_now _ </proc/uptime
 		test_grant "$test_limit"
-		[ $(($(date +%s) - test_since)) -lt "$test_granted" ] || return 1
-		sleep 0.05
+		[ $((test_now - test_since)) -le "$test_granted" ] || return 1
+		if [ $((test_now - test_since)) -le 1 ]; then sleep 0.05; else sleep 0.25; fi
 	done
 }
 
