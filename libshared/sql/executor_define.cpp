@@ -230,7 +230,9 @@ SqlResult<void> Executor::commit_draft() {
       auto pin = catalog_.pin(migration);
       if (!pin) return std::unexpected(pin.error());
       const auto renewed = txn_->renew(*std::move(pin));
-      return renewed ? txn_->commit(std::move(marker)) : renewed;
+      const auto committed = renewed ? txn_->commit(std::move(marker)) : renewed;
+      if (!committed) txn_->leave_schema();  // or opening its dropped indexes again would wait for its own version
+      return committed;
     };
   }
   if (done) done = catalog_.commit(*draft_, rows, txn_->has_placed());
