@@ -7,6 +7,7 @@
 #include "codec/archive.hpp"
 #include "env/dropped.hpp"
 #include "policy/place_rules.hpp"
+#include "sql/catalog/inherited_places.hpp"
 #include "proto/migration.hpp"
 
 namespace ddb::sql {
@@ -131,7 +132,10 @@ Bytes prefix_of(const env::KeySpan& span) {
 }  // namespace
 
 Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped, AlsoInMeta also) {
+  auto places = inherited_places(meta_, before.schema, after);
+  if (!places) return std::unexpected(places.error());
   std::vector<env::MetaOp> ops = std::move(also.ops);
+  std::ranges::move(*places, std::back_inserter(ops));
   ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after)})));
   write_difference(table_prefix, before.schema.tables, after.tables, ops);
   write_difference(view_prefix, before.schema.views, after.views, ops);

@@ -4,6 +4,10 @@
 #include <string>
 
 #include "sql/catalog/schema_level.hpp"
+#include "codec/archive.hpp"
+#include "policy/place_rules.hpp"
+#include "sql/row/index_entries.hpp"
+#include "sql/row/rows.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
@@ -154,4 +158,36 @@ TEST_CASE("what drivers and monitoring read of the catalogs") {
              "pg_stat_database_conflicts") == "0|0|0");
   CHECK(does(talk, "SELECT pg_wal_lsn_diff(pg_current_wal_lsn(), replay_lsn) FROM pg_stat_replication"));
   CHECK(rows(talk, "SELECT pg_current_wal_lsn()").starts_with("E 0A000"));
+}
+
+TEST_CASE("a transaction that drops an index and then meets a conflict fails at once, and the index stays") {
+  Talk talk;
+  Talk other{talk};
+  REQUIRE(does(talk, "CREATE TABLE p (y int PRIMARY KEY, s int); CREATE UNIQUE INDEX ps ON p (s); INSERT INTO p VALUES (1, 1)"));
+  REQUIRE(does(talk, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM p; DROP INDEX ps; DELETE FROM p WHERE y < 5"));
+  REQUIRE(does(other, "INSERT INTO p VALUES (2, 2)"));
+  const Instant began = talk.memory.meta.now();
+  CHECK(talk.sql("COMMIT").contains("E 40001"));
+  CHECK(talk.memory.meta.now() - began < std::chrono::seconds{10});
+  CHECK(talk.memory.catalog->schema()->find_table("p")->indexes.at(0).state == sql::IndexState::public_);
+}
+
+TEST_CASE("Y2: a table that is rebuilt keeps its rules of placement") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (region text, id int, n text, PRIMARY KEY (region, id)); CREATE INDEX i ON t (region, n)"));
+  const auto rules = [&] {
+    const auto schema = talk.memory.catalog->schema();
+    const sql::Table& table = *schema->find_table("t");
+    const Bytes rows = sql::row_prefix(table), index = sql::index_prefix(table, table.indexes.back());
+    return policy::PlaceRules{{.prefix = rows.substr(0, rows.size() - 1), .regions = {"eu"}, .by_region = {rows, index}},
+                              {.prefix = rows + "us", .regions = {"us"}},
+                              {.prefix = index, .regions = {"asia"}}};
+  };
+  const policy::PlaceRules before = rules();
+  for (const policy::PlaceRule& rule : before)
+    REQUIRE(talk.memory.meta.txn({}, {{.key = policy::place_key(rule.prefix), .value = codec::encode(rule), .end = {}, .lease = {}}}));
+  REQUIRE(does(talk, "INSERT INTO t VALUES ('eu', 1, '5'); ALTER TABLE t ALTER n TYPE int USING n::int"));
+  REQUIRE(rules() != before);
+  const auto stored = talk.memory.meta.range(policy::place_prefix, prefix_end(BytesView{policy::place_prefix}));
+  CHECK(policy::read_place_rules(*stored) == rules());
 }
