@@ -321,13 +321,15 @@ void rename(const ParsedStatement& s, const DmlHead& head, const Table& table, P
 std::string unnumbered(std::string sql) {
   constexpr std::ptrdiff_t few = 500;
   if (std::ranges::count(sql, '?') < few) return sql;
-  std::vector<Token> found;
+  size_t highest = 0;  // a bare one gets the next number
   for (const Token& token : tokenize(sql)) {
     if (token.kind != TokenKind::parameter) continue;
-    found.push_back(token);
-    if (std::string_view{sql}.substr(token.offset, token.size) != "?" + std::to_string(found.size())) return sql;
+    if (sql[token.offset] != '?') break;
+    size_t number = highest + 1;
+    std::from_chars(sql.data() + token.offset + 1, sql.data() + token.end(), number);
+    if (number == highest + 1) sql.replace(token.offset + 1, token.size - 1, token.size - 1, ' ');
+    highest = std::max(highest, number);
   }
-  for (const Token& token : found) sql.replace(token.offset + 1, token.size - 1, token.size - 1, ' ');
   return sql;
 }
 

@@ -87,7 +87,7 @@ struct RewrittenDml {
   std::string load;   // UPDATE, DELETE: SELECT that pages the rows in; else empty
 };
 
-/// ?1, ?2, ?3 ... in this order as bare ones, of the same length: SQLite looks each number up among all others, and many take for ever.
+/// Each ?N that follows the highest so far as a bare one, of the same length: SQLite looks each number up among all others, and many take for ever.
 std::string unnumbered(std::string sql);
 
 /// Names of a statement's parameters, numbered by SQLite's rules: ":a", or "" for those without a name.
