@@ -13,6 +13,7 @@ std::optional<Rights> Rights::of(const Access& roles, std::shared_ptr<const Acce
   rights.role_ = role;
   if (self->superuser) return rights;
   rights.grants_ = std::move(grants);
+  rights.bypasses_policies_ = self->bypasses_policies;
   rights.acts_as_ = {everybody};
   std::vector<uint64_t> next{role};
   while (!next.empty()) {

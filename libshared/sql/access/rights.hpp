@@ -21,6 +21,7 @@ class Rights {
   bool has_made(uint64_t object) const { return own_.contains(object); }
 
   bool everything() const { return grants_ == nullptr; }
+  bool bypasses_policies() const { return everything() || bypasses_policies_; }
   uint64_t role() const { return role_; }
   /// It is that role, or a member of it that has its rights.
   bool acts_as(uint64_t role) const { return everything() || acts_as_.contains(role); }
@@ -40,6 +41,7 @@ class Rights {
 
   std::shared_ptr<const Access> grants_;
   uint64_t role_ = everybody;
+  bool bypasses_policies_ = false;
   std::set<uint64_t> acts_as_;
   std::set<uint64_t> own_;
 };

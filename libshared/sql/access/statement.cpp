@@ -201,7 +201,7 @@ class Statement : TokenCursor {
     };
     static constexpr std::array flags{Flag{"LOGIN", &Role::login}, Flag{"SUPERUSER", &Role::superuser},
                                       Flag{"CREATEROLE", &Role::creates_roles}, Flag{"CREATEDB", &Role::creates_databases},
-                                      Flag{"INHERIT", &Role::inherits}};
+                                      Flag{"INHERIT", &Role::inherits}, Flag{"BYPASSRLS", &Role::bypasses_policies}};
     const std::string said = upper();
     for (const auto& [keyword, field] : flags) {
       if (said != keyword && said != "NO" + std::string{keyword}) continue;
@@ -209,17 +209,18 @@ class Statement : TokenCursor {
       ++at_;
       return true;
     }
-    const bool idle =
-        said.ends_with("REPLICATION") || said.ends_with("BYPASSRLS");  // there is neither replication nor a right of rows
+    const bool idle = said.ends_with("REPLICATION");  // there is none
     return idle ? ++at_, true : false;
   }
 
   Result<void> option(Role& role) {
-    const bool was_superuser = role.superuser;
-    if (flag(role))
-      return role.superuser && !was_superuser && !room_.rights.everything()
-                 ? Result<void>{refuse("42501", "must be superuser to make a superuser")}
-                 : Result<void>{};
+    const bool was_superuser = role.superuser, bypassed = role.bypasses_policies;
+    if (flag(role)) {
+      if (room_.rights.everything()) return {};
+      if (role.bypasses_policies != bypassed) return refuse("42501", "must be superuser to change bypassrls attribute");
+      return role.superuser && !was_superuser ? Result<void>{refuse("42501", "must be superuser to make a superuser")}
+                                              : Result<void>{};
+    }
     accept("ENCRYPTED");
     if (accept("PASSWORD")) return password(role);
     if (accept("VALID")) return accept("UNTIL") ? until(role) : Result<void>{syntax()};

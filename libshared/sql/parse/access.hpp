@@ -54,11 +54,13 @@ struct Role {
   std::vector<Membership> member_of{};
   int64_t valid_until = 0;  // the password, in seconds since 1970; zero: for ever
   int64_t connections_max = -1;
+  bool bypasses_policies = false;  // of row-level security
 
   bool operator==(const Role&) const = default;
   static constexpr auto fields() {
     return FieldList<&Role::id, &Role::name, &Role::login, &Role::superuser, &Role::creates_roles, &Role::creates_databases,
-                     &Role::inherits, &Role::verifier, &Role::member_of, &Role::valid_until, &Role::connections_max>{};
+                     &Role::inherits, &Role::verifier, &Role::member_of, &Role::valid_until, &Role::connections_max,
+                     &Role::bypasses_policies>{};
   }
 };
 
