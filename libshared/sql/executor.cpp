@@ -378,7 +378,7 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
 }
 
 SqlResult<std::shared_ptr<Plan>> Executor::make_plan(const ParsedStatement& s) {
-  if (auto may = permits(s); !may) return std::unexpected(may.error());
+  if (auto may = permits(s); !may) return make_secured_plan(s, std::move(may.error()));
   const bool outer_joins = planner_.may_join_outer(s);
   read_tables_->expect_outer_joins(outer_joins);
   auto made = planner_.make(s);
@@ -475,6 +475,7 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
   read_tables_->take_error();
   auto bound = bind(request);
   if (!bound) return std::unexpected(bound.error());
+  if (auto admitted = admits(*bound->plan); !admitted) return std::unexpected(admitted.error());
   if (role_ != everybody && judges) judged_ = {request.sql, rights_changes_};
   for (const std::string& table : bound->plan->audited) options_.audit(bound->plan->tag, table, nullptr);
   if (query_only && bound->plan->changes()) {
@@ -625,6 +626,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   const Plan& plan = *bound.plan;
   outcome.result = {plan.kind, plan.tag, outcome.rows.size(), counters.changes, counters.last_insert_rowid};
   outcome.columns = plan.columns;
+  for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
   return outcome;
 }
 

@@ -189,6 +189,7 @@ class Executor {
   std::shared_ptr<const std::set<std::string>> hidden();
   /// As the running statement was judged, or else the last one.
   bool may(Right right, uint64_t table) const { return role_ == everybody || !judges || rights_.may(right, table); }
+  bool truncates = false;  // the DELETE to be run is a TRUNCATE, whose right has been checked: only its triggers are judged
   bool judges = true;  // what a statement may do is looked at
 
   DrawnNumbers& drawn() { return sequences_.drawn(); }
@@ -236,6 +237,8 @@ class Executor {
   Result<void> catch_up();
   bool minds(const Doubt& doubt) const;
   SqlResult<void> permits(const ParsedStatement& s);
+  SqlResult<std::shared_ptr<Plan>> make_secured_plan(const ParsedStatement& s, SqlError refusal);
+  SqlResult<void> admits(const Plan& plan);
   Result<void> still_permits();
   Judge& judge();
   void note_audited(const ParsedStatement& s, Plan& plan);
@@ -333,6 +336,7 @@ class Executor {
   std::shared_ptr<const Access> roles_;      // and the roles and grants of that time
   std::shared_ptr<const Access> grants_;
   uint64_t rights_changes_ = 0;
+  bool has_policies_ = false;  // the running statement
   struct {
     std::string_view sql;  // of the running statement, where somebody's rights count; empty: there is none
     uint64_t at = 0;       // rights_changes_

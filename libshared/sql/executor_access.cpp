@@ -2,7 +2,9 @@
 #include <sqlite3.h>
 
 #include "base/assert.hpp"
+#include "sql/access/policies.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -71,19 +73,22 @@ Result<const Rights*> Executor::rights() {
 }
 
 /// By the rights that the running statement was checked with. Values of an expression or a rowid without a name need SELECT on the table.
+/// Policies may hide the row.
 bool Executor::may_tell(const Table& table, uint32_t column) const {
   const bool named = column != rowid_column && column != expression_column;
-  return role_ == everybody || !judges || rights_.may(Right::select, table.id, named ? column : all_columns);
+  if (role_ == everybody || !judges) return true;
+  const bool restricted = !rights_.bypasses_policies() && RowSecurity::of(*schema_, table.name).applies(rights_.owns(table.id));
+  return !restricted && rights_.may(Right::select, table.id, named ? column : all_columns);
 }
 
 /// The running statement may go on, for its role has lost nothing that it needs since it was judged.
 Result<void> Executor::still_permits() {
-  if (judged_.sql.empty()) return {};
+  if (judged_.sql.empty() || truncates) return {};
   const auto known = rights();
   if (!known) return std::unexpected(known.error());
   if (std::exchange(judged_.at, rights_changes_) == rights_changes_) return {};
   const auto may = judge().permits(parse_statement(judged_.sql), schema_, *roles_, grants_, **known);
-  return may ? Result<void>{} : std::unexpected(may.error().error);
+  return may || (has_policies_ && lacks_policies(may.error())) ? Result<void>{} : std::unexpected(may.error().error);
 }
 
 /// A statement asks while it runs, when plans have to stay: what it was judged by then holds, whatever has become of the roles.
@@ -141,7 +146,10 @@ SqlResult<void> Executor::permits(const ParsedStatement& s) {
   const auto known = rights();
   if (!known) return std::unexpected(to_sql_error(known.error()));
   if ((*known)->everything()) return {};
-  auto may = judge().permits(s, schema_, *roles_, grants_, **known);
+  // A temporary object changes what the names in other statements mean.
+  if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) planner_.use_schema(*schema_);
+  const std::string truncate = truncates ? "TRUNCATE " + quote_name(s.head.dml.table) : "";
+  auto may = judge().permits(truncates ? parse_statement(truncate) : s, schema_, *roles_, grants_, **known);
   if (may || may.error().sqlstate == "42501") return may;
   // What is wrong with it the session's own connection says better. If that has nothing against it, nobody knows what it would do.
   const bool judged = std::exchange(judges, false);
@@ -155,6 +163,28 @@ SqlResult<void> Executor::permits(const ParsedStatement& s) {
                                    {}},
                                   "42501",
                                   std::nullopt});
+}
+
+/// SE13. The plan is kept for the statement's own text, and like every plan only as long as the schema, the role and its rights stay.
+SqlResult<std::shared_ptr<Plan>> Executor::make_secured_plan(const ParsedStatement& s, SqlError refusal) {
+  if (options_.policies == nullptr || truncates || !lacks_policies(refusal)) return std::unexpected(std::move(refusal));
+  const auto secured = judge().secured(s, *options_.policies);
+  if (!secured) return std::unexpected(secured.error());
+  const ParsedStatement whole = parse_statement(secured->sql);
+  const bool outer_joins = planner_.may_join_outer(whole);
+  read_tables_->expect_outer_joins(outer_joins);
+  auto plan = planner_.make(whole);
+  if (!plan) return plan.error().position.reset(), plan;
+  (*plan)->outer_joins = outer_joins;
+  (*plan)->secured = secured->table;
+  if (secured->has_check) (*plan)->columns.pop_back();
+  if (options_.audit) note_audited(s, **plan);
+  return planner_.keep(s, *std::move(plan));
+}
+
+SqlResult<void> Executor::admits(const Plan& plan) {
+  has_policies_ = !plan.secured.empty();
+  return has_policies_ ? options_.policies->admits(plan.secured) : SqlResult<void>{};
 }
 
 }  // namespace ddb::sql

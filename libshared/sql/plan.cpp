@@ -85,8 +85,7 @@ std::shared_ptr<Plan> Planner::find(std::string_view sql) {
   return found->second->plan;
 }
 
-std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, Plan plan) {
-  auto shared = std::make_shared<Plan>(std::move(plan));
+std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, std::shared_ptr<Plan> shared) {
   if (s.text.size() > text_bytes_max || by_text_.contains(s.text)) return shared;
   kept_.push_front({std::string{s.text}, shared});
   by_text_.emplace(kept_.front().text, kept_.begin());
@@ -270,7 +269,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.main = *std::move(main);
   plan.columns = columns_of(plan.main);
   if (!rewritten.load.empty()) {
-    auto load = Query::prepare(db_, rewritten.load, true);
+    auto load = Query::prepare(db_, unnumbered(rewritten.load), true);
     if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
     plan.load = *std::move(load);
     plan.in_pieces = goes_in_pieces(s, head, table, *schema_);

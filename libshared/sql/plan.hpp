@@ -44,6 +44,7 @@ struct Plan {
   bool outer_joins = true;              // it may have some
   bool temporary = false;               // it changes temporary objects, and nothing else
   bool reads_temporary = false;         // it may
+  std::string secured{};                // a table whose policies it has (SE13); empty: none. `main` may have one more result column
   std::vector<std::string> audited{};   // tables that it uses, and that ask to be told of
 
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
@@ -67,6 +68,8 @@ class Planner {
   std::shared_ptr<Plan> find(std::string_view sql);
   /// Prepares a statement that is none of transaction control, PRAGMA, and DDL but for temporary objects.
   SqlResult<std::shared_ptr<Plan>> make(const ParsedStatement& s);
+  /// From now on find() gives this plan for the statement.
+  std::shared_ptr<Plan> keep(const ParsedStatement& s, std::shared_ptr<Plan> shared);
 
  private:
   SqlResult<std::shared_ptr<Plan>> make_query(const ParsedStatement& s, Edits& edits);
@@ -87,7 +90,7 @@ class Planner {
   SqlResult<Query> prepare(const ParsedStatement& s, Edits& edits);
   SqlError refused(const DmlHead& head, const ParsedStatement& s, const Table& table, SqlError error);
   SqlError prepare_error(const ParsedStatement& s, const Edits& edits) const;
-  std::shared_ptr<Plan> keep(const ParsedStatement& s, Plan plan);
+  std::shared_ptr<Plan> keep(const ParsedStatement& s, Plan plan) { return keep(s, std::make_shared<Plan>(std::move(plan))); }
 
   static constexpr size_t plans_max = 256;
   static constexpr size_t text_bytes_max = 16 << 10;  // longer texts are not kept: they hardly come again

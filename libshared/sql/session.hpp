@@ -22,6 +22,7 @@ namespace ddb::sql {
 
 class Catalog;
 class PausingRows;
+class PolicyReader;
 class RowWatcher;
 struct Schema;
 struct Table;
@@ -67,6 +68,7 @@ struct SessionOptions {
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
   Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
   RowWatcher* watcher = nullptr;  // outlives the session
+  PolicyReader* policies = nullptr;  // the same; nullptr: statements that row-level security applies to are refused (SE13)
 };
 
 /// Not thread-safe, but for interrupt(). Outside BEGIN every statement is a transaction of its own. It may run at another gateway

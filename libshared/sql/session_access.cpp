@@ -59,7 +59,7 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
   return {};
 }
 
-/// TRUNCATE [TABLE] name does what DELETE does without WHERE, by a right of its own. What is planned for it was not judged, and is to serve
+/// TRUNCATE [TABLE] name does what DELETE does without WHERE, by a right of its own. What is planned for it is to serve
 /// nobody else.
 SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Delivery& delivery) {
   const size_t at = s.is(1, "TABLE") ? 2 : 1;
@@ -72,11 +72,12 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   const Table* const table = executor.temporary().owns("", name) ? nullptr : schema->find_table(name);
   if (table == nullptr || (*rights)->everything()) return run({statement, {}, nullptr}, delivery);
   if (!(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
-  const bool judged = std::exchange(executor.judges, false);
+  executor.act_as(executor.role());  // a plan of the same DELETE may have policies
+  replayable = false;  // earlier statements would not be judged either
+  executor.truncates = true;
   auto done = run({statement, {}, nullptr}, delivery);
-  executor.judges = judged;
+  executor.truncates = false;
   executor.act_as(executor.role());
-  replayable = false;
   return done;
 }
 

@@ -29,6 +29,18 @@ struct Touch {
   auto operator<=>(const Touch&) const = default;
 };
 
+class PolicyReader;
+
+/// A statement with the policies of row-level security in it: see policies.hpp.
+struct Secured {
+  std::string sql = {};
+  std::string table = {};  // the first whose policies it has
+  bool has_check = false;  // its last result column only checks the row, and is not for the client
+};
+
+/// Whether permits() has refused a statement only because row-level security applies.
+bool lacks_policies(const SqlError& error);
+
 /// Of one connection. Not thread-safe.
 class Judge {
  public:
@@ -45,9 +57,11 @@ class Judge {
                                 const std::vector<uint64_t>& of);
 
   /// 42501: the role lacks a right, which is named. An error of SQLite's: the statement cannot be prepared, and nothing is known of it.
-  /// `grants`: of the schema's database, and as of now.
+  /// `grants`: of the schema's database, and as of now. Of TRUNCATE name, only the triggers are judged.
   SqlResult<void> permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
                           const std::shared_ptr<const Access>& grants, const Rights& rights);
+  /// Right after permits() has found that the statement lacks_policies(). Errors: as with_policies().
+  SqlResult<Secured> secured(const ParsedStatement& s, PolicyReader& reader);
 
  private:
   struct Impl;

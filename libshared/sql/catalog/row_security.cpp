@@ -57,6 +57,28 @@ bool has_security_notes(const Schema& schema) {
   return std::ranges::any_of(schema.triggers, [](const auto& entry) { return SecurityNote::of(entry.second).has_value(); });
 }
 
+std::string Policy::create_text(const Schema& schema, std::string_view table) const {
+  SecurityNote note{SecurityNote::Kind::policy, {name, command, permissive ? "permissive" : "restrictive", visible, check}};
+  note.texts.insert(note.texts.end(), roles.begin(), roles.end());
+  return note.create_text(schema, table);
+}
+
+std::vector<Policy> policies_of(const Schema& schema, std::string_view table) {
+  constexpr ptrdiff_t first_role = 5;
+  std::vector<Policy> out;
+  for (const auto& [kind, texts, trigger, id] : security_notes(schema, table, SecurityNote::Kind::policy))
+    if (std::ssize(texts) > first_role)
+      out.push_back({texts[0],
+                     texts[1],
+                     texts[2] == "permissive",
+                     texts[3],
+                     texts[4],
+                     {texts.begin() + first_role, texts.end()},
+                     trigger,
+                     id});
+  return out;
+}
+
 RowSecurity RowSecurity::of(const Schema& schema, std::string_view table) {
   return {.enabled = !security_notes(schema, table, SecurityNote::Kind::enabled).empty(),
           .forced = !security_notes(schema, table, SecurityNote::Kind::forced).empty()};

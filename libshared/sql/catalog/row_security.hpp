@@ -32,6 +32,25 @@ std::vector<SecurityNote> security_notes(const Schema& schema, std::string_view 
 /// Whether any table has one.
 bool has_security_notes(const Schema& schema);
 
+struct Policy {
+  std::string name;
+  std::string command = "all";          // or select, insert, update, delete
+  bool permissive = true;               // else restrictive
+  std::string visible = {};             // USING: an expression in PostgreSQL's words; empty: none
+  std::string check = {};               // WITH CHECK, the same
+  std::vector<std::string> roles = {};  // "public": all
+  std::string trigger = {};             // the name of the trigger that stores it
+  uint64_t id = 0;                      // and its id
+
+  std::string create_text(const Schema& schema, std::string_view table) const;
+};
+
+/// In order of creation.
+std::vector<Policy> policies_of(const Schema& schema, std::string_view table);
+
+/// Behind the name of a table in FROM: its rows are read FOR UPDATE or FOR SHARE, so they also have to meet the policies for UPDATE.
+constexpr std::string_view locked_mark = " /* locked */";
+
 struct RowSecurity {
   bool enabled = false;
   bool forced = false;

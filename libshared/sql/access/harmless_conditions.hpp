@@ -1,0 +1,50 @@
+// Conditions that may be evaluated for rows that a policy hides (SE14): comparisons of stored columns, literals and parameters, which cannot
+// fail. What is not recognized is not harmless.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+
+namespace ddb::sql {
+
+/// Of one statement, which must outlive it.
+class HarmlessConditions {
+ public:
+  /// A table in FROM, or the one that is changed: tokens.
+  struct Source {
+    size_t name = 0;
+    size_t alias = 0;  // `name`: it has none
+  };
+
+  /// `tables`: the sources that are stored tables. A column of any other may stand for an expression.
+  HarmlessConditions(const ParsedStatement& s, std::vector<Source> tables, std::function<bool(std::string_view)> is_cast);
+
+  /// Whether the source is in the outermost SELECT, which begins at token `first` and has only such conditions.
+  bool surround(const Source& source, size_t first) const;
+  /// Those in the WHERE of the source's query that concern it alone, each as " AND ...", with `alias` for its own.
+  std::string of_source(const Source& source, std::string_view alias) const;
+  /// The same of the table that the statement changes; they may also name its other tables.
+  std::string of_target(const Source& target, TokenSpan where) const;
+
+ private:
+  struct Comparison;
+  std::string chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const;
+  bool is_comparison(TokenSpan span, Comparison& out) const;
+  bool takes_operand(size_t& at, Comparison& out) const;
+  bool is_harmless_word(size_t token, TokenSpan results) const;
+
+  const ParsedStatement& s_;
+  std::vector<Source> tables_;
+  std::function<bool(std::string_view)> is_cast_;
+  std::set<size_t> table_tokens_;
+  std::map<std::string, size_t> labels_;  // in lower case: tokens of the aliases that can only mean one of the tables
+};
+
+}  // namespace ddb::sql

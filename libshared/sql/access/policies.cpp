@@ -1,0 +1,429 @@
+#include "sql/access/policies.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/access/harmless_conditions.hpp"
+#include "sql/catalog/row_security.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+using ReadSource = HarmlessConditions::Source;
+
+bool is_keyword_at(const ParsedStatement& s, size_t token) {
+  return s.tokens[token].kind == TokenKind::word &&
+         sqlite3_keyword_check(s.at(token).data(), static_cast<int>(s.at(token).size())) != 0;
+}
+
+/// In lower case, what a WITH or a WINDOW defines anywhere in it.
+std::set<std::string> defined_names(const ParsedStatement& s) {
+  std::set<std::string> out;
+  for (size_t i = 1; i < s.tokens.size(); ++i) {
+    if (!s.is_name(i) || !(s.is(i - 1, "WITH") || s.is(i - 1, "RECURSIVE") || s.symbol(i - 1, ","))) continue;
+    const size_t as = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
+    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "NOT") || s.is(as + 1, "MATERIALIZED")))
+      out.insert(to_lower(s.name(i)));
+  }
+  return out;
+}
+
+ReadSource with_alias(const ParsedStatement& s, size_t name) {
+  if (s.is(name + 1, "AS")) return {name, name + 2};
+  return {name, s.is_name(name + 1) && !is_keyword_at(s, name + 1) ? name + 1 : name};
+}
+
+bool has_name(const ParsedStatement& s, std::string_view name) {
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_name(i) && same_name(s.name(i), name) && (s.is_identifier(i) || s.symbol(i + 1, "."))) return true;
+  return false;
+}
+
+/// To SQLite TRUE and FALSE are names first, which a column of a query around them could have.
+std::string without_truth_words(std::string_view text) {
+  const ParsedStatement s = parse_statement(text);
+  Edits edits{text};
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if ((s.is(i, "TRUE") || s.is(i, "FALSE")) && !s.symbol(i - 1, "."))
+      edits.replace(s.tokens[i].offset, s.tokens[i].end(), s.is(i, "TRUE") ? "1" : "0");
+  return edits.apply();
+}
+
+std::string read_stand_in(const std::string& object) { return object + std::string{internal::unindexed_suffix}; }
+
+/// One of the conditions that a row has to meet.
+struct RowTest {
+  std::string sql;
+  std::string policy = {};  // its name, if it is a restrictive one
+};
+using RowTests = std::vector<RowTest>;
+
+std::string all_met(const RowTests& tests) {
+  std::string out;
+  for (const RowTest& test : tests) out += fmt::format("{}({})", out.empty() ? "" : " AND ", test.sql);
+  return out;
+}
+
+/// " WHEN ... THEN <error>" for each. `which`: behind the word "policy".
+std::string violations(const RowTests& tests, const Table& table, std::string_view which = {}) {
+  std::string out;
+  for (const RowTest& test : tests) {
+    const std::string message =
+        fmt::format("new row violates row-level security policy{}{} for table \"{}\"",
+                    test.policy.empty() ? "" : " \"" + test.policy + "\"", which, table.name.substr(table.name.find('.') + 1));
+    out += fmt::format(" WHEN NOT coalesce({}, 0) THEN raise_error({}, '42501')", test.sql, quote_text(message));
+  }
+  return out;
+}
+
+/// For one statement. After the first error, what it returns means nothing.
+class Securer {
+ public:
+  Securer(const Schema& schema, const Access& roles, Examiner& judge, PolicyReader& reader)
+      : schema_{schema}, roles_{roles}, judge_{judge}, reader_{reader} {}
+
+  SqlResult<Secured> statement(const ParsedStatement& said, const Rights& rights) {
+    // Conditions are copied, and a parameter without a number would become another one.
+    Edits numbered{said.text};
+    number_parameters(said, numbered);
+    const std::string text = numbered.apply();
+    const ParsedStatement s = parse_statement(text);
+    const size_t first = !s.is(0, "EXPLAIN") ? 0 : s.is(1, "QUERY") ? 3 : 1;
+    const Head head = parse_head(s, {first, s.tokens.size()});
+    changed_ = head.dml.table;
+    out_.sql = secured({.s = s, .head = head, .rights = rights, .first = first});
+    out_.has_check = out_.has_check && first == 0;
+    return error_ ? SqlResult<Secured>{std::unexpect, *std::move(error_)} : std::move(out_);
+  }
+
+ private:
+  /// The statement, or a view's query or a policy within it.
+  struct Text {
+    const ParsedStatement& s;
+    Head head = {};
+    const Rights& rights;
+    size_t first = 0;     // token, behind EXPLAIN
+    bool stored = false;  // its sources have "main." before them
+  };
+
+  void fail(const char* sqlstate, std::string message, std::string hint = {}) {
+    if (!error_) error_ = SqlError{{Code::refused, std::move(message), std::move(hint), {}}, sqlstate, std::nullopt};
+  }
+  void cannot(const std::string& object, std::string_view why) {
+    fail("42501", fmt::format("permission denied for {}: row-level security applies to this role, and {}", object, why));
+  }
+  void require(SqlResult<void> done) {
+    if (!done && !error_) error_ = std::move(done.error());
+  }
+  template <class Found>
+  Found found(Result<Found> result) {
+    if (!result) fail("42501", "permission denied: cannot determine where policies belong: " + result.error().message);
+    return std::move(result).value_or(Found{});
+  }
+
+  bool is_restricted(const Table* table, const Rights& rights) const {
+    return table != nullptr && !rights.bypasses_policies() &&
+           RowSecurity::of(schema_, table->name).applies(rights.owns(table->id));
+  }
+
+  /// Tables and views of the schema that a name in FROM certainly means. A statement that says "main." is one of ddb's own, and needs all rows.
+  std::vector<ReadSource> named_sources(const Text& text, const std::set<Touch>& touched) const {
+    const ParsedStatement& s = text.s;
+    const std::set<std::string> defined = defined_names(s);
+    std::vector<ReadSource> out;
+    for (const auto& [schema, name] : sources_of(s)) {
+      const bool is_target = !text.head.dml.target.empty() && name == text.head.dml.target.last - 1;
+      if (is_target || (schema != name) != text.stored || s.symbol(name + 1, "(") || s.is(schema - 1, "IN")) continue;
+      const auto is_it = [&](const Touch& touch) { return same_name(touch.object, s.name(name)); };
+      if (text.stored || (!defined.contains(to_lower(s.name(name))) && std::ranges::any_of(touched, is_it)))
+        out.push_back(with_alias(s, name));
+    }
+    return out;
+  }
+
+  std::string secured(const Text& text) {
+    if (error_) return {};
+    const ParsedStatement& s = text.s;
+    const DmlHead& change = text.head.dml;
+    const std::set<Touch> touched = found(judge_.touched_by(std::string{s.text}));
+    const std::vector<ReadSource> sources = named_sources(text, touched);
+    const auto changes_it = [&](const Touch& touch) {
+      return touch.right != Right::select && same_name(touch.object, change.table);
+    };
+    const Table* const target =
+        change.schema.empty() && std::ranges::any_of(touched, changes_it) ? schema_.find_table(change.table) : nullptr;
+    const ReadSource changed{change.target.first, change.alias.empty() ? change.target.first : change.alias_clause.last - 1};
+    std::vector<ReadSource> tables;
+    for (const ReadSource& source : sources)
+      if (const std::string name = s.name(source.name);
+          schema_.find_table(name.substr(0, name.rfind(internal::unindexed_suffix))))
+        tables.push_back(source);
+    if (target != nullptr) tables.push_back(changed);
+    const HarmlessConditions harmless{s, std::move(tables), [&](std::string_view name) { return reader_.is_cast(name); }};
+
+    const bool restricts_target = is_restricted(target, text.rights);
+    Edits edits{s.text}, probe = restricts_target ? stand_in_for_target(text, *target) : Edits{s.text};
+    for (const ReadSource& source : sources) secure_source(text, source, harmless, edits, probe);
+    if (error_) return {};
+    const std::set<Touch> left = found(judge_.touched_by(probe.apply()));
+    require(judge_.check_unrestricted(left, text.rights));
+    if (!restricts_target) return edits.apply();
+    for (const Touch& touch : touched)
+      if (changes_it(touch)) require(judge_.check_triggers(touch, text.rights));
+    const auto reads_it = [&](const Touch& touch) {
+      return touch.right == Right::select && touch.object == stage_name(target->name) && !touch.column.empty();
+    };
+    secure_change(text, *target, std::ranges::any_of(left, reads_it), harmless.of_target(changed, change.where), edits);
+    return edits.apply();
+  }
+
+  // Reading.
+
+  void secure_source(const Text& text, const ReadSource& source, const HarmlessConditions& harmless, Edits& edits, Edits& probe) {
+    const ParsedStatement& s = text.s;
+    const std::string name = s.name(source.name);
+    const Table* const table = schema_.find_table(name);
+    const View* const view = table == nullptr ? schema_.find_view(name) : nullptr;
+    const size_t begin = s.tokens[source.name - (text.stored ? 2 : 0)].offset, end = s.tokens[source.name].end();
+    if (view != nullptr ? judge_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
+                        : !is_restricted(table, text.rights)) {
+      if (!text.stored && table != nullptr) edits.insert(begin, "main.");  // it is taken for a table from now on
+      return;
+    }
+    const std::string& object = table != nullptr ? table->name : view->name;
+    const std::string columns = found(judge_.add_stand_in(read_stand_in(object), object));
+    const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
+    const std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns);
+    // There the name of the changed table means the changed row, at any depth: see rewrite_dml().
+    const DmlHead& change = text.head.dml;
+    if (view != nullptr && !change.returning.empty() && source.name >= change.returning.first)
+      cannot("view " + object, "RETURNING cannot read the view");
+    edits.replace(begin, end, fmt::format("({}){}", rows, alias));
+    probe.replace(begin, end, quote_name(read_stand_in(object)) + alias);
+  }
+
+  std::string visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless) {
+    const ParsedStatement& s = text.s;
+    for (const std::string_view rowid : {"rowid", "_rowid_", "oid"})
+      for (size_t i = 0; table.find_column(rowid) == nullptr && i < s.tokens.size(); ++i)
+        if (s.is_identifier(i) && same_name(s.name(i), rowid) &&
+            (!s.symbol(i - 1, ".") || same_name(s.name(i - 2), s.name(source.alias))))
+          cannot("table " + table.name, "the statement needs its rowids: give it a primary key");
+    const std::string alias = fmt::format("visible_{}", ++names_);
+    if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
+    RowTests tests = tests_of(table, "select", false, alias, text.rights);
+    if (s.text.substr(s.tokens[source.name].end()).starts_with(locked_mark))
+      std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
+    const bool merges = !text.stored && harmless.surround(source, text.first);
+    return fmt::format("SELECT * FROM main.{} AS {} WHERE {}{}", quote_name(table.name), alias, all_met(tests),
+                       merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
+  }
+
+  /// As in PostgreSQL, the policies within a view are those for its owner.
+  std::string rows_of_view(const View& view, const std::string& columns) {
+    const auto owner = judge_.rights_of_owner(view.id);
+    const ParsedStatement create = parse_statement(view.sql);
+    const size_t as = find_word(create, {0, create.tokens.size()}, "AS");
+    const std::string query = without_truth_words(in_main(create.cut({as + 1, create.tokens.size()})));
+    if (!owner) cannot("view " + view.name, "its owner does not exist any more");
+    if (!takes_step()) return {};
+    const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true});
+    return fmt::format("WITH visible_{0}({1}) AS ({2}) SELECT * FROM visible_{0}", ++names_, columns, rows);
+  }
+
+  // Policies.
+
+  bool takes_step() {
+    constexpr size_t steps_max = 200;  // policies that read tables with policies multiply
+    if (++steps_ > steps_max) fail("54001", "the statement needs too many policies within each other");
+    return !error_;
+  }
+
+  bool is_for(const Policy& policy, const Table& table, const Rights& rights) {
+    return std::ranges::any_of(policy.roles, [&](const std::string& name) {
+      const Role* const role = roles_.find(name);
+      if (role == nullptr && name != "public")
+        cannot("table " + table.name, fmt::format("policy {} is for role {}, which does not exist", policy.name, name));
+      return role == nullptr || rights.acts_as(role->id);
+    });
+  }
+
+  /// The permissive policies as one, and then each restrictive one. `is_new`: the row is, and WITH CHECK counts.
+  RowTests tests_of(const Table& table, std::string_view command, bool is_new, const std::string& alias, const Rights& rights) {
+    if (out_.table.empty()) out_.table = table.name;
+    const std::pair reading{table.id, rights.role()};
+    if (command == "select" && !reading_.insert(reading).second)
+      fail("42P17", fmt::format("infinite recursion detected in policy for relation \"{}\"", table.name));
+    RowTests out(1);
+    for (const Policy& policy : policies_of(schema_, table.name)) {
+      const std::string& expression = is_new && !policy.check.empty() ? policy.check : policy.visible;
+      if ((policy.command != "all" && policy.command != command) || expression.empty() || !is_for(policy, table, rights))
+        continue;
+      std::string sql = condition(table, expression, alias, rights);
+      if (policy.permissive) out.front().sql += fmt::format("{}({})", out.front().sql.empty() ? "" : " OR ", sql);
+      else out.push_back({std::move(sql), policy.name});
+    }
+    if (command == "select") reading_.erase(reading);
+    std::ranges::sort(out, {}, &RowTest::policy);
+    return out.front().sql.empty() ? RowTests{{"0"}} : out;
+  }
+
+  /// The role needs rights to the tables that a policy reads, but none to the columns of its own row.
+  std::string condition(const Table& table, const std::string& expression, const std::string& alias, const Rights& rights) {
+    if (!takes_step()) return {};
+    const auto read = reader_.condition(schema_, table, expression, fmt::format("policy{}_", ++names_));
+    if (!read) return require(std::unexpected(read.error())), "";
+    (void)found(judge_.add_stand_in(read_stand_in(table.name), table.name));
+    const std::string head =
+        fmt::format("SELECT 1 FROM main.{} AS {} WHERE ", quote_name(read_stand_in(table.name)), read->alias);
+    const std::string query = without_truth_words(in_main(head + read->sql));
+    const std::set<Touch> touched = found(judge_.touched_by(query));
+    require(judge_.check_rights(touched, rights));
+    if (read->by_definer && !judge_.check_unrestricted(touched, rights))
+      cannot("table " + table.name, "a policy calls a SECURITY DEFINER function that reads a table with policies");
+    const std::string whole = secured({.s = parse_statement(query), .rights = rights, .stored = true});
+    if (error_) return {};
+    const std::string sql = whole.substr(head.size());
+    const ParsedStatement s = parse_statement(sql);
+    Edits edits{sql};
+    for (size_t i = 0; i < s.tokens.size(); ++i) {
+      const bool labels = s.is_name(i) && (s.symbol(i + 1, ".") || s.is(i - 1, "AS")) && !s.is(i, "main");
+      if (labels && (same_name(s.name(i), unquote(alias)) || same_name(s.name(i), changed_)))
+        cannot("table " + table.name, "a policy needs the name " + s.name(i));
+      if (labels && s.at(i) == read->alias) edits.replace(s.tokens[i].offset, s.tokens[i].end(), alias);
+    }
+    return edits.apply();
+  }
+
+  // Changes.
+
+  /// Of an upsert: the token NOTHING or UPDATE. `upsert.last`: there is none.
+  static size_t action_of(const ParsedStatement& s, TokenSpan upsert) {
+    return std::min(find_word(s, upsert, "NOTHING"), find_word(s, upsert, "UPDATE"));
+  }
+
+  /// A stand-in has no indexes, so an upsert names none.
+  Edits stand_in_for_target(const Text& text, const Table& table) {
+    const ParsedStatement& s = text.s;
+    const DmlHead& change = text.head.dml;
+    const bool resolves = change.on_conflict != OnConflict::none || has_name(parse_statement(table.sql), "CONFLICT");
+    if (resolves ||
+        (!change.upsert.empty() && find_word(s, {change.upsert.first + 1, change.upsert.last}, "ON") < change.upsert.last))
+      cannot("table " + table.name, "SQLite's own ways to resolve conflicts cannot follow policies");
+    (void)found(judge_.add_stand_in(stage_name(table.name), table.name));
+    Edits probe = rename_target(s, change, table);
+    if (!change.upsert.empty() && !error_)
+      probe.replace(s.tokens[change.upsert.first + 1].end(), s.tokens[action_of(s, change.upsert) - 1].offset, " ");
+    return probe;
+  }
+
+  /// `reads`: it names columns of the table's rows, which then have to be visible.
+  RowTests tests_of_change(const Text& text, const Table& table, bool reads, std::string_view command, bool is_new,
+                           const std::string& alias) {
+    RowTests out = tests_of(table, command, is_new, quote_name(alias), text.rights);
+    for (RowTest& test : reads ? tests_of(table, "select", false, quote_name(alias), text.rights) : RowTests{})
+      if (std::ranges::count(out, test.sql, &RowTest::sql) == 0) out.push_back(std::move(test));
+    return out;
+  }
+
+  /// Behind the last token before RETURNING.
+  static size_t end_of_body(const Text& text) {
+    const DmlHead& change = text.head.dml;
+    const size_t tail = !change.returning.empty()     ? change.returning.first - 1
+                        : !change.order_limit.empty() ? change.order_limit.first
+                                                      : text.s.tokens.size();
+    return text.s.tokens[tail - 1].end();
+  }
+
+  /// The WHERE at the end of the statement's body, which it may lack, becomes the last branch of a CASE that begins so.
+  static void guard(const Text& text, TokenSpan where, const std::string& start, Edits& edits) {
+    if (where.empty()) return edits.insert(end_of_body(text), fmt::format(" WHERE {} 1 END ", start));
+    edits.insert(text.s.tokens[where.first].offset, fmt::format(" {} (", start));
+    edits.insert(end_of_body(text), ") END ");
+  }
+
+  /// `comparisons`: the harmless ones of its WHERE.
+  void secure_change(const Text& text, const Table& table, bool reads, const std::string& comparisons, Edits& edits) {
+    const DmlHead& change = text.head.dml;
+    const bool inserts = text.head.kind == StatementKind::insert, deletes = text.head.kind == StatementKind::erase;
+    const size_t action = action_of(text.s, change.upsert);
+    const bool upserts = !change.upsert.empty() && text.s.is(action, "UPDATE");
+    reads = reads || upserts || (!change.upsert.empty() && action > change.upsert.first + 3);
+    if (!change.upsert.empty()) secure_conflicts(text, table, reads, edits);
+    if (!inserts) {
+      const std::string& alias = change.alias.empty() ? table.name : change.alias;
+      const std::string met = all_met(tests_of_change(text, table, reads, deletes ? "delete" : "update", false, alias));
+      guard(text, change.where, fmt::format("{0}{1} AND CASE WHEN {0} THEN", met, comparisons), edits);
+    }
+    if (deletes) return;
+    // RETURNING knows no alias, and cannot tell whether an upsert has found a row.
+    std::string check = violations(tests_of_change(text, table, reads, inserts ? "insert" : "update", true, table.name), table);
+    if (upserts && all_met(tests_of(table, "update", false, "updated", text.rights)) != "(0)")
+      check += violations(tests_of(table, "update", true, quote_name(table.name), text.rights), table);
+    if (change.returning.empty()) edits.insert(end_of_body(text), fmt::format(" RETURNING CASE{} END ", check));
+    else edits.insert(text.s.tokens[change.returning.last - 1].end(), fmt::format(", CASE{} END ", check));
+    out_.has_check = true;
+  }
+
+  /// A row that is refused is so whether or not it meets another one, or its keys would tell which hidden rows there are. So every conflict
+  /// leads to a DO UPDATE, whose WHERE checks the proposed row.
+  void secure_conflicts(const Text& text, const Table& table, bool reads, Edits& edits) {
+    const ParsedStatement& s = text.s;
+    const TokenSpan upsert = text.head.dml.upsert;
+    const std::string& alias = text.head.dml.alias.empty() ? table.name : text.head.dml.alias;
+    if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
+    const std::string proposed = "CASE" + violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
+    const std::string column = quote_name(std::ranges::find(table.columns, Generated::no, &Column::generated)->name);
+    const std::string checking = fmt::format("UPDATE SET {0} = {0} WHERE {1} ELSE", column, proposed);
+    const size_t action = action_of(s, upsert);
+    if (s.is(action, "NOTHING")) {
+      edits.replace(s.tokens[action].offset, s.tokens[action].end(), checking + " 0 END");
+    } else {
+      const std::string found =
+          violations(tests_of_change(text, table, reads, "update", false, alias), table, " (USING expression)");
+      guard(text, {find_word(s, {action, upsert.last}, "WHERE") + 1, upsert.last}, proposed + found + " ELSE", edits);
+    }
+    const std::string message = fmt::format("duplicate key value violates a unique constraint of table \"{}\"", table.name);
+    if (action > upsert.first + 3)  // it names one key
+      edits.insert(end_of_body(text),
+                   fmt::format(" ON CONFLICT DO {} raise_error({}, '23505') END ", checking, quote_text(message)));
+  }
+
+  const Schema& schema_;
+  const Access& roles_;
+  Examiner& judge_;
+  PolicyReader& reader_;
+  Secured out_;
+  std::optional<SqlError> error_;
+  std::string changed_;                              // the table that the statement changes, whose name is no alias in RETURNING
+  std::set<std::pair<uint64_t, uint64_t>> reading_;  // tables whose policies for SELECT are being written, and for which role
+  size_t names_ = 0;
+  size_t steps_ = 0;
+};
+
+}  // namespace
+
+SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Rights& rights,
+                                 Examiner& judge, PolicyReader& reader) {
+  return Securer{schema, roles, judge, reader}.statement(s, rights);
+}
+
+std::string in_main(std::string_view query) {
+  const ParsedStatement s = parse_statement(query);
+  const std::set<std::string> defined = defined_names(s);
+  Edits edits{query};
+  for (const auto& [schema, name] : sources_of(s))
+    if (schema == name && !s.is(name, "WITH") && !s.symbol(name + 1, "(") && !defined.contains(to_lower(s.name(name))))
+      edits.insert(s.tokens[name].offset, " main.");
+  return edits.apply();
+}
+
+}  // namespace ddb::sql
