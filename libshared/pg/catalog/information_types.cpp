@@ -30,7 +30,8 @@ int64_t bits_of(uint32_t type) {
 
 std::string data_type_of(uint32_t type) {
   if (type_of(type).category == 'A') return "ARRAY";
-  return is_enumeration(type) || is_composite(type) || is_made_range(type) ? "USER-DEFINED" : std::string{type_of(type).words};
+  const bool made = is_enumeration(type) || is_composite(type) || is_made_range(type) || type == oid::citext;
+  return made ? "USER-DEFINED" : std::string{type_of(type).words};
 }
 
 UserType user_type_of(const sql::Schema& schema, uint32_t type) {
@@ -47,6 +48,7 @@ TypeSizes sizes_of(const DeclaredType& type) {
     if (given > 0 && type.oid != oid::text) out.characters = given;
     out.octets = out.characters ? given * bytes_of_character : bytes_of_text;
   }
+  if (is_bits(type.oid) && type.modifier > 0) out.characters = type.modifier;
   if (type.oid == oid::numeric) out.radix = 10;
   if (type.oid == oid::numeric && given > 0) out.precision = given >> 16, out.scale = given & 0x7ff;
   if (const int64_t bits = bits_of(type.oid); bits > 0) {

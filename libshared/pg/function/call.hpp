@@ -100,6 +100,7 @@ std::span<const Function> json_path_functions();
 std::span<const Function> json_operator_functions();
 std::span<const Function> format_functions();
 std::span<const Function> byte_functions();
+std::span<const Function> bit_functions();
 std::span<const Function> time_functions();
 /// Of numeric, and those in whose place SQLite has others.
 std::span<const Function> numeric_functions();

@@ -27,6 +27,7 @@
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/tsearch/letters.hpp"
 
 namespace ddb::pg {
 
@@ -361,6 +362,11 @@ int compare_arrays(void*, int size_a, const void* a, int size_b, const void* b) 
     if (difference != 0) return difference < 0 ? -1 : 1;
   }
   return left.size() < right.size() ? -1 : left.size() > right.size() ? 1 : 0;
+}
+
+int compare_without_case(void*, int size_a, const void* a, int size_b, const void* b) {
+  const auto lower = [](const void* text, int size) { return sql::tsearch::lower_case({static_cast<const char*>(text), static_cast<size_t>(size)}); };
+  return lower(a, size_a).compare(lower(b, size_b));
 }
 
 int compare_jsons(void*, int size_a, const void* a, int size_b, const void* b) {
@@ -762,14 +768,16 @@ constexpr std::array functions{
 }  // namespace
 
 /// Within a statement they make the same of the same text: a constant's is computed once, and not for each row.
-constexpr std::array<std::string_view, 34> casts{"pg_without_zone", "pg_bool",      "pg_bytea",       "pg_uuid",     "pg_inet",         "pg_cidr",     "pg_macaddr",  "pg_date",
+constexpr std::array<std::string_view, 37> casts{"pg_int2", "pg_int4", "pg_int8", "pg_without_zone", "pg_bool",      "pg_bytea",       "pg_uuid",     "pg_inet",         "pg_cidr",     "pg_macaddr",  "pg_date",
                                                  "pg_time",      "pg_timetz",      "pg_timestamp", "pg_timestamptz", "pg_interval", "pg_regclass", "pg_regnamespace",
                                                  "pg_regtype",   "pg_relation",    "pg_vector",   "pg_type_words",   "to_regclass", "pg_numeric",  "format_type",
                                                  "get_current_ts_config", "to_tsvector", "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery",
                                                  "md5", "sha224", "sha256", "sha384", "sha512", "digest"};
 
+bool is_steady_cast(std::string_view function) { return function.starts_with("pg_") && std::ranges::count(casts, function) > 0; }
+
 Result<void> add_functions(sqlite3* db, Environment* environment) {
-  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), query_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
+  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), bit_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), query_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
     for (const auto& [name, arguments, function] : group) {
       const int steady = std::ranges::count(casts, std::string_view{name}) > 0 ? SQLITE_DETERMINISTIC : 0;
       const int rc = sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8 | steady, environment, function, nullptr, nullptr, nullptr);
@@ -804,6 +812,7 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
   if (rc == SQLITE_OK) rc = add_range_collation(db);
   if (rc == SQLITE_OK) rc = add_sole(db);
   if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_interval", SQLITE_UTF8, nullptr, compare_intervals, nullptr);
+  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_citext", SQLITE_UTF8, nullptr, compare_without_case, nullptr);
   if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_json", SQLITE_UTF8, nullptr, compare_jsons, nullptr);
   if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_numbers", SQLITE_UTF8, nullptr, compare_arrays<true>, nullptr);
   if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_texts", SQLITE_UTF8, nullptr, compare_arrays<false>, nullptr);

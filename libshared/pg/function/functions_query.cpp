@@ -210,50 +210,23 @@ void json_array_text(const Call& call) {
   if (const auto text = json_as_array(call.text(0))) call.give(*text);
 }
 
-// Bit strings, which are texts of 0 and 1.
+// citext.
 
-/// Of 'b101', '101' or 'x1f'.
-void bits_of_text(const Call& call) {
-  const std::string text = sql::to_lower(call.text(0));
-  const bool hexadecimal = text.starts_with('x');
-  std::string out;
-  for (const char c : std::string_view{text}.substr(hexadecimal || text.starts_with('b') ? 1 : 0)) {
-    const size_t digit = std::string_view{"0123456789abcdef"}.substr(0, hexadecimal ? 16 : 2).find(c);
-    if (digit == std::string_view::npos)
-      return fail_with(call, "22P02", fmt::format("\"{}\" is not a valid {} digit", c, hexadecimal ? "hexadecimal" : "binary"));
-    out += fmt::format("{:0{}b}", digit, hexadecimal ? 4 : 1);
-  }
-  call.give(out);
-}
-
-/// pg_bits_number(bits, how many the integer has)
-void number_of_bits(const Call& call) {
+/// pg_citext_bound(text, whether the upper one): by NOCASE, of all that equal it.
+void citext_bound(const Call& call) {
   const std::string text = call.text(0);
-  if (std::ssize(text) > call.integer(1))
-    return call.fail(call.integer(1) == 64 ? "bigint out of range" : "integer out of range");
-  const uint64_t number = std::strtoull(text.c_str(), nullptr, 2);
-  call.give(call.integer(1) == 64 ? static_cast<int64_t>(number) : int64_t{static_cast<int32_t>(number)});
+  const auto other = std::ranges::find_if(text, [](char c) { return static_cast<uint8_t>(c) >= 0x80; });
+  call.give(std::string{text.begin(), other} + (other != text.end() && call.integer(1) != 0 ? "\xf4\x8f\xbf\xbf" : ""));
 }
 
-/// pg_number_bits(integer, how many of its last bits)
-void bits_of_number(const Call& call) {
-  if (static_cast<size_t>(call.integer(1)) > result_bytes_max) return call.fail("requested length too large");
-  std::string out;
-  for (int64_t place = call.integer(1); place-- > 0;)
-    out += (call.integer(0) >> std::min<int64_t>(place, 63) & 1) != 0 ? '1' : '0';
+/// A regular expression for the text in any case.
+void citext_pattern(const Call& call) {
+  std::string out = "(?i)";
+  for (const char c : call.text(0)) out.append(std::string_view{"\\^$.|?*+()[]{}"}.contains(c) ? "\\" : "").push_back(c);
   call.give(out);
 }
 
 // Others.
-
-void stored_bits(const Call& call) {
-  constexpr size_t digits_max = 18;
-  const std::string bits = call.text(0);
-  if (call.type(0) == SQLITE_TEXT && (bits.size() > digits_max || (bits.size() > 1 && bits.front() == '0')))
-    return fail_with(call, "0A000",
-                     "a column of bits would keep this value as a number, and change it: declare the column as text");
-  call.give_value(call.view(0));
-}
 
 void bytes_text(const Call& call) { call.give(call.type(0) == SQLITE_BLOB ? "\\x" + to_hex(call.text(0)) : call.text(0)); }
 
@@ -286,10 +259,8 @@ constexpr std::array of_queries{
     Function{"pg_record_json", 2, entry<record_json>},
     Function{"pg_json_scalar", 2, strict<json_scalar>},
     Function{"pg_json_array_text", 1, strict<json_array_text>},
-    Function{"pg_bits", 1, strict<bits_of_text>},
-    Function{"pg_stored_bits", 1, entry<stored_bits>},
-    Function{"pg_bits_number", 2, strict<number_of_bits>},
-    Function{"pg_number_bits", 2, strict<bits_of_number>},
+    Function{"pg_citext_bound", 2, strict<citext_bound>},
+    Function{"pg_citext_pattern", 1, strict<citext_pattern>},
     Function{"pg_bytes_text", 1, strict<bytes_text>},
     Function{"pg_address_text", 1, strict<address_text>},
     Function{"make_interval", -1, strict<interval_of_parts>},

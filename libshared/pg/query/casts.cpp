@@ -31,7 +31,7 @@ bool is_read_by_cast(uint32_t type) { return is_object_number(type) || is_bits(t
 /// "12:00+01"
 bool names_zone(std::string_view time) { return time.contains(':') && time.find_first_of("+-", time.find(':')) != time.npos; }
 
-/// To SQLite such a column is numeric.
+/// As earlier releases declared it: to SQLite such a column is numeric.
 bool holds_bits(const sql::Column& column) {
   const std::string type = sql::to_lower(column.type);
   return type.starts_with("bit(") || type.starts_with("bit varying") || type.starts_with("varbit");
@@ -103,7 +103,7 @@ bool is_implicit(uint32_t from, uint32_t to) {
   if (from == oid::oid || is_object_number(from) || from == regproc)
     return to == oid::oid || to == oid::int8 || (from == oid::oid && is_object_number(to)) ||
            (from == regproc && to == oid::text);
-  if (is_string(from)) return (is_string(to) && to != oid::character) || to == regclass || to == oid::regconfig;
+  if (is_string(from)) return (is_string(to) && to != oid::character && to != oid::citext) || to == regclass || to == oid::regconfig;
   switch (to) {
     case oid::timestamp: return from == oid::date;
     case oid::timestamptz: return from == oid::date || from == oid::timestamp;
@@ -161,8 +161,8 @@ Kind Conversions::named(const Node& type) const {
                                                                                 {"regproc", regproc},
                                                                                 {"jsonpath", jsonpath},
                                                                                 {"char", oid::character},
-                                                                                {"bit", bit},
-                                                                                {"varbit", varbit}}};
+                                                                                {"bit", oid::bit},
+                                                                                {"varbit", oid::varbit}}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
   const auto made = space.empty() || space == "public" ? made_type(context_.schema, name) : std::nullopt;
@@ -233,6 +233,8 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
 Value Conversions::to_string(Value value, uint32_t type) const {
   const uint32_t from = value.type();
   if (type == oid::character && is_string(from)) return called("substr", value, type, ", 1, 1");
+  // Its column has a collation, which an expression loses.
+  if (from == oid::citext) value = {.sql = operand(value) + " || ''", .kind = {.type = from, .nullable = value.kind.nullable}, .level = Level::concatenation};
   if (is_string(from)) return retyped(as_text(std::move(value)), type);
   if (is_number(from) && !is_real(from) && value.form == Form::constant) return text_constant(std::move(value.said), type);
   const bool has_own_order = !order_of(value.kind).empty();
@@ -328,8 +330,8 @@ Value Conversions::cast(Value value, const Kind& type) {
     return called("pg_array_cast", value, type.type, fmt::format(", {0}, {0}, {1}", type_of(type.type).element, type.modifier));
   if (type.type == oid::numeric) return within_precision(std::move(value), type.modifier);
   if (is_bits(type.type))
-    return called(type.type == bit ? "rpad" : "pg_left", value, type.type,
-                  fmt::format(", {}{}", type.modifier, type.type == bit ? ", '0'" : ""));
+    return called(type.type == oid::bit ? "rpad" : "pg_left", value, type.type,
+                  fmt::format(", {}{}", type.modifier, type.type == oid::bit ? ", '0'" : ""));
   if (is_time(type.type)) value = in_precision_of_time(std::move(value), type.modifier);
   else value = without_spaces(called("substr", value, type.type, fmt::format(", 1, {}", type.modifier - 4)));
   value.kind.modifier = type.modifier;
@@ -352,6 +354,8 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   const uint32_t from = value.type(), type = kind.type;
   if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
   if (type == oid::unknown) return as_number(std::move(value));  // SQLite stores anything there
+  if (is_bits(type) && from == oid::bytea && value.form == Form::constant)  // X'1f'
+    return stored(called("pg_bits", text_constant("x" + value.sql.substr(2, value.sql.size() - 3)), oid::bit), kind, column);
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;
   if (mismatch || (!is_assignable(from, type) && !is_convertible(from, type)))
     stop("42804",
@@ -361,6 +365,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (from == oid::float4 && sql::equal_nocase(column.type, "real")) return called("pg_real", value, type);
   value = convert(std::move(value), type);
   if (value.form == Form::null) return value;
+  if (is_bits(type)) return called("pg_fitted_bits", value, type, fmt::format(", {}, {}", type, kind.modifier));
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
   if (kind.modifier < 0 || kind.modifier == value.kind.modifier) return checked(without_spaces(std::move(value)));
   if (is_time(type)) return in_precision_of_time(std::move(value), kind.modifier);

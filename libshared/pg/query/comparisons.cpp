@@ -26,7 +26,7 @@ bool has_several_texts(const Kind& kind) {
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || by_collation;
+  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || kind.type == oid::citext || by_collation;
 }
 
 Value as_tuple(Value row) {
@@ -50,6 +50,10 @@ bool Conversions::is_indexed(const Value& value) const {
     return std::ranges::count(key, column->id, &sql::KeyColumn::column) > 0;
   };
   return has_it(table.primary_key) || std::ranges::any_of(table.indexes, has_it, &sql::Index::columns);
+}
+
+bool Conversions::has_index_without_case(const Value& value) const {
+  return value.type() == oid::citext && is_indexed(value) && column_of(value)->collation == sql::Collation::nocase;
 }
 
 /// The first release stored arrays and addresses as they were written. Those in indexes have been converted (backend_forms.cpp).
@@ -117,6 +121,7 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   const bool padded =
       (left.type() == oid::bpchar || right.type() == oid::bpchar) && left.type() != oid::text && right.type() != oid::text;
   for (Value* const side : {&left, &right}) {
+    if (side->type() == oid::citext && *type != oid::citext) *side = convert(std::move(*side), oid::text);
     if (padded && side->type() == oid::varchar) side->kind = {.type = oid::bpchar, .nullable = side->kind.nullable};
     *side = is_string(side->type()) ? without_spaces(std::move(*side)) : convert(in_one_form(checked(std::move(*side))), *type);
     if (side->type() == oid::bpchar) side->kind.type = oid::text;

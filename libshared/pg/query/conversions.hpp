@@ -47,6 +47,8 @@ class Conversions {
   void compare(Value& left, Value& right, bool equality);
   /// A column in the form that today's values have, for comparing or sorting.
   Value in_one_form(Value value) const;
+  /// It is a column of type citext, whose index ignores the case of ASCII letters.
+  bool has_index_without_case(const Value& value) const;
   /// What all of these can become, as the results of a CASE. 42804.
   Kind common(std::span<const Value> values) const;
   /// Makes one of them that.

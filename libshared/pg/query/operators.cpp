@@ -49,6 +49,7 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   const bool equality = symbol == "=" || symbol == "<>";
   if (equality || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=") {
     if (left.type() != oid::unknown) left.offset = offset;
+    if (symbol == "=") return equal(std::move(left), std::move(right));
     conversions_.compare(left, right, equality);
     return infix(left, symbol, right, equality ? Level::equality : Level::order);
   }
@@ -60,6 +61,21 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   std::vector<Value> both;
   both.push_back(std::move(left)), both.push_back(std::move(right));
   return resolve(symbol, std::move(both), conversions_, offset).value();
+}
+
+/// An index of a citext finds the values that begin with the same ASCII characters.
+Value Writer::equal(Value left, Value right) {
+  std::vector<Value> all;
+  for (const auto& [column, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
+    if (!conversions_.has_index_without_case(*column)) continue;
+    if (other->type() == oid::unknown) *other = conversions_.convert(std::move(*other), oid::citext);
+    if (other->type() == oid::citext && other->form != Form::computed)
+      all.push_back(truth(fmt::format("{0} BETWEEN pg_citext_bound({1}, 0) AND pg_citext_bound({1}, 1)", column->sql, other->sql),
+                          Level::equality));
+  }
+  conversions_.compare(left, right, true);
+  all.push_back(infix(left, "=", right, Level::equality));
+  return connected(all, Level::ands);
 }
 
 Value Writer::logic(const Node& node, Scope& scope) {
@@ -96,7 +112,8 @@ Value Writer::like(const Node& node, Scope& scope) {
   const Node& right = node["rexpr"];
   const bool escapes = right.is("FuncCall") && function_name(right) == "like_escape";
   std::vector<Value> both{expression(node["lexpr"], scope), expression(escapes ? right["args"].at(0) : right, scope)};
-  const bool is_column = both[0].form == Form::column && both[0].type() != oid::bpchar && both[0].kind.collation.empty();
+  const bool is_column = both[0].form == Form::column && both[0].type() != oid::bpchar && both[0].type() != oid::citext &&
+                         both[0].kind.collation.empty();
   Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
   if (escapes) resolved.arguments.push_back(conversions_.convert(expression(right["args"].at(1), scope), oid::text));
   Value matches = resolved.value();
@@ -153,7 +170,9 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
   for (Value& item : items)
     if (mixed && (item.form == Form::untyped || (item.form == Form::constant && shared_number == oid::float4)))
       item = conversions_.convert(std::move(item), shared_number);
-  if (const auto shared = compare_each(left, items, true))
+  constexpr size_t lookups_max = 100;  // SQLite's expressions are not much deeper
+  const bool each = conversions_.has_index_without_case(left) && items.size() <= lookups_max;
+  if (const auto shared = each ? std::nullopt : compare_each(left, items, true))
     return truth(fmt::format("{} {}IN ({}{})", operand(*shared, Level::bits), negate ? "NOT " : "",
                              left.form == Form::row ? "VALUES " : "", listed(items)),
                  Level::equality);

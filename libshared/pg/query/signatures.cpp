@@ -25,7 +25,7 @@ constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Fa
                               Family{'M', {oid::timestamptz, oid::timestamp}}, Family{'J', {oid::jsonb, oid::json}}};
 
 uint32_t type_in_table(std::string_view word, uint32_t of_family) {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 11> others{{{"shown", pseudo::shown},
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 10> others{{{"shown", pseudo::shown},
                                                                                  {"tojson", pseudo::in_json},
                                                                                  {"totext", pseudo::in_text},
                                                                                  {"anyvalue", pseudo::value},
@@ -34,8 +34,7 @@ uint32_t type_in_table(std::string_view word, uint32_t of_family) {
                                                                                  {"anyelement", pseudo::element},
                                                                                  {"anyrange", pseudo::range},
                                                                                  {"regclass", regclass},
-                                                                                 {"jsonpath", jsonpath},
-                                                                                 {"bit", bit}}};
+                                                                                 {"jsonpath", jsonpath}}};
   if (word.size() == 1) return of_family;
   if (word.ends_with("[]")) return array_type_of(type_in_table(word.substr(0, word.size() - 2), of_family)).oid;
   if (const auto type = std::ranges::find(types(), word, &Type::name); type != types().end()) return type->oid;
@@ -86,8 +85,6 @@ std::vector<Signature> read_table() {
 }
 
 // Choosing.
-
-bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
 
 uint32_t wanted_at(const Signature& signature, size_t i) { return signature.takes[std::min(i, signature.takes.size() - 1)]; }
 
@@ -182,6 +179,8 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
 }
 
 }  // namespace
+
+bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
 
 std::span<const Signature> signatures() {
   static const std::vector<Signature> all = read_table();

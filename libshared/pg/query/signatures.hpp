@@ -38,6 +38,8 @@ struct TablePart {
 };
 std::span<const TablePart> function_table();
 
+bool is_operator(std::string_view name);
+
 /// Sorted by name, otherwise in the table's order. Made once; any thread.
 std::span<const Signature> signatures();
 std::span<const Signature> signatures_of(std::string_view name);

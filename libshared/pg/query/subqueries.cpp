@@ -85,6 +85,7 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
     if (!is_array(type)) return each(std::move(items));
   }
   Value array = movable(right, scope, true);
+  const bool without_case = left.type() == oid::citext && array.type() == oid::unknown;  // it has no arrays of its own
   if (array.type() == oid::unknown) {
     if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), oid::text);
     array = conversions_.convert(
@@ -101,7 +102,9 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
     return all ? negated(found) : found;
   }
   if (array.kind.nullable) array.sql = fmt::format("coalesce({}, '{{NULL}}')", array.sql);
-  return quantified(symbol, all, std::move(left), elements(array), node.offset());
+  Select rows = elements(array);
+  if (without_case) edit(rows, [&](Value value, size_t) { return conversions_.convert(std::move(value), oid::citext); });
+  return quantified(symbol, all, std::move(left), std::move(rows), node.offset());
 }
 
 Value Writer::quantified(std::string_view symbol, bool all, Value left, Select select, size_t offset) {

@@ -224,7 +224,7 @@ const Type& array_type_named(std::string_view name) {
 bool is_type(std::string_view name) {
   static constexpr std::array<std::string_view, 8> other{"integer", "int",  "decimal", "dec",
                                                          "float",   "real", "char",    "double precision"};
-  return std::ranges::any_of(types(), [&](const Type& type) { return type.name == name || type.words == name; }) ||
+  return std::ranges::any_of(types(), [&](const Type& type) { return (type.name == name || type.words == name) && !is_bits(type.oid); }) ||
          std::ranges::count(other, name) > 0;
 }
 
@@ -236,6 +236,7 @@ bool is_assignable(uint32_t from, uint32_t to) {
   const auto moment = [](uint32_t type) { return type == oid::timestamp || type == oid::timestamptz; };
   if (is_text(from) || from == oid::boolean || to == oid::boolean) return false;
   if (is_search(from) || is_search(to)) return false;
+  if (is_bits(from) || is_bits(to)) return is_bits(from) && is_bits(to);
   if (number(from) || number(to)) return number(from) && number(to);
   if (json(from) || json(to)) return json(from) && json(to);
   if (network(from) || network(to)) return network(from) && network(to);
@@ -287,6 +288,7 @@ std::string collation_of(const Kind& kind) {
   if (!kind.collation.empty()) return sql::quote_name(kind.collation);
   const uint32_t type = kind.type;
   if (type == oid::interval) return "pg_interval";
+  if (type == oid::citext) return "pg_citext";
   if (is_range(type)) return is_text(element_of_range(type)) ? "pg_text_range" : "pg_range";
   if (type == oid::inet || type == oid::cidr) return "pg_networks";
   if (is_enumeration(type)) return enumeration_collation(type);

@@ -49,8 +49,6 @@ std::string words_of(uint32_t type) {
     case regclass: return "regclass";
     case regnamespace: return "regnamespace";
     case jsonpath: return "jsonpath";
-    case bit: return "bit";
-    case varbit: return "bit varying";
     default: return std::string{type_of(type).words};
   }
 }

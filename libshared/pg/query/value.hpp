@@ -44,13 +44,12 @@ struct Value {
 };
 
 // Types that only expressions have here.
-constexpr uint32_t regclass = 2205, regnamespace = 4089, jsonpath = 4072, bit = 1560, varbit = 1562;
+constexpr uint32_t regclass = 2205, regnamespace = 4089, jsonpath = 4072;
 
 constexpr bool is_string(uint32_t type) { return is_text(type) && !is_enumeration(type) && type != regproc; }
 constexpr bool is_number(uint32_t type) { return is_integer(type) || is_real(type) || type == oid::numeric; }
 constexpr bool is_record(uint32_t type) { return type == oid::record || is_composite(type); }
 constexpr bool is_json(uint32_t type) { return type == oid::json || type == oid::jsonb; }
-constexpr bool is_bits(uint32_t type) { return type == bit || type == varbit; }
 /// The number of an object, which is shown as its name.
 constexpr bool is_object_number(uint32_t type) { return type == regclass || type == oid::regtype || type == regnamespace; }
 bool is_array(uint32_t type);

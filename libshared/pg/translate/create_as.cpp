@@ -18,9 +18,10 @@ std::string declaration_of(const Kind& kind, const sql::Schema& schema) {
   }
   if (kind.type == oid::name || kind.type == oid::record) return "text";
   if (kind.type == oid::numeric) return with_order(numeric_declaration(kind.modifier));
+  if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
-  return type_words(kind.type, kind.modifier);
+  return with_order(type_words(kind.type, kind.modifier));
 }
 
 bool says_into(std::string_view query) {

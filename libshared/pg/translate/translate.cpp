@@ -337,6 +337,9 @@ Translator::TypeName Translator::type_name(size_t i) const {
   if ((type.name == "double" && is(i, "PRECISION")) || (type.name == "character" && is(i, "VARYING"))) {
     type.name += " " + sql::to_lower(at(i++));
   }
+  if (type.name == "bit" && is(i, "VARYING")) type.name = "varbit", ++i;
+  // These fields cut nothing off.
+  if (type.name == "interval" && (is(i, "DAY") || is(i, "HOUR")) && is(i + 1, "TO") && is(i + 2, "SECOND")) i += 3;
   if (symbol(i, "(") && match(i) != last()) {
     type.numbers = text_.substr(tokens_[i].end(), tokens_[match(i)].offset - tokens_[i].end());
     i = match(i) + 1;
@@ -410,6 +413,7 @@ SqlResult<Translator::CastForm> Translator::cast_form(const TypeName& wanted, si
     case oid::int4:
       return CastForm{"CAST(", " AS int4)"};
     case oid::int8: return CastForm{"CAST(", name == "integer" ? " AS int4)" : " AS int8)"};
+    case oid::citext:
     case oid::varchar:
     case oid::bpchar:
       if (!numbers.empty() && type.oid == oid::bpchar) return CastForm{"rtrim(substr(CAST(", " AS text), 1, " + numbers + "), ' ')"};

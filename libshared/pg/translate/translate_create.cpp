@@ -6,6 +6,7 @@
 #include "pg/translate/translate.hpp"
 #include "pg/translate/translator.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/bits.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/defaults.hpp"
@@ -269,12 +270,17 @@ std::string Translator::declaration(const TypeName& type, const sql::Schema* sch
   // In SQLite's words these have 64 bits.
   if (type.name == "integer") return "int";
   if (type.name == "real") return "float4";
+  if (type.name == "citext") return type.name;
+  if (type.name == "bit" || type.name == "varbit") {
+    const int32_t length = declared_type("bit text(" + type.numbers + ")").modifier;
+    return type.name == "bit" ? bits_declaration(oid::bit, std::max(length, 1)) : bits_declaration(oid::varbit, length);
+  }
   if (numeric) {
     const std::string text =
         numeric_declaration(declared_type(type.numbers.empty() ? "numeric" : "numeric(" + type.numbers + ")").modifier);
     return text.starts_with(long_numeric) ? text : "";
   }
-  const bool moment = type.name.ends_with("tz") || type.name.starts_with("time");
+  const bool moment = type.name.ends_with("tz") || type.name.starts_with("time") || type.name == "interval";
   return moment ? type.name + (type.numbers.empty() ? "" : "(" + type.numbers + ")") : "";
 }
 
@@ -384,6 +390,12 @@ void Translator::default_text(size_t i, std::string_view declared) {
   const bool alone = i < last() && tokens_[i].kind == sql::TokenKind::string &&
                      (!symbol(i + 1, "||") && !symbol(i + 1, "+") && !symbol(i + 1, "-"));
   if (const auto typed = alone ? typed_default(declared, literal(text_, tokens_[i])) : std::nullopt) replace(i, i + 1, *typed);
+  if (is_bits(checked_type(declared))) {  // B'101' is two tokens
+    const size_t end = is(i, "B") ? i + 2 : i + 1;
+    std::string written = end <= last() ? words(i, end) : "";
+    std::erase_if(written, [](char c) { return c == '\'' || c == ' '; });
+    if (const auto bits = bits_of(written); bits && !alone) return replace(i, end, sql::quote_text(*bits));
+  }
   const bool truth = is(i, "TRUE") || is(i, "FALSE");
   if (truth && is_text(checked_type(declared))) replace(i, i + 1, sql::quote_text(sql::to_lower(at(i))));
   const size_t number = symbol(i, "-") || symbol(i, "+") ? i + 1 : i;
@@ -432,7 +444,12 @@ SqlResult<void> Translator::create_index() {
         words.columns.front().operator_class = "tsvector_ops";
       const size_t close = match(i);
       const size_t behind = behind_included(close + 1, words.included);
-      const sql::Table* const table = schema_ == nullptr ? nullptr : schema_->find_table(table_of_index(i));
+      const std::string stored = table_of_index(i);
+      const sql::Table* const table = schema_ == nullptr ? nullptr : schema_->find_table(stored);
+      // SQLite takes no table's name before a column here.
+      for (size_t name = i + 1; name < last(); ++name)
+        if (named(name, stored.substr(stored.find('.') + 1)) && symbol(name + 1, ".") && !symbol(name + 3, "(") && !symbol(name - 1, "."))
+          remove(name, name + 2);
       for (const std::string& name : words.included)
         if (table != nullptr && table->find_column(name) == nullptr)
           return refuse("42703", "column \"" + name + "\" does not exist");

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "pg/type/bits.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
@@ -93,6 +94,10 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
     return text_of_length(std::move(*text), type);
   if (auto* text = std::get_if<std::string>(&value); text != nullptr && is_time(type.oid) && type.modifier >= 0)
     return in_places(std::move(*text), type.modifier);
+  if (auto* text = std::get_if<std::string>(&value); text != nullptr && is_bits(type.oid)) {
+    auto bits = fitted_bits(std::move(*text), type.oid, type.modifier);
+    return bits ? SqlResult<codec::Value>{*std::move(bits)} : std::unexpected(bits.error());
+  }
   if (type.oid != oid::numeric) return value;
   std::optional<Decimal> number;
   if (const auto* integer = std::get_if<int64_t>(&value)) number = Decimal{*integer};

@@ -92,6 +92,9 @@ constexpr std::array type_table{
     Type{3645, "_tsquery", "tsquery[]", -1, 'A', oid::tsquery},
     Type{oid::regconfig, "regconfig", "regconfig", 4, 'N'},
     Type{3735, "_regconfig", "regconfig[]", -1, 'A', oid::regconfig},
+    Type{oid::bit, "bit", "bit", -1, 'V'},
+    Type{oid::varbit, "varbit", "bit varying", -1, 'V'},
+    Type{oid::citext, "citext", "citext", -1, 'S'},
 };
 
 /// Names in declarations that are not in the table, or mean something else in SQLite.
@@ -100,7 +103,7 @@ constexpr std::pair<std::string_view, uint32_t> aliases[] = {
     {"bigserial", oid::int8},    {"serial8", oid::int8},      {"smallserial", oid::int2},      {"real", oid::float8},
     {"double", oid::float8},     {"float", oid::float8},      {"decimal", oid::numeric},       {"char", oid::bpchar},
     {"character", oid::bpchar},  {"blob", oid::bytea},        {"datetime", oid::timestamp},    {"string", oid::text},
-    {long_numeric, oid::numeric},
+    {long_numeric, oid::numeric}, {"bit text", oid::bit},     {"varbit text", oid::varbit},
 };
 
 /// A declaration's words in lower case, one space between them, and the numbers in its parentheses.
@@ -159,7 +162,7 @@ uint32_t named(std::string_view name) {
   constexpr std::string_view array = " array";  // text ARRAY, as earlier versions have stored it
   if (name.ends_with(array)) return array_type_of(named(name.substr(0, name.size() - array.size()))).oid;
   const auto found = std::ranges::find_if(type_table, [&](const Type& type) { return type.name == name || type.words == name; });
-  return found == type_table.end() ? oid::unknown : found->oid;
+  return found == type_table.end() || is_bits(found->oid) ? oid::unknown : found->oid;
 }
 
 /// SQLite's rules (https://sqlite.org/datatype3.html, section 3.1).
@@ -177,6 +180,7 @@ int32_t modifier_of(uint32_t type, const std::vector<int32_t>& numbers) {
   constexpr int32_t header = 4;
   if (is_time(type)) return !numbers.empty() && numbers[0] <= 6 ? numbers[0] : -1;
   if (numbers.empty() || numbers[0] < 1 || numbers[0] > 10'485'760) return -1;
+  if (is_bits(type)) return numbers[0];
   if (type == oid::varchar || type == oid::bpchar) return numbers[0] + header;
   if (type != oid::numeric || numbers[0] > 1000) return -1;
   return ((numbers[0] << 16) | (numbers.size() > 1 ? numbers[1] & 0x7ff : 0)) + header;
@@ -255,7 +259,12 @@ std::string numeric_declaration(int32_t modifier) {
          std::to_string(scale) + ")";
 }
 
+std::string bits_declaration(uint32_t type, int32_t length) {
+  return std::string{type_of(type).name} + " text" + (length < 0 ? "" : "(" + std::to_string(length) + ")");
+}
+
 std::string with_order(std::string declaration) {
+  if (declaration == type_of(oid::citext).name) return std::move(declaration) + " COLLATE NOCASE";
   return declaration.starts_with(long_numeric) ? std::move(declaration) + " COLLATE decimal" : std::move(declaration);
 }
 
@@ -287,6 +296,7 @@ uint32_t checked_type(std::string_view declared) {
 std::string type_words(uint32_t type, int32_t modifier) {
   std::string out{type_of(type).words};
   const int32_t number = modifier - 4;
+  if (is_bits(type) && modifier >= 0) return out + "(" + std::to_string(modifier) + ")";
   if (is_time(type) && modifier >= 0) return out.insert(std::min(out.find(' '), out.size()), "(" + std::to_string(modifier) + ")");
   if (modifier < 4) return out;
   if (type == oid::numeric) return out + "(" + std::to_string(number >> 16) + "," + std::to_string(number & 0x7ff) + ")";

@@ -25,7 +25,8 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
                    time = 1083, timestamp = 1114, timestamptz = 1184, interval = 1186, timetz = 1266, numeric = 1700, uuid = 2950,
                    int4range = 3904, numrange = 3906, tsrange = 3908, tstzrange = 3910, daterange = 3912, int8range = 3926,
                    jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869, tsvector = 3614, tsquery = 3615,
-                   regconfig = 3734;
+                   regconfig = 3734, bit = 1560, varbit = 1562;
+constexpr uint32_t citext = 9001;  // as an extension's type it has no fixed number there; these are kept free
 }  // namespace oid
 
 /// Those of CREATE TYPE ... AS RANGE (range_type.hpp) have numbers that tell what they are ranges of, by its place here: it never moves.
@@ -69,8 +70,9 @@ constexpr bool is_composite_array(uint32_t type) { return type >> 28 == 2; }
 constexpr uint32_t regproc = 24;
 constexpr bool is_text(uint32_t type) {
   return is_enumeration(type) || type == regproc || type == oid::text || type == oid::varchar || type == oid::bpchar ||
-         type == oid::name || type == oid::character;
+         type == oid::name || type == oid::character || type == oid::citext;
 }
+constexpr bool is_bits(uint32_t type) { return type == oid::bit || type == oid::varbit; }
 constexpr bool is_time(uint32_t type) {  // or a part of it, or a length
   return type == oid::date || type == oid::time || type == oid::timetz || type == oid::timestamp || type == oid::timestamptz ||
          type == oid::interval;
@@ -104,7 +106,9 @@ struct DeclaredType {
 constexpr std::string_view long_numeric = "numeric text";
 /// What a new column of this modifier is declared as: "numeric(10,2)" where SQLite's numbers keep all its digits.
 std::string numeric_declaration(int32_t modifier);
-/// As the text of a table has a declaration.
+/// The same of bit(8) and bit varying, which are "bit text(8)" and "varbit text". Under their own names SQLite would store numbers.
+std::string bits_declaration(uint32_t type, int32_t length);
+/// As the text of a table has a declaration. Keys of citext are equal if they differ in the case of ASCII letters.
 std::string with_order(std::string declaration);
 
 /// Between a text type and the collation that it is declared with.

@@ -10,6 +10,7 @@
 
 #include "pg/type/address.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/bits.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
@@ -184,6 +185,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   if (range_of(type)) return integer_of(text, type);
   if (is_search(type)) return value_of_text(search_text(text, type));
+  if (is_bits(type)) return value_of_text(bits_of(text));
   switch (type) {
     case oid::float4:
     case oid::float8: return real_of(text, type);
@@ -233,6 +235,7 @@ SqlResult<Value> moment_of(std::optional<std::string> text) {
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_composite(type)) return refuse("0A000", "binary parameters of composite types are not supported", "send text");
   if (is_search(type)) return value_of_text(search_text_of_bytes(bytes, type));
+  if (is_bits(type)) return value_of_text(unpacked_bits(bytes));
   const Type& known = type_of(type);
   const bool sized = range_of(type) || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
                      type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
@@ -391,6 +394,7 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
 SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (is_composite(type))
     return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
+  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type)) return out += packed_bits(*bits), SqlResult<void>{};
   if (const auto range = range_of(type)) {
     const auto integer = as_integer(value);
     if (!integer) return no_binary(type, value);

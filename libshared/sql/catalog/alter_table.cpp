@@ -210,7 +210,8 @@ void replace_type(const ParsedStatement& create, std::string_view column, const 
   if (last == first) edits.insert(create.tokens[last - 1].end(), " " + type);
   else edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
   const size_t order = find_word(create, definition, "COLLATE");
-  if (order < definition.last && create.is(order + 1, "decimal"))
+  const bool of_type = create.is(order + 1, "decimal") || (create.is(first, "citext") && create.is(order + 1, "NOCASE"));
+  if (order < definition.last && of_type)
     edits.replace(create.tokens[order - 1].end(), create.tokens[order + 1].end(), "");
 }
 

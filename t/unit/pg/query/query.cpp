@@ -5,6 +5,7 @@
 #include <string>
 
 #include "pg/query/signatures.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "unit/pg/talk.hpp"
 
 namespace ddb::pg {
@@ -113,9 +114,9 @@ TEST_CASE("parts of an array are assigned") {
   CHECK(rows(talk, "UPDATE t SET a[0] = 1").starts_with("E 0A000"));
 }
 
-TEST_CASE("a column of bits takes no value that it would change") {
+TEST_CASE("a column of bits as releases declared it takes no value that it would change") {
   Talk talk;
-  REQUIRE(does(talk, "CREATE TABLE t (a bit(4))"));
+  REQUIRE(talk.memory.session()->execute("CREATE TABLE t (a bit(4))"));
   CHECK(rows(talk, "INSERT INTO t VALUES (B'1010'); SELECT a FROM t") == "1010");
   CHECK(rows(talk, "UPDATE t SET a = '0010'").starts_with("E 0A000"));
 }
@@ -151,6 +152,14 @@ TEST_CASE("SQLite has what each line of the table of functions asks of it") {
     CAPTURE(statement);
     CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point()).starts_with("1\n"));
   }
+}
+
+TEST_CASE("many parameters lose their numbers for SQLite, also behind one that is repeated") {
+  std::string list, text = "SELECT ?2, ?1 IN (?2";
+  for (int number = 3; number < 600; ++number) list += ", ?" + std::to_string(number);
+  const std::string plain = sql::unnumbered(text + list + ")");
+  CHECK(plain.starts_with(text + ", ? , ? "));
+  CHECK(!plain.contains("?599"));
 }
 
 }  // namespace ddb::pg
