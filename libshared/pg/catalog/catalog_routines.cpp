@@ -5,7 +5,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/array.hpp"
@@ -24,6 +24,7 @@ constexpr int64_t internal_language = 12;
 constexpr int64_t sql_language = 14;
 constexpr int64_t plpgsql_language = 13'562;
 constexpr int64_t trigger_type = 2279;
+constexpr int64_t first_built_in = 7000;  // PostgreSQL has no objects from there to 9000
 
 int64_t type_number(std::string_view name) {
   return name == "trigger" ? trigger_type : name == "void" ? 2278 : type_of_cast(name);
@@ -43,6 +44,22 @@ Value settings_of(const Routine& routine) {
     if (set != nullptr && set->value) out.push_back(set->name + "=" + (set->value->empty() ? "\"\"" : *set->value));
   }
   return out.empty() ? Value{} : text(array_text(out));
+}
+
+/// Fills in a row of pg_proc for a line of the table of functions, with so many of its arguments.
+void describe_built_in(const queries::Signature& signature, size_t count, CatalogRow& row) {
+  using queries::Role;
+  namespace pseudo = queries::pseudo;
+  constexpr size_t variadic = 7, kind = 9, returns_rows = 13, arguments = 16, result = 18, argument_types = 19;
+  const auto shown = [](uint32_t type) { return type == pseudo::value ? pseudo::element : type < pseudo::value ? pseudo::any : type; };
+  std::string types;
+  for (size_t i = 0; i < count; ++i) types += (i == 0 ? "" : " ") + std::to_string(shown(signature.takes[i]));
+  row[variadic] = number(signature.variadic ? shown(signature.takes.back()) : 0);
+  row[kind] = text(signature.role == Role::aggregate ? "a" : signature.role == Role::window ? "w" : "f");
+  row[returns_rows] = boolean(signature.role == Role::rows);
+  row[arguments] = number(static_cast<int64_t>(count));
+  row[result] = number(signature.returns.size() > 1 ? oid::record : shown(signature.returns.front().second));
+  row[argument_types] = text(types);
 }
 
 }  // namespace
@@ -106,20 +123,19 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
     add(oid_of(id), pg::place_of(schema, routine->name).name, namespace_oid(schema, routine->name),
         routine->language == "sql" ? sql_language : plpgsql_language, *routine);
   }
-  // Of PostgreSQL's own only those for which applications look: ActiveRecord compares without case where there is a lower(), and drivers
-  // tell arrays by the function that reads them.
+  // Drivers tell arrays by the function that reads them.
   for (const std::string& name : type_functions())
     add(type_function_number(name), name, catalog_namespace, internal_language,
         {.name = name, .arguments = {}, .columns = {}, .returns = "text", .language = {}, .body = name, .definition = {}});
-  for (const auto& [oid, name] : {std::pair{870, "lower"}, std::pair{871, "upper"}})
-    add(oid, name, catalog_namespace, internal_language,
-        {.name = name,
-         .arguments = {{"", "text"}},
-         .columns = {},
-         .returns = "text",
-         .language = {},
-         .body = name,
-         .definition = {}});
+  int64_t oid = first_built_in;
+  for (const queries::Signature& signature : queries::signatures()) {
+    if (queries::is_operator(signature.name)) continue;
+    for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size(); ++count) {
+      add(oid++, signature.name, catalog_namespace, internal_language,
+          {.name = {}, .arguments = {}, .columns = {}, .returns = {}, .language = {}, .body = std::string{signature.name}, .definition = {}});
+      describe_built_in(signature, count, out.back());
+    }
+  }
   return out;
 }
 
