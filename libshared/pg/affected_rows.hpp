@@ -1,4 +1,7 @@
-// pg_affects(key...), which fails when an INSERT ... ON CONFLICT DO UPDATE comes to a row for the second time (define/checked_change.hpp).
+// The keys of the rows that an INSERT has come to so far.
+//
+// pg_affects(key...) fails when ON CONFLICT DO UPDATE comes to one for the second time (define/checked_change.hpp). pg_inserts(key...) notes one
+// and is true, and pg_inserted(key...) asks for it (query/returning.cpp).
 #pragma once
 
 #include <set>

@@ -111,6 +111,10 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
 
 }  // namespace
 
+std::string key_of_row(const sql::Table& table, const std::string& alias) {
+  return key_columns(table, table.key_columns(), alias + ".");
+}
+
 Select Writer::change(const Node& node, Scope* outer) {
   const Descent descent{*this};
   const bool inserts = node.is("InsertStmt"), updates = node.is("UpdateStmt");
@@ -119,7 +123,7 @@ Select Writer::change(const Node& node, Scope* outer) {
   const size_t visible = commons_.size();
   Scope scope{.outer = outer};
   const sql::Table& table = changed_table(node["relation"], scope);
-  const std::string name = sql_name(table.name), key = key_columns(table, table.key_columns(), name + ".");
+  const std::string name = sql_name(table.name), key = key_of_row(table, name);
   const std::string parts = with(node["withClause"], outer);
   std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
   const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
@@ -132,13 +136,14 @@ Select Writer::change(const Node& node, Scope* outer) {
   if (rereads && others.empty()) others = "(SELECT 1)";
   Select out{.shape = Select::Shape::compound, .with = parts, .body = inserts ? insert(node, table, scope) : ""};
   if (scope.aggregates > 0 || scope.window_calls > 0) stop("42803", "aggregate and window functions are not allowed here");
-  const std::string kept = returning(node["returningList"], key, scope, out);
+  const std::string kept = returning(node, table, changes, scope, out);
+  if (!kept.empty() && others.empty()) others = "(SELECT 1)";
   const auto keeping = [&](const std::string& value) {
     return kept.empty() ? value : fmt::format("pg_keep({}, pg_record({}), {})", value, key_after(table, changes), kept);
   };
   if (updates) {
     if (!kept.empty() && std::ranges::any_of(changes, [](const auto& one) { return one.first.starts_with('('); }))
-      unsupported("RETURNING of another table's column, where a subquery sets several columns,",
+      unsupported("RETURNING of another table's column or of changed rows, where a subquery sets several columns,",
                   node["returningList"].at(0).offset());
     changes.front().second = keeping(changes.front().second);
     out.body = fmt::format("UPDATE {} SET {}{}{}{}", name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
@@ -316,31 +321,6 @@ Value Writer::with_element(const Node& subscripts, Value whole, Value element, S
           ? conversions_.convert(std::move(element), whole.type()).sql
           : fmt::format("pg_array({})", as_element(conversions_.convert(std::move(element), element_kind(whole.kind).type)).sql);
   return called("pg_array_set", whole, whole.type(), fmt::format(", {}, {}, {}", first, last, elements));
-}
-
-/// SQLite returns only columns of the changed table. Those of other sources are kept under the row's `key`.
-/// Returns their numbers and values, for pg_keep().
-std::string Writer::returning(const Node& list, const std::string& key, Scope& scope, Select& out) {
-  std::vector<std::pair<std::string, std::string>> others;  // how each column is read, before the change and after it
-  for (Source& source : scope.sources) {
-    const bool is_changed = &source == scope.sources.data();
-    source.star = scope.sources.size() == 1 ? "*" : "";
-    for (size_t place = 0; !is_changed && place < source.columns.size(); ++place) {
-      std::string after = fmt::format("pg_kept(pg_record({}), {})", key, others.size());
-      others.emplace_back(std::exchange(source.columns[place].sql, after), after);
-      source.columns[place].kind.is_copy = true;
-    }
-  }
-  out.targets = targets(list, scope);
-  for (Target& target : out.targets) {
-    target.value = conversions_.resolved(std::move(target.value));
-    if (depth_ == 1 && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
-  }
-  std::string kept;
-  for (size_t number = 0; number < others.size(); ++number)
-    if (std::ranges::any_of(out.targets, [&](const Target& target) { return target.value.sql.contains(others[number].second); }))
-      append(kept, fmt::format("{}, {}", number, others[number].first));
-  return kept;
 }
 
 }  // namespace ddb::pg::queries

@@ -86,7 +86,9 @@ Value Writer::expression(const Node& node, Scope& scope) {
   const Descent descent{*this};
   if (const auto key = scope.groups && !scope.in_aggregate ? key_of(node, scope) : std::nullopt)
     return node.skip(), ++scope.references, scope.groups->column(*key);
-  Value value = any_expression(node, scope);
+  const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
+                             (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
+  Value value = returns_query ? returned_subquery(node, scope) : any_expression(node, scope);
   if (value.sql.size() > bytes_max_)
     stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
@@ -144,7 +146,7 @@ Value Writer::constant(const Node& node) {
     if (bytes)
       return {
           .sql = fmt::format("x'{}'", bits.substr(1)), .kind = {.type = oid::bytea, .nullable = false}, .form = Form::constant};
-    return called("pg_bits", text_constant(std::string{bits}), bit);
+    return called("pg_bits", text_constant(std::string{bits}), oid::bit);
   }
   const std::string_view digits = node["fval"].text();
   int64_t whole = 0;
@@ -180,7 +182,7 @@ Value Writer::cast(const Node& node, Scope& scope) {
   Value value;
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);
   if (given["bsval"] && (is_bits(type.type) || is_integer(type.type)))
-    value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), bit);
+    value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit);
   else value = expression(given, scope);
   if (const Node& fields = node["typeName"]["typmods"].at(0); fields && type.type == oid::interval)
     value = interval_fields(std::move(value), fields["ival"].number());

@@ -70,7 +70,12 @@ std::string Writer::with(const Node& clause, Scope* outer) {
     const bool is_free =
         !hides && find_system_relation(common.name) == nullptr && common_names_.insert(sql::to_lower(common.name)).second;
     common.sql_name = is_free ? sql_name(common.name) : new_alias("pg_with_" + common.name);
+    const size_t tables_before = tables_read_.size();
     const Select select = common_query(part, common, outer, recursive);
+    // The rows of a part are written out before a later one changes them.
+    if (!changes && returning_ == nullptr) common.tables.assign(tables_read_.begin() + static_cast<ptrdiff_t>(tables_before), tables_read_.end());
+    std::ranges::sort(common.tables);
+    common.tables.erase(std::ranges::unique(common.tables).begin(), common.tables.end());
     std::string names;
     for (const Column& column : common.columns) append(names, column.sql);
     const std::string_view kept = part["ctematerialized"].text();

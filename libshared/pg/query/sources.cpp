@@ -6,6 +6,7 @@
 #include "pg/query/lateral.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/system_relations.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -26,6 +27,14 @@ Source visible_columns(std::span<const Source> sources) {
     out.star = source.star;  // a side has one such source
   }
   return out;
+}
+
+bool is_locked(const Node& relation, const Scope& scope) {
+  const std::string_view label = relation["alias"] ? relation["alias"]["aliasname"].text() : relation["relname"].text();
+  const auto is_it = [&](const Node& named) { return named["relname"].text() == label; };
+  return scope.locks != nullptr && std::ranges::any_of(*scope.locks, [&](const Node& clause) {
+           return !clause["lockedRels"] || std::ranges::any_of(clause["lockedRels"], is_it);
+         });
 }
 
 void make_optional(std::span<Source> sources) {
@@ -109,9 +118,17 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     if (std::ranges::any_of(common->columns, [](const Column& column) { return sql_name(column.name) != column.sql; }))
       source.star.clear();
     ++common->reads;
+    tables_read_.insert(tables_read_.end(), common->tables.begin(), common->tables.end());
+    if (std::ranges::any_of(common->tables, [&](const sql::Table* one) { return reads_changed_rows(one, nullptr); })) {
+      if (returning_->statement.is("InsertStmt"))
+        unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", node.offset(), "read the table there");
+      ++returning_->rereads;
+    }
   } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {
     source = source_of(*table, alias);
     tables_read_.push_back(table);
+    if (is_locked(node, scope) && sql::RowSecurity::of(context_.schema, table->name).enabled) stored += sql::locked_mark;
+    stored = as_before_change(table, nullptr, std::move(stored), node.offset());
   } else if (view != nullptr) {
     for (const auto& [column, kind] : context_.columns_of_view(*view)) {
       Value value = column_in(alias, column, kind).value();
@@ -121,6 +138,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     }
     if (std::ranges::any_of(source.columns, [](const Column& column) { return column.sql.ends_with(')'); })) source.star.clear();
     tables_read_.push_back(nullptr);
+    stored = as_before_change(nullptr, view, std::move(stored), node.offset());
   } else if (catalog != nullptr && table == nullptr) {
     stored = sql_name(catalog->sql_name);
     for (const auto& [column, type] : catalog->columns)

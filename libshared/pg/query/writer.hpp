@@ -20,6 +20,8 @@ std::string result_name(const Node& expression);
 std::string_view function_name(const Node& call);
 /// Of a table's columns, read under this alias.
 Source source_of(const sql::Table& table, const std::string& alias);
+/// "t.a, t.b": what tells its rows apart.
+std::string key_of_row(const sql::Table& table, const std::string& alias);
 
 class Writer {
  public:
@@ -50,6 +52,22 @@ class Writer {
     std::string sql_name;
     std::vector<Column> columns;  // their SQL has no alias yet
     size_t reads = 0;
+    std::vector<const sql::Table*> tables = {};  // that it reads, as in tables_read_
+  };
+  /// While RETURNING is read.
+  struct Returning {
+    const Node& statement;
+    const sql::Table& table;
+    const Scope& scope;
+    std::vector<Source> before;          // the statement's sources before the change, with the values that its columns will get
+    std::vector<std::string> kept = {};  // what is computed then, by number
+    size_t rereads = 0;                  // sources so far that would show changed rows
+    bool passes_new_rows = false;
+    bool in_subquery = false;
+
+    /// Both return how RETURNING reads it.
+    std::string keep(std::string sql);
+    std::string read(size_t number) const;
   };
   struct SortKey {
     Value value;
@@ -94,6 +112,7 @@ class Writer {
   // operators.cpp
   Value operation(const Node& node, Scope& scope);
   Value apply(std::string_view symbol, Value left, Value right, size_t offset);
+  Value equal(Value left, Value right);
   Value logic(const Node& node, Scope& scope);
   Value null_test(const Node& node, Scope& scope);
   Value truth_test(const Node& node, Scope& scope);
@@ -192,7 +211,12 @@ class Writer {
   std::string on_conflict(const Node& clause, const sql::Table& table, Scope& scope);
   Assignments assignments(const Node& list, const sql::Table& table, Scope& scope);
   Value with_element(const Node& subscripts, Value whole, Value element, Scope& scope);
-  std::string returning(const Node& list, const std::string& key, Scope& scope, Select& out);
+
+  // returning.cpp
+  std::string returning(const Node& node, const sql::Table& table, const Assignments& changes, Scope& scope, Select& out);
+  bool reads_changed_rows(const sql::Table* table, const sql::View* view, size_t depth = 0) const;
+  std::string as_before_change(const sql::Table* table, const sql::View* view, std::string stored, size_t offset);
+  Value returned_subquery(const Node& node, Scope& scope);
 
   const Context& context_;
   Conversions conversions_;
@@ -200,6 +224,7 @@ class Writer {
   std::multiset<std::string> aliases_;  // in lower case
   std::set<std::string> common_names_;
   std::vector<const sql::Table*> tables_read_;  // nullptr: a view
+  Returning* returning_ = nullptr;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
   size_t depth_ = 0;

@@ -161,11 +161,7 @@ constexpr std::string_view known_differences[]{
     // An array of records is one of texts.
     "SELECT ARRAY(SELECT (id, name)",
     // A RANGE counts in 15 digits.
-    "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)",
-    // A subquery in RETURNING sees the change.
-    "INSERT INTO stock (sku) VALUES ('d'), ('e') RETURNING (SELECT",
-    "DELETE FROM stock WHERE qty < (SELECT avg(qty) FROM stock) RETURNING sku, (SELECT",
-    "UPDATE stock SET qty = qty + 1 WHERE sku = 'a' RETURNING qty, (SELECT"};
+    "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)"};
 
 bool is_known_difference(std::string_view statement) {
   return std::ranges::any_of(known_differences, [&](std::string_view start) { return statement.starts_with(start); });

@@ -1,0 +1,135 @@
+// RETURNING. In SQLite it knows only the changed row, and its subqueries see what the statement has changed so far.
+//
+// So columns of other sources, and subqueries of an UPDATE or a DELETE, are computed before any row changes, and kept under the row's key
+// (pg_keep). An INSERT notes the keys of its rows (pg_inserts), and its subqueries pass these by.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "pg/query/writer.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// Stands for a value that a column has only once the row is changed.
+constexpr std::string_view not_known_yet = "pg_not_known_yet()";
+
+bool is_volatile(std::string_view sql) {
+  static constexpr std::array<std::string_view, 5> calls{"random", "nextval(", "uuid_generate", "clock_timestamp(", "setval("};
+  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+}
+
+bool is_set_by_trigger(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  return std::ranges::any_of(schema.triggers_of(table.name), [&](const sql::Trigger* trigger) {
+    return trigger->sql.contains(fmt::format("set_new({}", sql::quote_text(column.name)));
+  });
+}
+
+}  // namespace
+
+/// `changes`: of an UPDATE. Returns numbers and values for pg_keep().
+std::string Writer::returning(const Node& node, const sql::Table& table, const Assignments& changes, Scope& scope, Select& out) {
+  Returning state{.statement = node, .table = table, .scope = scope, .before = scope.sources};
+  for (size_t i = 0; node.is("UpdateStmt") && node["returningList"] && i < table.columns.size(); ++i) {
+    const sql::Column& column = table.columns[i];
+    Column& known = state.before.front().columns[i];
+    const std::string name = sql_name(column.name);
+    const auto given = std::ranges::find(changes, name, &Assignments::value_type::first);
+    const auto has_it = [&](const auto& one) { return one.first.starts_with('(') && one.first.contains(name); };
+    if (given != changes.end()) known.sql = fmt::format("({})", given->second), known.kind.is_copy = true;
+    if (column.generated != sql::Generated::no || (given != changes.end() && is_volatile(given->second)) ||
+        std::ranges::any_of(changes, has_it) || is_set_by_trigger(context_.schema, table, column))
+      known.sql = not_known_yet;
+  }
+  for (Source& source : scope.sources) {
+    source.star = scope.sources.size() == 1 ? "*" : "";
+    for (size_t place = 0; &source != scope.sources.data() && place < source.columns.size(); ++place) {
+      source.columns[place].sql = state.keep(std::move(source.columns[place].sql));
+      source.columns[place].kind.is_copy = true;
+    }
+  }
+  Returning* const outer = std::exchange(returning_, &state);
+  out.targets = targets(node["returningList"], scope);
+  returning_ = outer;
+  for (Target& target : out.targets) {
+    target.value = conversions_.resolved(std::move(target.value));
+    if (depth_ == 1 && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
+  }
+  if (state.passes_new_rows) {
+    Value& first = out.targets.front().value;
+    first = {.sql = fmt::format("iif(pg_inserts({}), {}, NULL)", key_of_row(table, sql_name(table.name)), first.sql),
+             .kind = first.kind};
+  }
+  std::string kept;
+  for (size_t number = 0; number < state.kept.size(); ++number)
+    if (std::ranges::any_of(out.targets, [&](const Target& target) { return target.value.sql.contains(state.read(number)); }))
+      append(kept, fmt::format("{}, {}", number, state.kept[number]));
+  return kept;
+}
+
+std::string Writer::Returning::read(size_t number) const {
+  return fmt::format("pg_kept(pg_record({}), {})", key_of_row(table, sql_name(table.name)), number);
+}
+
+std::string Writer::Returning::keep(std::string sql) {
+  kept.push_back(std::move(sql));
+  return read(kept.size() - 1);
+}
+
+/// Also by way of views, and of foreign keys that follow a DELETE.
+bool Writer::reads_changed_rows(const sql::Table* table, const sql::View* view, size_t depth) const {
+  constexpr size_t depth_max = 4;  // beyond it, it is taken to
+  if (returning_ == nullptr) return false;
+  if (table != nullptr)
+    return table == &returning_->table ||
+           (returning_->statement.is("DeleteStmt") && sql::to_lower(table->sql).contains("on delete"));
+  if (view == nullptr || depth == depth_max) return view != nullptr;
+  const sql::ParsedStatement s = sql::parse_statement(view->sql);
+  std::set<std::string> names;
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_identifier(i) && !sql::same_name(s.name(i), view->name)) names.insert(s.name(i));
+  return std::ranges::any_of(names, [&](const std::string& name) {
+    return reads_changed_rows(context_.schema.find_table(name), context_.schema.find_view(name), depth + 1);
+  });
+}
+
+/// What stands in FROM for a table or a view (the other is nullptr) that RETURNING reads, if it reads changed rows. `stored`: its name.
+std::string Writer::as_before_change(const sql::Table* table, const sql::View* view, std::string stored, size_t offset) {
+  if (!reads_changed_rows(table, view)) return stored;
+  const Node& statement = returning_->statement;
+  ++returning_->rereads;
+  if (!statement.is("InsertStmt")) return stored;
+  if (table == nullptr || statement["onConflictClause"]["action"].text() == "ONCONFLICT_UPDATE")
+    unsupported(table == nullptr ? "reading a view of the changed table in RETURNING of an INSERT"
+                                 : "reading the changed table in RETURNING of ON CONFLICT DO UPDATE",
+                offset, "read it in a part of WITH that comes before the change");
+  returning_->passes_new_rows = true;
+  const std::string alias = new_alias("pg_before");
+  return fmt::format("(SELECT * FROM {} AS {} WHERE NOT pg_inserted({}))", stored, alias, key_of_row(*table, alias));
+}
+
+/// An expression with a query in it, of RETURNING itself. It is read again if it has to be computed before the change.
+Value Writer::returned_subquery(const Node& node, Scope& scope) {
+  Returning& state = *returning_;
+  const size_t rereads = state.rereads;
+  const bool within = std::exchange(state.in_subquery, true);
+  Value value = any_expression(node, scope);
+  if (!within && state.rereads > rereads && !state.statement.is("InsertStmt")) {
+    std::swap(scope.sources, state.before);
+    value = without_collation(checked(any_expression(node, scope)));
+    std::swap(scope.sources, state.before);
+    if (value.sql.contains(not_known_yet))
+      unsupported("reading the changed table in RETURNING by a column that a trigger, a generation or a volatile function sets",
+                  node.offset(), "read it in a statement of its own");
+    value = {.sql = state.keep(std::move(value.sql)), .kind = value.kind};
+  }
+  state.in_subquery = within;
+  return value;
+}
+
+}  // namespace ddb::pg::queries
