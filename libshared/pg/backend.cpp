@@ -45,7 +45,13 @@ bool nests_too_deeply(std::string_view text) {
 
 }  // namespace
 
-Backend::Backend(Surroundings surroundings) : surroundings_{std::move(surroundings)}, locks_{surroundings_.locks, surroundings_.process} {
+Backend::Backend(Surroundings surroundings)
+    : surroundings_{std::move(surroundings)},
+      locks_{surroundings_.locks, surroundings_.process},
+      policies_{environment_, [this](std::string_view sql) {
+                  table_functions_->add_for(sql);
+                  if (scout_functions_) scout_functions_->add_for(sql);
+                }} {
   environment_.locks = &locks_;
   environment_.settings = &settings_;
   environment_.schema = [this] { return session_ ? known(joined(shown(session_->present_schema()))) : surroundings_.schema(); };

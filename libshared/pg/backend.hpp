@@ -29,6 +29,7 @@
 #include "pg/databases.hpp"
 #include "pg/firings.hpp"
 #include "pg/notification.hpp"
+#include "pg/policies.hpp"
 #include "pg/translate/changing_with.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/locking_query.hpp"
@@ -126,6 +127,8 @@ class Backend {
   void mind_hashes(const sql::ParsedStatement& s, const sql::Access* before);
   void welcome(uint64_t role);
   SqlResult<std::string> change_access(const Statement& statement, const AccessCommand& command);
+  /// The session gets the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
+  SqlResult<void> follow_role();
   void begin_query(SimpleQuery message);
   void run_query();
   void ready();
@@ -164,6 +167,7 @@ class Backend {
   /// `alone`: no other statement may belong to its transaction (TB2).
   Tag run(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
+  Tag dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone);
   Tag run_block(const Block& block, bool alone);  // backend_block.cpp
   /// In a transaction: again after a conflict, if that is all there is in it, and none of `rows` has gone to the client.
   Tag in_transaction(bool alone, const std::function<Tag()>& run, const sql::RowSink* rows = nullptr);
@@ -334,6 +338,8 @@ class Backend {
   SqlResult<void> apply(const TransactionModes& modes);
   /// The session's transactions run as the settings say. 25001: the open one has begun otherwise.
   SqlResult<void> isolate();
+  /// K13: its statements would be repeated with the settings and the role of now, so it is not if they have run with others.
+  void mind_changed_settings();
   void forget_transaction(bool committed);
   void failed();
 
@@ -364,11 +370,13 @@ class Backend {
   Settings settings_;
   Environment environment_;  // what SQL functions see
   AdvisoryLocks locks_;
+  Policies policies_;
   std::unique_ptr<sql::Session> session_;  // opened by the first statement
   std::optional<TableFunctions> table_functions_;  // of its connection
   /// Looks for rows that nobody has locked, in transactions of its own: what it passes by may change before the client's own commits.
   std::unique_ptr<sql::Session> scout_;
   std::optional<TableFunctions> scout_functions_;
+  uint64_t scout_role_ = sql::everybody;
   Firings firings_;                          // triggers that wait for their statement's end
   AffectedRows affected_;
   bool fires_ = false;                       // the schema has such
@@ -422,6 +430,9 @@ class Backend {
   env::Isolation isolation_ = env::Isolation::serializable;  // as the session was told
   std::map<std::string_view, std::string> told_;             // settings, as the session was told of them
   std::optional<uint64_t> told_version_;                     // of all settings, as of then
+  uint64_t role_version_ = 0;                                // the same, as of follow_role()
+  std::string role_setting_ = "none";                        // that it has followed
+  std::optional<uint64_t> ran_version_;                      // the same, as of the transaction's first query or change
   std::shared_ptr<const sql::Schema> formed_;                // whose keys have their values in one form
   std::string changed_;                                      // the table that the statement which failed last was to change
   std::map<std::string, Relief> relieved_;  // tables, in lower case

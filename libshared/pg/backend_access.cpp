@@ -6,6 +6,7 @@
 #include "pg/backend.hpp"
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/session_defaults.hpp"
+#include "pg/define/source.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
 
@@ -15,6 +16,23 @@ namespace {
 
 constexpr std::string_view binding_suffix = "-PLUS";
 constexpr std::string_view mechanism = "SCRAM-SHA-256";
+
+/// GRANT, REVOKE or ALTER ... OWNER TO, with the objects that `path` finds called as they are stored.
+std::string with_stored_names(const std::string& text, const sql::Schema& schema, const std::vector<std::string>& path) {
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const sql::TokenSpan all{0, s.tokens.size()};
+  const size_t first = s.is(0, "ALTER") ? 2 : sql::find_word(s, all, "ON") + 1;
+  const size_t end = sql::find_word(s, {std::min(first, all.last), all.last}, s.is(0, "ALTER") ? "OWNER" : s.is(0, "GRANT") ? "TO" : "FROM");
+  if (s.is(first, "SCHEMA") || s.is(first, "DATABASE") || s.is(first, "ALL")) return text;
+  const std::optional searched{path};
+  const DefinitionSource source{text, schema, searched};
+  sql::Edits edits{text};
+  for (size_t i = first; i < end; ++i) {
+    const bool alone = s.is_identifier(i) && !s.symbol(i - 1, ".") && (i + 1 == end || s.symbol(i + 1, ","));
+    if (alone) edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(source.existing("", sql::folded_name(s, i))));
+  }
+  return edits.apply();
+}
 
 }  // namespace
 
@@ -105,7 +123,10 @@ Backend::Tag Backend::change_access(const Statement& statement, const AccessComm
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
   if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return kind->tag;
   if (kind->kind != sql::AccessKind::self) {
-    const auto done = session_->execute(text);
+    const auto known = schema();
+    const bool of_tables = s.is(0, "GRANT") || s.is(0, "REVOKE") || !command.owner.empty();
+    const auto path = of_tables ? search_path(*known) : std::nullopt;
+    const auto done = session_->execute(path ? with_stored_names(text, *known, *path) : text);
     if (!done) return std::unexpected(done.error());
     if (kind->kind == sql::AccessKind::roles) mind_hashes(s, access.get());
     const auto of_dropped = [&](const SessionDefaults& one) {
@@ -116,14 +137,30 @@ Backend::Tag Backend::change_access(const Statement& statement, const AccessComm
     const auto forgotten = kind->tag == "DROP ROLE" ? forget_defaults(of_dropped) : SqlResult<void>{};
     return forgotten ? Tag{done->tag} : std::unexpected(forgotten.error());
   }
-  // Whoever was let in without a role of his own, for nobody has to log in, may name himself all the same.
-  const std::string wanted = s.is(0, "SET") && !s.is(2, "NONE") ? sql::folded_name(s, 2) : environment_.login;
-  const sql::Role* const role = access ? access->find(wanted) : nullptr;
-  const bool self = wanted == environment_.login && role == nullptr;
-  if (const auto done = session_->execute(self ? "RESET ROLE" : text); !done) return std::unexpected(done.error());
-  environment_.user = wanted;
-  environment_.role = role == nullptr || wanted == environment_.login ? role_ : role->id;
+  const bool resets = s.is(0, "RESET") || s.is(2, "NONE");
+  const size_t name = s.symbol(2, "=") || (s.is(2, "TO") && s.tokens.size() > 3) ? 3 : 2;
+  if (!resets && (!s.is_name(name) || name + 1 != s.tokens.size())) return refuse("42601", "SET ROLE takes the name of one role");
+  if (auto set = settings_.set("role", resets ? "none" : sql::folded_name(s, name)); !set) return std::unexpected(set.error());
   return kind->tag;
+}
+
+SqlResult<void> Backend::follow_role() {
+  if (std::exchange(role_version_, settings_.version()) == settings_.version()) return {};
+  std::string named = *settings_.get("role");
+  if (named == role_setting_) return {};
+  const auto access = surroundings_.access ? surroundings_.access() : nullptr;
+  const std::string wanted = sql::equal_nocase(named, "none") ? environment_.login : named;
+  const sql::Role* const role = access ? access->find(wanted) : nullptr;
+  // Whoever was let in without a role of his own, for nobody has to log in, may name himself all the same.
+  const bool self = wanted == environment_.login && (role == nullptr || wanted != named);
+  if (const auto done = session_->execute(self ? "RESET ROLE" : "SET ROLE " + sql::quote_name(wanted)); !done) {
+    (void)settings_.set("role", role_setting_, block_ || implicit_);
+    return std::unexpected(done.error());
+  }
+  environment_.user = wanted;
+  environment_.role = role == nullptr || self ? role_ : role->id;
+  role_setting_ = std::move(named);
+  return {};
 }
 
 }  // namespace ddb::pg

@@ -137,7 +137,8 @@ void Backend::follow_savepoint(const Statement& statement) {
 SqlResult<sql::Session*> Backend::open_scout() {
   if (!scout_) {
     sql::SessionOptions options;
-    options.role = role_;
+    options.role = scout_role_ = role_;
+    options.policies = &policies_;
     if (surroundings_.log_ins != nullptr) options.audit = surroundings_.log_ins->audit_of(newcomer_);
     options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
     options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
@@ -149,6 +150,7 @@ SqlResult<sql::Session*> Backend::open_scout() {
     if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
     scout_ = *std::move(opened);
   }
+  if (std::exchange(scout_role_, environment_.role) != environment_.role) scout_->act_as(scout_role_);
   if (auto chosen = scout_->migration(*settings_.get("ddb.migration")); !chosen)
     return std::unexpected(sql::to_sql_error(chosen.error()));
   return scout_.get();

@@ -40,6 +40,7 @@ SqlResult<void> Backend::open_session() {
   if (session_) return {};
   sql::SessionOptions options;
   options.role = role_;
+  options.policies = &policies_;
   if (surroundings_.log_ins != nullptr) options.audit = surroundings_.log_ins->audit_of(newcomer_);
   options.table_text = with_typed_defaults;
   options.tells_decimals = true;
@@ -69,7 +70,8 @@ SqlResult<void> Backend::open_session() {
 
 SqlResult<void> Backend::ready_session() {
   if (auto opened = open_session(); !opened) return opened;
-  if (block_ || implicit_) return {};
+  if (auto followed = follow_role(); !followed) return followed;
+  if (block_ || implicit_) return mind_changed_settings(), SqlResult<void>{};
   if (auto formed = form_keys(); !formed) return formed;
   if (told_version_ == settings_.version()) return {};
   for (const auto& [name, at_first] : kept_by_session) {

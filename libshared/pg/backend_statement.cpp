@@ -44,6 +44,18 @@ bool is_setting(const Command& command) {
          std::holds_alternative<ShowCommand>(command) || std::holds_alternative<DiscardCommand>(command);
 }
 
+/// What it runs may read and change rows for its own ends.
+bool is_definition(const Statement& statement) {
+  if (statement.is_sql()) return statement.kind >= StatementKind::create && statement.kind <= StatementKind::alter;
+  return std::visit(
+      []<class One>(const One&) {
+        return !(std::is_same_v<One, CopyCommand> || std::is_same_v<One, DeclareCommand> || std::is_same_v<One, FetchCommand> ||
+                 std::is_same_v<One, ExecuteCommand> || std::is_same_v<One, DoCommand> || std::is_same_v<One, CallsCommand> ||
+                 std::is_same_v<One, CreateAsCommand> || std::is_same_v<One, MaterializedCommand> || std::is_same_v<One, EndCommand>);
+      },
+      statement.command);
+}
+
 std::string tag_of(const sql::StatementResult& result) {
   switch (result.kind) {
     case StatementKind::select: return fmt::format("SELECT {}", result.rows);
@@ -186,6 +198,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   const StatementTriggers around = changes ? triggers_around(statement.sql()) : StatementTriggers{};
   if (auto fired = fire_all(around.before); !fired) return std::unexpected(fired.error());
   session_->only_under(locks_.lease());
+  if (!ran_version_ && (block_ || implicit_)) ran_version_ = settings_.version();
   PlanLines lines{rows};
   auto* const pausing = dynamic_cast<sql::PausingRows*>(&rows);
   const auto owned = pausing == nullptr ? nullptr : pausing->weak_from_this().lock();
@@ -284,6 +297,13 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
 }
 
 Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone) {
+  const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
+  auto tag = is_definition(statement) ? policies_.for_definition(run) : run();
+  if (auto followed = tag ? follow_role() : SqlResult<void>{}; !followed) return std::unexpected(followed.error());
+  return tag;
+}
+
+Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone) {
   return std::visit(
       Overloaded{
           [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
@@ -307,7 +327,7 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
           [&](const SetTransactionCommand& command) { return set_transaction(command); },
           [&](const ShowCommand& command) { return show(command, rows); },
           [&](const ResetCommand& command) -> Tag {
-            if (sql::equal_nocase(command.name, "all")) return settings_.reset_all(), "RESET";
+            if (sql::equal_nocase(command.name, "all")) return settings_.reset_all("role"), "RESET";
             auto reset = settings_.reset(command.name);
             if (!reset) return std::unexpected(reset.error());
             return "RESET";

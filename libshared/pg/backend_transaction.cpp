@@ -29,10 +29,11 @@ sql::SqlResult<sql::StatementResult> Backend::commit_session() {
   for (const std::string& statement : std::exchange(at_commit_, {}))
     if (auto done = session_->execute(statement); !done) return done;
   session_->only_under(locks_.lease());  // the lease may end after has_lost()
+  mind_changed_settings();
   auto committed = session_->execute("COMMIT");
   if (committed)
     for (std::string& warning : committed->warnings) notice(Severity::warning, "01000", std::move(warning));
-  if (committed && !removed_partitions_.empty()) Definer{*this}.remove_late_rows();
+  if (committed && !removed_partitions_.empty()) policies_.for_definition([&] { return Definer{*this}.remove_late_rows(), true; });
   return committed;
 }
 
@@ -49,7 +50,12 @@ void Backend::drop_portals() {
   std::erase_if(portals_, [](const auto& item) { return !item.second.hold; });
 }
 
+void Backend::mind_changed_settings() {
+  if (ran_version_ && *ran_version_ != settings_.version()) session_->note_effect();
+}
+
 void Backend::forget_transaction(bool committed) {
+  ran_version_.reset();
   block_ = false;
   failed_ = false;
   implicit_ = false;

@@ -6,10 +6,10 @@
 #include <utility>
 #include <variant>
 
-#include "pg/define/policy.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/composite.hpp"
 #include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -125,7 +125,7 @@ SqlResult<void> Backend::Definer::may_alter(const AlterCommand& command) {
       return refuse("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
                                          action.dropped.empty() ? "alter" : "drop", changed, command.table));
     const std::string column = changed.empty() ? renamed_column(action.sql) : changed;
-    for (const Policy& policy : column.empty() ? std::vector<Policy>{} : policies)
+    for (const sql::Policy& policy : column.empty() ? std::vector<sql::Policy>{} : policies)
       if (has_name(policy.visible, column) || has_name(policy.check, column))
         return refuse(action.dropped.empty() ? "0A000" : "2BP01",
                       fmt::format("cannot change column \"{}\" because policy \"{}\" depends on it", column, policy.name),

@@ -50,7 +50,7 @@ class Backend::Definer {
   SqlResult<void> step(const std::string& table, const SwitchRowSecurity& change);
   SqlResult<void> step(const std::string& table, const ChangePolicy& change);
   SqlResult<void> may_secure(const std::string& table);
-  SqlResult<Policy> checked(const std::string& table, Policy policy);
+  SqlResult<sql::Policy> checked(const std::string& table, sql::Policy policy);
 
   // definer_partition.cpp
   SqlResult<void> step(const std::string& table, const PartitionBy& partitioning);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "pg/catalog/catalog.hpp"
-#include "pg/define/policy.hpp"
 #include "pg/definer.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/type/namespaces.hpp"
@@ -13,6 +12,31 @@
 #include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+/// A policy means the same to every session, so names that `path` finds outside of public get their schema.
+std::string with_schemas(const std::string& expression, const std::string& table, const sql::Schema& schema,
+                         const std::vector<std::string>& path) {
+  const auto resolved = [&](const std::vector<std::string>& schemas) {
+    const std::string query = folded(policy_query(schema, table, expression));
+    auto edits = qualified_names(query, schema, schemas);
+    return edits ? edits->apply() : query;
+  };
+  const std::string query = resolved(path);
+  if (query == resolved({})) return expression;
+  const sql::ParsedStatement s = sql::parse_statement(query);
+  const size_t open = sql::find_word(s, {0, s.tokens.size()}, "WHERE") + 1;
+  sql::Edits edits{query};
+  for (size_t i = open; i < s.tokens.size(); ++i) {
+    const std::string name = s.tokens[i].kind == sql::TokenKind::quoted ? s.name(i) : "";
+    if (const Place place = place_of(schema, name); place.schema != "public")
+      edits.replace(s.tokens[i].offset, s.tokens[i].end(), shown_place(place, true));
+  }
+  return edits.apply(s.tokens[open].end(), query.size() - std::string_view{"\n)"}.size());
+}
+
+}  // namespace
 
 SqlResult<void> Backend::Definer::may_secure(const std::string& table) {
   const auto schema = backend_.with_temporaries();
@@ -38,7 +62,7 @@ SqlResult<void> Backend::Definer::step(const std::string& table, const SwitchRow
 }
 
 /// With the names of its roles, if these exist and its expressions make sense.
-SqlResult<Policy> Backend::Definer::checked(const std::string& table, Policy policy) {
+SqlResult<sql::Policy> Backend::Definer::checked(const std::string& table, sql::Policy policy) {
   if (policy.command == "insert" && !policy.visible.empty())
     return refuse("42601", "only WITH CHECK expression allowed for INSERT");
   if ((policy.command == "select" || policy.command == "delete") && !policy.check.empty())
@@ -50,14 +74,16 @@ SqlResult<Policy> Backend::Definer::checked(const std::string& table, Policy pol
     if (role != "public" && role != environment.user && roles_of(environment).find(role) == nullptr)
       return refuse("42704", "role \"" + role + "\" does not exist");
   }
-  for (const std::string& expression : {policy.visible, policy.check}) {
-    if (expression.empty()) continue;
-    const auto query =
-        backend_.make_statement("SELECT 1 FROM " + sql::quote_name(table) + " AS " +
-                                sql::quote_name(place_of(*backend_.schema(), table).name) + " WHERE (" + expression + "\n)");
+  const auto schema = backend_.schema();
+  for (std::string* const expression : {&policy.visible, &policy.check}) {
+    if (expression->empty()) continue;
+    if (const auto path = backend_.search_path(*schema)) *expression = with_schemas(*expression, table, *schema, *path);
+    const auto query = backend_.make_statement(policy_query(*schema, table, *expression));
     auto planned = query ? backend_.describe_statement(**query) : std::unexpected(query.error());
-    // It is never run, so neither rights nor what ddb lacks matter.
-    if (planned || planned.error().sqlstate == "42501" || planned.error().sqlstate == "0A000") continue;
+    // Other roles run it, and hear of what ddb lacks; a dump with such a policy can still be loaded.
+    if (planned || planned.error().sqlstate == "42501" || planned.error().sqlstate == "0A000" ||
+        planned.error().sqlstate == "42P17")
+      continue;
     planned.error().position.reset();
     return std::unexpected(planned.error());
   }
@@ -70,10 +96,10 @@ SqlResult<void> Backend::Definer::step(const std::string& table, const ChangePol
   const auto schema = backend_.schema();
   const auto all = policies_of(*schema, table);
   const auto words = [&](const std::string& name) { return fmt::format("policy \"{}\" for table \"{}\"", name, table); };
-  const Policy& said = change.policy;
+  const sql::Policy& said = change.policy;
   const std::string& made = change.kind == Change::create ? said.name : change.new_name;
-  if (std::ranges::count(all, made, &Policy::name) > 0) return refuse("42710", words(made) + " already exists");
-  const auto old = std::ranges::find(all, said.name, &Policy::name);
+  if (std::ranges::count(all, made, &sql::Policy::name) > 0) return refuse("42710", words(made) + " already exists");
+  const auto old = std::ranges::find(all, said.name, &sql::Policy::name);
   if (change.kind != Change::create && old == all.end()) {
     if (!change.if_exists) return refuse("42704", words(said.name) + " does not exist");
     return backend_.notice(Severity::notice, "00000", words(said.name) + " does not exist, skipping"), SqlResult<void>{};
@@ -81,7 +107,7 @@ SqlResult<void> Backend::Definer::step(const std::string& table, const ChangePol
   std::vector<std::string> statements;
   if (old != all.end()) statements.push_back("DROP TRIGGER " + sql::quote_name(old->trigger));
   if (change.kind == Change::drop) return execute(statements);
-  Policy next = old == all.end() ? said : *old;
+  sql::Policy next = old == all.end() ? said : *old;
   if (!change.new_name.empty()) next.name = change.new_name;
   if (!said.roles.empty()) next.roles = said.roles;
   if (!said.visible.empty()) next.visible = said.visible;

@@ -141,7 +141,7 @@ int64_t owner_oid(const sql::Schema& schema, uint64_t object) {
 }
 
 std::string role_name(const Environment& environment, int64_t oid) {
-  if (oid == database_owner) return "pg_database_owner";
+  if (oid == database_owner || oid == public_owner(environment)) return "pg_database_owner";
   const sql::Role* const role = oid < role_oids ? nullptr : roles_of(environment).find(static_cast<uint64_t>(oid - role_oids));
   if (role != nullptr) return role->name;
   return roles_of(environment).roles.empty() ? environment.user : "ddb";

@@ -117,6 +117,8 @@ std::vector<CatalogRow> pg_default_acl(const Environment& environment, const sql
 constexpr int64_t database_owner = 6171;  // a role whose member is the owner: public is its
 int64_t role_oid(uint64_t role);
 /// The owner's, of a table or view.
+/// The number that pg_database_owner has for this client.
+int64_t public_owner(const Environment& environment);
 int64_t owner_oid(const sql::Schema& schema, uint64_t object);
 std::string role_name(const Environment& environment, int64_t oid);
 /// {ada=r/boss}; NULL: nothing was granted on it.

@@ -7,8 +7,8 @@
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/define/policy.hpp"
 #include "pg/type/array.hpp"
+#include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -67,7 +67,7 @@ codec::Value policy_expression(const std::string& written) {
 Rows pg_policy(const Environment& environment, const Schema& schema, sqlite3*) {
   Rows out;
   for (const auto& [id, table] : schema.tables) {
-    for (const Policy& one : policies_of(schema, table.name)) {
+    for (const sql::Policy& one : policies_of(schema, table.name)) {
       Array roles;
       for (const std::string& name : one.roles) {
         const sql::Role* const role = roles_of(environment).find(name);
@@ -89,7 +89,7 @@ Rows pg_policy(const Environment& environment, const Schema& schema, sqlite3*) {
 Rows pg_policies(const Environment&, const Schema& schema, sqlite3*) {
   Rows out;
   for (const auto& [id, table] : schema.tables) {
-    for (Policy one : policies_of(schema, table.name)) {
+    for (sql::Policy one : policies_of(schema, table.name)) {
       for (char& letter : one.command) letter = static_cast<char>(letter - 'a' + 'A');
       std::ranges::sort(one.roles);
       out.push_back({space(schema, table.name), own_name(schema, table.name), text(one.name),

@@ -153,10 +153,10 @@ Rows pg_class(const Environment& environment, const Schema& schema, sqlite3*) {
   return out;
 }
 
-Rows pg_namespace(const Environment&, const Schema& schema, sqlite3*) {
+Rows pg_namespace(const Environment& environment, const Schema& schema, sqlite3*) {
   const auto row = [](int64_t oid, std::string_view name) { return CatalogRow{number(oid), text(name), number(owner), null()}; };
   Rows out{row(catalog_namespace, "pg_catalog"),
-           {number(public_namespace), text("public"), number(database_owner), text(public_access)},
+           {number(public_namespace), text("public"), number(public_owner(environment)), text(public_access)},
            row(information_namespace, "information_schema")};
   for (const auto& [id, view] : schema.views)
     if (const auto name = namespace_of(view); !name.empty()) out.push_back(row(oid_of(id), name));
@@ -500,7 +500,7 @@ Rows pg_am(const Environment&, const Schema&, sqlite3*) {
           {number(3580), text("brin"), text("brinhandler"), text("i")}};
 }
 
-/// What every database of PostgreSQL's has, and its dumps ask for; and pg_trgm, if a dump has to create it for an index.
+/// What every database of PostgreSQL's has, and its dumps ask for; and pg_trgm and citext, if a dump has to create them for an index or a column.
 Rows pg_extension(const Environment&, const Schema& schema, sqlite3*) {
   constexpr int64_t first_dumped = 16'384;
   Rows rows{{number(13'563), text("plpgsql"), number(owner), number(11), boolean(false), text("1.0"), null(), null()}};
@@ -510,6 +510,12 @@ Rows pg_extension(const Environment&, const Schema& schema, sqlite3*) {
   if (std::ranges::any_of(schema.tables, has_trigrams))
     rows.push_back(
         {number(first_dumped), text("pg_trgm"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
+  const auto has_citext = [](const auto& entry) {
+    return std::ranges::any_of(entry.second.columns, [](const sql::Column& column) { return checked_type(column.type) == oid::citext; });
+  };
+  if (std::ranges::any_of(schema.tables, has_citext))
+    rows.push_back(
+        {number(first_dumped + 1), text("citext"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
   return rows;
 }
 

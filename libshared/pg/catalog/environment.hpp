@@ -68,6 +68,8 @@ struct Environment {
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.
 Result<void> add_functions(sqlite3* db, Environment* environment);
+/// Whether one of them only converts its argument, the same way throughout a statement.
+bool is_steady_cast(std::string_view function);
 /// Adds pg_class and the other catalogs that clients read.
 Result<void> add_catalogs(sqlite3* db, Environment* environment);
 

@@ -29,11 +29,11 @@ struct ShownRole {
 std::vector<ShownRole> shown_roles(const Environment& environment) {
   std::vector<ShownRole> out;
   const sql::Access& access = roles_of(environment);
-  if (access.find(environment.user) == nullptr)
+  if (public_owner(environment) == database_owner)
     out.push_back({owner, {.name = environment.user, .login = true, .superuser = true}});
   else out.push_back({owner, {.name = "pg_database_owner"}});
   for (const sql::Role& role : access.roles) out.push_back({role_oid(role.id), role});
-  out.push_back({database_owner, {.name = "pg_database_owner"}});
+  if (public_owner(environment) == database_owner) out.push_back({database_owner, {.name = "pg_database_owner"}});
   return out;
 }
 
@@ -56,7 +56,7 @@ Rows rows_of_roles(const Environment& environment, std::string_view relation, co
              {"rolcreatedb", boolean(role.creates_databases || role.superuser)},
              {"rolcanlogin", boolean(role.login)},
              {"rolreplication", boolean(false)},
-             {"rolbypassrls", boolean(role.superuser)},
+             {"rolbypassrls", boolean(role.superuser || role.bypasses_policies)},
              {"rolconnlimit", number(role.connections_max)},
              {"rolpassword", password},
              {"rolvaliduntil", valid_until(role)}});
@@ -76,7 +76,7 @@ Rows rows_of_users(const Environment& environment, const Value& password) {
   for (const auto& [oid, role] : shown_roles(environment))
     if (role.login)
       out.push_back({text(role.name), number(oid), boolean(role.creates_databases || role.superuser), boolean(role.superuser),
-                     boolean(false), boolean(role.superuser), password, valid_until(role), null()});
+                     boolean(false), boolean(role.superuser || role.bypasses_policies), password, valid_until(role), null()});
   return out;
 }
 Rows pg_user(const Environment& environment, const sql::Schema&, sqlite3*) {
@@ -152,6 +152,10 @@ Rows pg_db_role_setting(const Environment& environment, const sql::Schema&, sqli
 }
 
 }  // namespace
+
+int64_t public_owner(const Environment& environment) {
+  return roles_of(environment).find(environment.user) == nullptr ? database_owner : owner;
+}
 
 std::span<const CatalogTable> role_catalogs() {
   static constexpr std::array tables{

@@ -70,6 +70,7 @@ constexpr std::array known_settings{
     Known{"maintenance_work_mem", "64MB"},
     Known{"pg_trgm.similarity_threshold", "0.3"},
     Known{"quote_all_identifiers", "off"},
+    Known{"role", "none"},
     Known{"row_security", "on"},
     Known{"search_path", "\"$user\", public"},
     Known{"session_replication_role", "origin"},
@@ -266,10 +267,11 @@ void Settings::initialize(std::string_view name, std::string value) {
   follow_defaults();
 }
 
-void Settings::reset_all() {
+void Settings::reset_all(std::string_view kept) {
   touch();
-  for (auto& [key, value] : state_->values) value.value = value.initial;
-  state_->before_local.clear();
+  for (auto& [key, value] : state_->values)
+    if (key != kept) value.value = value.initial;
+  std::erase_if(state_->before_local, [&](const auto& one) { return one.first != kept; });
   follow_defaults();
 }
 
@@ -312,7 +314,8 @@ const Settings::Parsed& Settings::parse() const {
 
 std::vector<Settings::Shown> Settings::all() const {
   std::vector<Shown> out;
-  for (const auto& [key, value] : state_->values) out.push_back({value.name, value.value});
+  for (const auto& [key, value] : state_->values)
+    if (key != "role") out.push_back({value.name, value.value});  // as in PostgreSQL
   return out;
 }
 

@@ -35,7 +35,8 @@ class Settings {
   SqlResult<void> begin_with(std::string_view name, std::string_view value);
   /// 42704.
   SqlResult<void> reset(std::string_view name);
-  void reset_all();
+  /// `kept`: the name of one that stays as it is, in lower case.
+  void reset_all(std::string_view kept = {});
   /// For the server's own use: of any parameter that there is, as if it had begun so.
   void initialize(std::string_view name, std::string value);
   /// nullopt: there is none.

@@ -141,7 +141,7 @@ ReadDefinition altered_object(const Node& alter, const DefinitionSource& source)
 /// CREATE or ALTER POLICY.
 Definition written_policy(const Node& statement, const DefinitionSource& source) {
   const bool creates = statement.is("CreatePolicyStmt");
-  Policy policy{.name = std::string{statement["policy_name"].text()},
+  sql::Policy policy{.name = std::string{statement["policy_name"].text()},
                 .command = std::string{statement["cmd_name"].text()},
                 .permissive = static_cast<bool>(statement["permissive"])};
   for (const Node& role : statement["roles"])

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "pg/define/partition.hpp"
-#include "pg/define/policy.hpp"
 #include "pg/define/source.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/error.hpp"
+#include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -46,7 +46,7 @@ struct SwitchRowSecurity {
 struct ChangePolicy {
   enum class Kind : uint8_t { create, alter, rename, drop };
   Kind kind = Kind::create;
-  Policy policy;  // of ALTER: what is empty stays
+  sql::Policy policy;  // of ALTER: what is empty stays
   std::string new_name = {};
   bool if_exists = false;
 };

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "pg/query/type_rules.hpp"
@@ -17,6 +18,7 @@ struct Context {
   Zone zone = {};                             // in which literals are read
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
+  std::string_view alias_prefix = {};         // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
 };

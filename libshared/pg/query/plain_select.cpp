@@ -31,7 +31,7 @@ size_t named_target(const Node& key, const std::vector<Target>& targets) {
 }  // namespace
 
 Select Writer::plain(const Node& node, Scope* outer) {
-  Scope scope{.outer = outer, .windows = &node["windowClause"]};
+  Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   const std::string sources = from(node["fromClause"], scope);
   const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());

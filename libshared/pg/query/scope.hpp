@@ -57,6 +57,7 @@ struct Scope {
   std::vector<Source> sources = {};
   size_t first_visible = 0;  // an ON sees only the sources of its join
   const Node* windows = nullptr;
+  const Node* locks = nullptr;  // FOR UPDATE and its weaker forms
 
   // What has been met so far.
   size_t references = 0;  // to its columns

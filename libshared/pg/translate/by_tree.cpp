@@ -106,6 +106,7 @@ class TreeTranslator {
                                                .zone = client_.zone,
                                                .parameters = client_.parameters,
                                                .view = view,
+                                               .alias_prefix = client_.alias_prefix,
                                                .columns_of_view = [this](const sql::View& one) { return columns_of(one); }});
     return written ? std::move(written) : placed(std::move(written.error().error), written.error().final);
   }

@@ -225,8 +225,10 @@ class CommandParser : sql::TokenCursor {
       command.name = "client_encoding";
     } else {
       const bool zone = word("TIME") && word(1, "ZONE");
+      const bool role = word("ROLE") && !s_.symbol(at_ + 1, ".");
       command.name = setting_name();
-      if (command.name.empty() || (!zone && !accept("TO") && !accept_symbol("="))) return error();
+      if (command.name.empty() || (!zone && !accept("TO") && !accept_symbol("=") && !role)) return error();
+      if (role && at_ + 1 == s_.tokens.size() && !word("DEFAULT")) return command.value = sql::folded_name(s_, at_), command;
     }
     if (accept("DEFAULT")) return ended(command);
     std::string value;
@@ -351,7 +353,7 @@ class CommandParser : sql::TokenCursor {
   bool provided() const {
     const size_t at = at_ + (word(2, "IF") ? 5 : 2);
     return at < s_.tokens.size() && (s_.name(at) == "pgcrypto" || s_.name(at) == "uuid-ossp" || s_.name(at) == "plpgsql" ||
-                                     s_.name(at) == "pg_stat_statements" || s_.name(at) == "pg_trgm");
+                                     s_.name(at) == "pg_stat_statements" || s_.name(at) == "pg_trgm" || s_.name(at) == "citext");
   }
 
   /// CREATE OR REPLACE VIEW: the new one's SELECT has to be good before the old one goes.

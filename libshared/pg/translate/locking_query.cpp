@@ -6,6 +6,7 @@
 #include <array>
 
 #include "pg/translate/scan.hpp"
+#include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -146,7 +147,7 @@ SqlResult<std::optional<LockingQuery>> LockingQuery::of(std::string_view stateme
   const auto unsupported = [&](const std::string& what, const std::string& hint) {
     return refuse("0A000", fmt::format("{} {} is not supported", what, how), hint);
   };
-  if (clause->shares) return unsupported("FOR SHARE", "say FOR UPDATE");
+  if (clause->shares && plain) return std::nullopt;
 
   size_t select = clause->first;
   while (select > 0 && !w.is(select, "SELECT")) {
@@ -186,6 +187,8 @@ SqlResult<std::optional<LockingQuery>> LockingQuery::of(std::string_view stateme
     const sql::Column* column = out.table_->column(key.column);
     out.keys_.push_back(sources.front().label + "." + (column == nullptr ? "rowid" : sql::quote_name(column->name)));
   }
+
+  if (sql::RowSecurity::of(schema, out.table_->name).enabled) out.for_policies_ = " FOR UPDATE OF " + sources.front().label;
 
   auto with = with_before(w, select);
   if (!with) return std::unexpected(with.error());
@@ -240,13 +243,13 @@ std::string LockingQuery::condition(size_t rows, size_t parameter) const {
 std::string LockingQuery::candidates() const {
   std::string out = with_ + "SELECT " + (order_.empty() ? "" : items_ + ", ");
   for (size_t i = 0; i < keys_.size(); ++i) out += fmt::format("{} AS pg_key{}, ", keys_[i], i);
-  return out + fmt::format("({})::bigint AS pg_limit, ({})::bigint AS pg_offset {}{}{} {}", limit_, offset_, from_,
-                           where_.empty() ? "" : " WHERE ", where_, order_);
+  return out + fmt::format("({})::bigint AS pg_limit, ({})::bigint AS pg_offset {}{}{} {}{}", limit_, offset_, from_,
+                           where_.empty() ? "" : " WHERE ", where_, order_, for_policies_);
 }
 
 std::string LockingQuery::check(size_t parameter) const {
-  return fmt::format("{}SELECT 1 {} WHERE {}{}", with_, from_, where_.empty() ? "" : "(" + where_ + ") AND ",
-                     condition(1, parameter));
+  return fmt::format("{}SELECT 1 {} WHERE {}{}{}", with_, from_, where_.empty() ? "" : "(" + where_ + ") AND ",
+                     condition(1, parameter), for_policies_);
 }
 
 std::string LockingQuery::about(size_t rows, size_t parameter) const {

@@ -45,6 +45,7 @@ struct Written;
 struct ClientFacts {
   Zone zone = {};                             // of literals
   std::span<const uint32_t> parameters = {};  // the types that it has declared
+  std::string_view alias_prefix = {};         // as queries::Context has it
 };
 
 /// One statement in SQLite's words.

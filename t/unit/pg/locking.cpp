@@ -91,11 +91,19 @@ TEST_CASE("what a transaction has written itself is among the rows that it may l
   CHECK(two.sql(next_job).contains("D 1\n"));
 }
 
+TEST_CASE("FOR SHARE that does not wait passes readers, and no writer") {
+  TwoWorkers workers;
+  auto& [one, two] = workers;
+  one.sql("BEGIN; SELECT id FROM job WHERE id = 1 FOR SHARE NOWAIT; SELECT id FROM job WHERE id = 2 FOR UPDATE");
+  CHECK(rows(two, "SELECT id FROM job WHERE id < 3 FOR SHARE SKIP LOCKED") == "1");
+  CHECK(rows(two, "SELECT id FROM job WHERE id = 2 FOR KEY SHARE NOWAIT").starts_with("E 55P03"));
+  CHECK(rows(two, "SELECT id FROM job WHERE id = 1 FOR UPDATE NOWAIT").starts_with("E 55P03"));
+}
+
 TEST_CASE("locks that cannot be told are refused") {
   TwoWorkers workers;
   auto& [one, two] = workers;
   one.sql("CREATE TABLE queue (id int PRIMARY KEY); INSERT INTO queue VALUES (5)");
-  CHECK(one.sql("SELECT * FROM job FOR SHARE SKIP LOCKED").contains("E 0A000 "));
   CHECK(one.sql("SELECT * FROM job WHERE id = 1) FOR UPDATE SKIP LOCKED").contains("E 42601 "));
   CHECK(one.sql("SELECT * FROM job, queue FOR UPDATE SKIP LOCKED").contains("E 0A000 "));
   CHECK(one.sql("SELECT prio FROM job GROUP BY prio FOR UPDATE NOWAIT").contains("E 0A000 "));

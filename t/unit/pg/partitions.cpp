@@ -1,4 +1,4 @@
-// Partitioned tables, and row-level security.
+// Partitioned tables, and the definitions of row-level security.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -144,40 +144,4 @@ TEST_CASE("policies are stored, and follow their table") {
   CHECK(fails_with(talk, "ALTER TABLE memo DROP who", "2BP01"));
   CHECK(does(talk, "DROP POLICY own ON memo; DROP POLICY IF EXISTS own ON memo; ALTER TABLE memo DROP who; DROP TABLE memo"));
   CHECK(sql::level_of(*talk.memory.catalog->schema()).number == 0);
-}
-
-TEST_CASE("a role that policies would restrict is refused, also through views, triggers and SQL sessions (SE13)") {
-  Talk talk;
-  for (const char* const text :
-       {"CREATE ROLE boss", "CREATE ROLE ada", "GRANT CREATE ON SCHEMA public TO boss, ada", "SET ROLE boss",
-        "CREATE TABLE note (id int); INSERT INTO note VALUES (1)",
-        "CREATE TABLE seen (id int); CREATE VIEW bosses AS SELECT * FROM note",
-        "CREATE TRIGGER look AFTER INSERT ON seen BEGIN UPDATE seen SET id = (SELECT id FROM note); END",
-        "GRANT ALL ON note, seen, bosses TO ada", "SET ROLE ada", "CREATE VIEW adas AS SELECT * FROM note",
-        "GRANT ALL ON adas TO boss", "SELECT count(*) FROM note", "SET ROLE boss", "ALTER TABLE note ENABLE ROW LEVEL SECURITY",
-        "UPDATE note SET id = 2"})
-    REQUIRE(does(talk, text));
-  const auto refused = [&](const char* text) { return rows(talk, text).contains("row-level security applies"); };
-  CHECK(refused("SELECT * FROM adas"));
-  CHECK(does(talk, "SET ROLE ada"));
-  for (const char* const text : {"SELECT count(*) FROM note", "INSERT INTO note VALUES (3)", "DELETE FROM note",
-                                 "COPY note TO STDOUT", "SELECT 1 FROM seen NATURAL JOIN note", "INSERT INTO seen VALUES (1)"}) {
-    CAPTURE(text);
-    CHECK(refused(text));
-  }
-  CHECK(rows(talk, "SELECT * FROM bosses") == "2");
-  CHECK(fails_with(talk, "ALTER TABLE note DISABLE ROW LEVEL SECURITY", "42501"));
-  CHECK(fails_with(talk, "CREATE POLICY mine ON note USING (true)", "42501"));
-
-  const auto session = sql::Session::open(talk.memory.kv, *talk.memory.catalog, {});
-  REQUIRE(session);
-  REQUIRE((*session)->execute("SET ROLE ada"));
-  const auto read = (*session)->execute("SELECT * FROM note");
-  CHECK((!read && read.error().error.message.contains("row-level security applies")));
-
-  CHECK(does(talk, "SET ROLE boss; ALTER TABLE note FORCE ROW LEVEL SECURITY"));
-  CHECK(refused("SELECT * FROM note"));
-  CHECK(refused("SELECT * FROM bosses"));
-  CHECK(does(talk, "ALTER TABLE note DISABLE ROW LEVEL SECURITY"));
-  CHECK(rows(talk, "SELECT * FROM adas") == "2");
 }

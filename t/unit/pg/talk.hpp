@@ -35,6 +35,7 @@ struct Talk {
         .locks = {&memory.meta, [this] { return memory.catalog->gateway_name(); },
                   [this](Duration time) { memory.meta.advance(time); }},
         .listen = [](const LockRoom&) { return Result<void>{}; },
+        .access = [this] { return memory.catalog->schema()->access; },
     });
     if (started) ask(startup());
   }

@@ -1,0 +1,84 @@
+#include "pg/policies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/translate/names.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/translate/translate.hpp"
+#include "pg/type/namespaces.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Names are looked up each time, so a function or a type of anybody else could take the place of what the policy means.
+std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const sql::Table& table, const sql::Access& roles) {
+  const auto owner_of = [&](uint64_t object) { return schema.access ? schema.access->owner_of(object) : sql::everybody; };
+  sql::Schema out = schema;
+  std::erase_if(out.views, [&](const auto& entry) {
+    const uint64_t owner = owner_of(entry.first);
+    const sql::Role* const role = roles.find(owner);
+    const bool trusted = owner == sql::everybody || owner == owner_of(table.id) || (role != nullptr && role->superuser);
+    return !trusted && !is_relation(entry.second) && namespace_of(entry.second).empty();
+  });
+  return sql::sealed(std::move(out));
+}
+
+/// Also by way of other functions. `seen`: names that have been looked at.
+bool calls_definer(std::string_view text, const sql::Schema& schema, std::set<std::string>& seen) {
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if (!s.is_name(i) || !s.symbol(i + 1, "(") || !seen.insert(sql::to_lower(s.name(i))).second) continue;
+    for (const auto& [id, view] : schema.views) {
+      const auto routine = sql::to_lower(view.name).contains(sql::to_lower(s.name(i)) + "(") ? Routine::of(view) : std::nullopt;
+      if (routine && (sql::to_lower(routine->definition).contains("definer") || calls_definer(routine->body, schema, seen)))
+        return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression) {
+  return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", sql::quote_name(table), sql::quote_name(place_of(schema, table).name),
+                     expression);
+}
+
+SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, const sql::Table& table,
+                                                   std::string_view expression, std::string_view prefix) {
+  const auto trusted = trusted_part(schema, table, roles_of(environment_));
+  std::string text = folded(policy_query(schema, table.name, expression));
+  if (auto edits = qualified_names(text, *trusted, {})) text = edits->apply();
+  const auto query = Translation::of(text, trusted.get(), {.alias_prefix = prefix});
+  const std::string why = !query                              ? query.error().error.message
+                          : !query->parameter_types().empty() ? "it has parameters"
+                                                              : query->without_tree();
+  const sql::ParsedStatement s = sql::parse_statement(query ? std::string_view{query->sql()} : std::string_view{});
+  const size_t where = sql::find_word(s, {0, s.tokens.size()}, "WHERE");
+  if (!why.empty() || !query->by_tree() || where == s.tokens.size() || !sql::parameter_names(s).empty())
+    return refuse("0A000", fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, why),
+                  "it can call functions of a single SELECT that belong to a superuser or to the table's owner");
+  std::set<std::string> seen;
+  will_run_(query->sql());
+  return Condition{.sql = std::string{s.cut({where + 1, s.tokens.size()})},
+                   .alias = std::string{s.at(where - 1)},
+                   .by_definer = calls_definer(expression, *trusted, seen)};
+}
+
+SqlResult<void> Policies::admits(const std::string& table) const {
+  if (definitions_ > 0)
+    return refuse(
+        "42501",
+        "permission denied for table " + table + ": row-level security applies to this role, and the definition needs all rows",
+        "use a superuser, or ALTER TABLE ... NO FORCE ROW LEVEL SECURITY before it");
+  if (environment_.settings->is_on("row_security")) return {};
+  return refuse("42501", fmt::format("query would be affected by row-level security policy for table \"{}\"", table));
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,43 @@
+// Policies of row-level security, translated for a client's SQL sessions (../sql/access/policies.hpp).
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "pg/catalog/environment.hpp"
+#include "sql/access/policies.hpp"
+
+namespace ddb::pg {
+
+/// A query of the table that has the policy's expression as its WHERE.
+std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression);
+
+/// Of one client. Not thread-safe.
+class Policies final : public sql::PolicyReader {
+ public:
+  /// `environment` must outlive it. `will_run` is told each condition, which may need table functions.
+  Policies(const Environment& environment, std::function<void(std::string_view sql)> will_run)
+      : environment_{environment}, will_run_{std::move(will_run)} {}
+
+  sql::SqlResult<Condition> condition(const sql::Schema& schema, const sql::Table& table, std::string_view expression,
+                                      std::string_view prefix) override;
+  bool is_cast(std::string_view function) const override { return is_steady_cast(function); }
+  sql::SqlResult<void> admits(const std::string& table) const override;
+
+  /// Runs statements of a definition, which must see all rows: those that have policies are refused meanwhile.
+  template <class Run>
+  auto for_definition(const Run& run) {
+    ++definitions_;
+    auto result = run();
+    --definitions_;
+    return result;
+  }
+
+ private:
+  const Environment& environment_;
+  std::function<void(std::string_view)> will_run_;
+  int definitions_ = 0;  // under way
+};
+
+}  // namespace ddb::pg

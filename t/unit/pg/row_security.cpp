@@ -1,0 +1,143 @@
+// Row-level security where ddb is not as PostgreSQL, or scripts/policies.txt cannot show it.
+#include <doctest/doctest.h>
+
+#include <string>
+
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+/// Ada sees note 1, and not note 2.
+struct Notes : Talk {
+  Notes() {
+    for (const char* const text :
+         {"CREATE ROLE boss", "CREATE ROLE ada", "GRANT CREATE ON SCHEMA public TO boss, ada", "SET ROLE boss",
+          "CREATE TABLE note (id int PRIMARY KEY, who text, body text, open boolean DEFAULT false)",
+          "INSERT INTO note VALUES (1, 'ada', '1'), (2, 'bob', 'secret')", "GRANT ALL ON note TO ada",
+          "ALTER TABLE note ENABLE ROW LEVEL SECURITY",
+          "CREATE POLICY own ON note USING (lower(who) = current_setting('app.who') OR open = true)", "SET app.who = 'ada'",
+          "SET ROLE ada"})
+      REQUIRE(does(*this, text));
+  }
+
+  bool refuses(const std::string& text) {
+    const std::string said = rows(*this, text);
+    if (!said.starts_with("E 42501")) MESSAGE(text << " -> " << said);
+    return said.starts_with("E 42501");
+  }
+};
+
+}  // namespace
+
+TEST_CASE("SE13: what cannot be given its policies is refused") {
+  Notes notes;
+  REQUIRE(does(notes, "CREATE TABLE seen (body text); CREATE TEMP VIEW mine AS SELECT * FROM note"));
+  REQUIRE(does(notes, "CREATE TRIGGER look AFTER INSERT ON seen BEGIN UPDATE seen SET body = (SELECT max(body) FROM note); END"));
+  for (const char* const text :
+       {"INSERT INTO seen VALUES ('')", "SELECT * FROM mine", "SELECT * FROM note, mine", "SELECT body FROM main.note",
+        "UPDATE note SET body = (SELECT max(body) FROM main.note)", "UPDATE main.note SET body = ''",
+        "REPLACE INTO note VALUES (2, 'ada', '', false)", "UPDATE OR REPLACE note SET id = 2", "SELECT rowid FROM note",
+        "SELECT 1 WHERE (2, 'bob', 'secret', 0) IN note", "CREATE TEMP TABLE seen (a); INSERT INTO main.seen VALUES ('')"})
+    CHECK(notes.refuses(text));
+
+  const auto session = notes.memory.session();
+  REQUIRE(session->execute("SET ROLE ada"));
+  const auto read = session->execute("SELECT * FROM note");
+  CHECK((!read && read.error().error.message.contains("row-level security applies")));
+}
+
+TEST_CASE("SE9, SE13: a trigger is judged however it is fired") {
+  for (const std::string table : {"note", "other"}) {
+    Notes notes;
+    REQUIRE(does(notes, "SET ROLE boss; CREATE TABLE other (body text)"));
+    REQUIRE(does(notes, "SET ROLE ada; CREATE TABLE seen (body text); CREATE TABLE parent (id int PRIMARY KEY)"));
+    REQUIRE(does(notes, "CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE)"));
+    REQUIRE(does(notes, "INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1)"));
+    REQUIRE(does(notes, "CREATE TRIGGER look AFTER DELETE ON child BEGIN INSERT INTO seen SELECT body FROM " + table + "; END"));
+    for (const char* const text : {"DELETE FROM parent", "TRUNCATE child", "UPDATE OR REPLACE parent SET id = 1"})
+      CHECK(notes.refuses(text));
+    CHECK(does(notes, "INSERT INTO parent VALUES (2)"));
+  }
+}
+
+TEST_CASE("SE13: a view has its owner's policies also within a superuser's view") {
+  Notes notes;
+  REQUIRE(does(notes, "CREATE VIEW adas AS SELECT body FROM note"));
+  REQUIRE(does(notes, "RESET ROLE; CREATE VIEW around AS SELECT * FROM adas; GRANT SELECT ON around TO ada"));
+  CHECK(rows(notes, "SET ROLE ada; SELECT * FROM around") == "1");
+}
+
+TEST_CASE("SE13: a definition is refused rather than shown some of the rows") {
+  Notes notes;
+  REQUIRE(does(notes, "SET ROLE boss; ALTER TABLE note FORCE ROW LEVEL SECURITY"));
+  CHECK(notes.refuses("ALTER TABLE note ADD CHECK (id < 2)"));
+  (void)notes.sql("ALTER TABLE note ADD number serial");
+  (void)notes.sql("ALTER TABLE note ALTER id TYPE text");
+  CHECK(rows(notes, "RESET ROLE; SELECT count(*) FROM note") == "2");
+}
+
+TEST_CASE("SE13: names that the role chooses do not change what a policy means") {
+  Notes notes;
+  REQUIRE(does(notes, "CREATE TEMP TABLE words (\"true\" int); INSERT INTO words VALUES (0)"));
+  CHECK(rows(notes, "SELECT (SELECT max(body) FROM note) FROM words") == "1");
+  REQUIRE(does(notes, "CREATE FUNCTION lower(text) RETURNS text LANGUAGE sql AS $$ SELECT 'ada'::text $$"));
+  CHECK(rows(notes, "SELECT max(body) FROM note") == "1");
+  REQUIRE(does(notes, "CREATE TABLE visible_1 (who text, open boolean)"));
+  CHECK(notes.refuses("INSERT INTO visible_1 VALUES ('ada', true) RETURNING (SELECT max(body) FROM note)"));
+}
+
+TEST_CASE("SE13: a policy is not guessed at") {
+  Notes notes;
+  REQUIRE(does(notes, "RESET ROLE; CREATE POLICY never ON note AS RESTRICTIVE TO ada USING (false)"));
+  REQUIRE(does(notes, "ALTER ROLE ada RENAME TO eve"));
+  CHECK(notes.refuses("SET ROLE eve; SELECT * FROM note"));
+  REQUIRE(does(notes, "RESET ROLE; DROP POLICY never ON note; CREATE TABLE ban (who text); GRANT SELECT ON ban TO eve"));
+  REQUIRE(does(notes,
+               "ALTER TABLE ban ENABLE ROW LEVEL SECURITY;"
+               "CREATE FUNCTION banned() RETURNS boolean SECURITY DEFINER LANGUAGE sql AS 'SELECT EXISTS (SELECT FROM ban)';"
+               "CREATE POLICY unless ON note AS RESTRICTIVE USING (NOT banned())"));
+  CHECK(notes.refuses("SET ROLE eve; SELECT * FROM note"));
+}
+
+TEST_CASE("SE14: SQLite's own ways to reach a row early fail on none that is hidden") {
+  Notes notes;
+  REQUIRE(does(notes,
+               "SET ROLE boss; CREATE TABLE friend (who text); INSERT INTO friend VALUES ('ada'); GRANT SELECT ON friend TO ada;"
+               "ALTER POLICY own ON note USING (EXISTS (SELECT FROM friend WHERE friend.who = note.who)); SET ROLE ada"));
+  CHECK(rows(notes, "SELECT pg_int4(body) AS number FROM note WHERE number > 0") == "1");
+  CHECK(rows(notes, "SELECT pg_int4(body) AS [left] FROM note WHERE left") == "1");
+  CHECK(rows(notes, "SELECT b FROM (SELECT body::int AS b FROM note) AS n WHERE b > 0") == "1");
+}
+
+TEST_CASE("policies leave a key its use, and COPY follows them") {
+  Notes notes;
+  for (const char* const text : {"SELECT * FROM note WHERE id = 1", "SELECT * FROM note WHERE id = 1 AND body LIKE '%1'",
+                                 "SELECT * FROM note a JOIN note b ON b.id = a.id WHERE a.id = 1"}) {
+    const std::string plan = rows(notes, std::string{"EXPLAIN "} + text);
+    CHECK_MESSAGE(plan.contains("id="), plan);
+  }
+  CHECK(!notes.sql("COPY note TO STDOUT").contains("secret"));
+  const auto copy = [&](std::string_view line) {
+    return notes.ask(query("COPY note (id, who) FROM STDIN") + message('d', line) + message('c'));
+  };
+  CHECK(copy("3\tada\n").contains("C COPY 1"));
+  CHECK(copy("4\tbob\n").contains("E 42501"));
+}
+
+TEST_CASE("a transaction is not repeated under settings that came later") {
+  Notes notes;
+  Talk other{notes};
+  REQUIRE(does(notes, "BEGIN; UPDATE note SET body = 'changed'; SET LOCAL app.who = 'bob'"));
+  REQUIRE(does(other, "INSERT INTO note VALUES (3, 'eve')"));
+  CHECK(notes.sql("COMMIT").contains("E 40001"));
+  CHECK(rows(other, "SELECT body FROM note WHERE id = 2") == "secret");
+}
+
+TEST_CASE("pg_roles has each role once") {
+  Notes notes;
+  CHECK(rows(notes, "SELECT rolname FROM pg_roles ORDER BY 1") ==
+        rows(notes, "SELECT DISTINCT rolname FROM pg_roles ORDER BY 1"));
+}

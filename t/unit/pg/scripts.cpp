@@ -1,0 +1,48 @@
+// Scripts whose statements depend on each other, in scripts/. Each line is a statement, and the indented one below it is PostgreSQL 15's answer:
+// its rows and its tag, or the SQLSTATE of its error. Without one, any answer but an error will do.
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+std::string outcome_of(Talk& talk, const std::string& statement) {
+  std::istringstream said{talk.sql(statement)};
+  std::string out;
+  for (std::string line; std::getline(said, line);) {
+    if (line.starts_with("E ")) return "ERROR " + line.substr(2, 5);
+    if (line.starts_with("D ")) out += line.substr(2) + "; ";
+    if (line.starts_with("C ")) out += line.substr(2);
+  }
+  return out;
+}
+
+void run_script(const std::string& name) {
+  Talk talk;
+  std::ifstream file{"t/unit/pg/scripts/" + name + ".txt"};
+  size_t answers = 0;
+  for (std::string statement; std::getline(file, statement);) {
+    if (statement.empty() || statement.starts_with("--")) continue;
+    CAPTURE(statement);
+    std::string answer;
+    if (file.peek() == ' ' && std::getline(file >> std::ws, answer)) CHECK(outcome_of(talk, statement) == answer);
+    else REQUIRE(does(talk, statement));
+    answers += answer.empty() ? 0 : 1;
+  }
+  CHECK(answers > 0);
+}
+
+}  // namespace
+
+TEST_CASE("script: policies choose and check rows, and no error tells of a hidden one (SE13, SE14)") { run_script("policies"); }
+TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_script("returning"); }
+TEST_CASE("script: citext") { run_script("citext"); }
+TEST_CASE("script: columns of bit strings") { run_script("bits"); }
+TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
