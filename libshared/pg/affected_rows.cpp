@@ -31,7 +31,9 @@ struct AffectedRows::Function {
 
   static void affects(sqlite3_context* context, int count, sqlite3_value** values) {
     const std::span key{values, static_cast<size_t>(count)};
-    const auto is_null = [](sqlite3_value* value) { return sqlite3_value_type(value) == SQLITE_NULL; };  // it conflicts with nothing
+    const auto is_null = [](sqlite3_value* value) {
+      return sqlite3_value_type(value) == SQLITE_NULL;
+    };  // it conflicts with nothing
     if (self(context).looks_ || std::ranges::any_of(key, is_null)) return;
     if (!self(context).keys_.insert(key_of(key)).second)
       sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);

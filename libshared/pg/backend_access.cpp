@@ -22,7 +22,10 @@ std::string with_stored_names(const std::string& text, const sql::Schema& schema
   const sql::ParsedStatement s = sql::parse_statement(text);
   const sql::TokenSpan all{0, s.tokens.size()};
   const size_t first = s.is(0, "ALTER") ? 2 : sql::find_word(s, all, "ON") + 1;
-  const size_t end = sql::find_word(s, {std::min(first, all.last), all.last}, s.is(0, "ALTER") ? "OWNER" : s.is(0, "GRANT") ? "TO" : "FROM");
+  const size_t end = sql::find_word(s, {std::min(first, all.last), all.last},
+                                    s.is(0, "ALTER")   ? "OWNER"
+                                    : s.is(0, "GRANT") ? "TO"
+                                                       : "FROM");
   if (s.is(first, "SCHEMA") || s.is(first, "DATABASE") || s.is(first, "ALL")) return text;
   const std::optional searched{path};
   const DefinitionSource source{text, schema, searched};

@@ -73,7 +73,7 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   if (table == nullptr || (*rights)->everything()) return run({statement, {}, nullptr}, delivery);
   if (!(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
   executor.act_as(executor.role());  // a plan of the same DELETE may have policies
-  replayable = false;  // earlier statements would not be judged either
+  replayable = false;                // earlier statements would not be judged either
   executor.truncates = true;
   auto done = run({statement, {}, nullptr}, delivery);
   executor.truncates = false;

@@ -51,7 +51,9 @@ void describe_built_in(const queries::Signature& signature, size_t count, Catalo
   using queries::Role;
   namespace pseudo = queries::pseudo;
   constexpr size_t variadic = 7, kind = 9, returns_rows = 13, arguments = 16, result = 18, argument_types = 19;
-  const auto shown = [](uint32_t type) { return type == pseudo::value ? pseudo::element : type < pseudo::value ? pseudo::any : type; };
+  const auto shown = [](uint32_t type) {
+    return type == pseudo::value ? pseudo::element : type < pseudo::value ? pseudo::any : type;
+  };
   std::string types;
   for (size_t i = 0; i < count; ++i) types += (i == 0 ? "" : " ") + std::to_string(shown(signature.takes[i]));
   row[variadic] = number(signature.variadic ? shown(signature.takes.back()) : 0);
@@ -130,9 +132,16 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
   int64_t oid = first_built_in;
   for (const queries::Signature& signature : queries::signatures()) {
     if (queries::is_operator(signature.name)) continue;
-    for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size(); ++count) {
+    for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size();
+         ++count) {
       add(oid++, signature.name, catalog_namespace, internal_language,
-          {.name = {}, .arguments = {}, .columns = {}, .returns = {}, .language = {}, .body = std::string{signature.name}, .definition = {}});
+          {.name = {},
+           .arguments = {},
+           .columns = {},
+           .returns = {},
+           .language = {},
+           .body = std::string{signature.name},
+           .definition = {}});
       describe_built_in(signature, count, out.back());
     }
   }

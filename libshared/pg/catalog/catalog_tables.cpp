@@ -511,7 +511,8 @@ Rows pg_extension(const Environment&, const Schema& schema, sqlite3*) {
     rows.push_back(
         {number(first_dumped), text("pg_trgm"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
   const auto has_citext = [](const auto& entry) {
-    return std::ranges::any_of(entry.second.columns, [](const sql::Column& column) { return checked_type(column.type) == oid::citext; });
+    return std::ranges::any_of(entry.second.columns,
+                               [](const sql::Column& column) { return checked_type(column.type) == oid::citext; });
   };
   if (std::ranges::any_of(schema.tables, has_citext))
     rows.push_back(

@@ -142,8 +142,8 @@ ReadDefinition altered_object(const Node& alter, const DefinitionSource& source)
 Definition written_policy(const Node& statement, const DefinitionSource& source) {
   const bool creates = statement.is("CreatePolicyStmt");
   sql::Policy policy{.name = std::string{statement["policy_name"].text()},
-                .command = std::string{statement["cmd_name"].text()},
-                .permissive = static_cast<bool>(statement["permissive"])};
+                     .command = std::string{statement["cmd_name"].text()},
+                     .permissive = static_cast<bool>(statement["permissive"])};
   for (const Node& role : statement["roles"])
     policy.roles.emplace_back(role["roletype"].text() == "ROLESPEC_PUBLIC" ? "public" : role["rolename"].text());
   const auto behind = [&](std::string_view word) {

@@ -375,6 +375,7 @@ struct Total {
   Decimal sum;
   int64_t count = 0;
   int64_t not_numbers = 0;
+  std::vector<int64_t> scales;  // how many of its values have each; the last is not zero
 };
 template <bool away>
 void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -387,7 +388,12 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
   if (call.type(0) == SQLITE_TEXT && call.text(0) == no_number) {
     total.not_numbers += away ? -1 : 1;
   } else if (const auto number = decimal(call, 0)) {
-    total.sum = away ? total.sum.minus(*number) : total.sum.plus(*number);
+    const auto scale = static_cast<size_t>(number->scale());
+    total.scales.resize(std::max(total.scales.size(), scale + 1));
+    total.scales[scale] += away ? -1 : 1;
+    while (!total.scales.empty() && total.scales.back() == 0) total.scales.pop_back();
+    total.sum =
+        away ? total.sum.minus(*number).rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0)) : total.sum.plus(*number);
   }
 }
 template <bool average>

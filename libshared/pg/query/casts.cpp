@@ -103,7 +103,8 @@ bool is_implicit(uint32_t from, uint32_t to) {
   if (from == oid::oid || is_object_number(from) || from == regproc)
     return to == oid::oid || to == oid::int8 || (from == oid::oid && is_object_number(to)) ||
            (from == regproc && to == oid::text);
-  if (is_string(from)) return (is_string(to) && to != oid::character && to != oid::citext) || to == regclass || to == oid::regconfig;
+  if (is_string(from))
+    return (is_string(to) && to != oid::character && to != oid::citext) || to == regclass || to == oid::regconfig;
   switch (to) {
     case oid::timestamp: return from == oid::date;
     case oid::timestamptz: return from == oid::date || from == oid::timestamp;
@@ -234,7 +235,9 @@ Value Conversions::to_string(Value value, uint32_t type) const {
   const uint32_t from = value.type();
   if (type == oid::character && is_string(from)) return called("substr", value, type, ", 1, 1");
   // Its column has a collation, which an expression loses.
-  if (from == oid::citext) value = {.sql = operand(value) + " || ''", .kind = {.type = from, .nullable = value.kind.nullable}, .level = Level::concatenation};
+  if (from == oid::citext)
+    value = {
+        .sql = operand(value) + " || ''", .kind = {.type = from, .nullable = value.kind.nullable}, .level = Level::concatenation};
   if (is_string(from)) return retyped(as_text(std::move(value)), type);
   if (is_number(from) && !is_real(from) && value.form == Form::constant) return text_constant(std::move(value.said), type);
   const bool has_own_order = !order_of(value.kind).empty();
@@ -353,7 +356,7 @@ Value Conversions::condition(Value value) {
 Value Conversions::stored(Value value, const Kind& kind, const sql::Column& column) {
   const uint32_t from = value.type(), type = kind.type;
   if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
-  if (type == oid::unknown) return as_number(std::move(value));  // SQLite stores anything there
+  if (type == oid::unknown) return as_number(std::move(value));             // SQLite stores anything there
   if (is_bits(type) && from == oid::bytea && value.form == Form::constant)  // X'1f'
     return stored(called("pg_bits", text_constant("x" + value.sql.substr(2, value.sql.size() - 3)), oid::bit), kind, column);
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;

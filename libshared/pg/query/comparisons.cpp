@@ -26,7 +26,8 @@ bool has_several_texts(const Kind& kind) {
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || kind.type == oid::citext || by_collation;
+  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || kind.type == oid::citext ||
+         by_collation;
 }
 
 Value as_tuple(Value row) {

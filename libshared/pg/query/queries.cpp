@@ -73,7 +73,8 @@ std::string Writer::with(const Node& clause, Scope* outer) {
     const size_t tables_before = tables_read_.size();
     const Select select = common_query(part, common, outer, recursive);
     // The rows of a part are written out before a later one changes them.
-    if (!changes && returning_ == nullptr) common.tables.assign(tables_read_.begin() + static_cast<ptrdiff_t>(tables_before), tables_read_.end());
+    if (!changes && returning_ == nullptr)
+      common.tables.assign(tables_read_.begin() + static_cast<ptrdiff_t>(tables_before), tables_read_.end());
     std::ranges::sort(common.tables);
     common.tables.erase(std::ranges::unique(common.tables).begin(), common.tables.end());
     std::string names;

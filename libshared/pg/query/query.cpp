@@ -23,7 +23,8 @@ std::string Writer::new_alias(std::string_view wanted) {
   const std::string name = sql::to_lower(wanted);
   aliases_.insert(name);
   const size_t count = aliases_.count(name);
-  return count == 1 ? sql_name(fmt::format("{}{}", context_.alias_prefix, wanted)) : new_alias(fmt::format("{}_{}", wanted, count));
+  return count == 1 ? sql_name(fmt::format("{}{}", context_.alias_prefix, wanted))
+                    : new_alias(fmt::format("{}_{}", wanted, count));
 }
 
 void Writer::note_locks(const Node& clauses) {

@@ -121,7 +121,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     tables_read_.insert(tables_read_.end(), common->tables.begin(), common->tables.end());
     if (std::ranges::any_of(common->tables, [&](const sql::Table* one) { return reads_changed_rows(one, nullptr); })) {
       if (returning_->statement.is("InsertStmt"))
-        unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", node.offset(), "read the table there");
+        unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", node.offset(),
+                    "read the table there");
       ++returning_->rereads;
     }
   } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {

@@ -224,7 +224,8 @@ const Type& array_type_named(std::string_view name) {
 bool is_type(std::string_view name) {
   static constexpr std::array<std::string_view, 8> other{"integer", "int",  "decimal", "dec",
                                                          "float",   "real", "char",    "double precision"};
-  return std::ranges::any_of(types(), [&](const Type& type) { return (type.name == name || type.words == name) && !is_bits(type.oid); }) ||
+  return std::ranges::any_of(types(),
+                             [&](const Type& type) { return (type.name == name || type.words == name) && !is_bits(type.oid); }) ||
          std::ranges::count(other, name) > 0;
 }
 

@@ -37,7 +37,7 @@ class LockingQuery {
 
   const sql::Table* table_ = nullptr;
   std::vector<std::string> keys_;  // columns of the table, qualified
-  std::string for_policies_;  // a locking clause, by which only rows are found that the role may change
+  std::string for_policies_;       // a locking clause, by which only rows are found that the role may change
   bool skips_ = false;
   bool waits_ = false;
   std::string with_;    // what the query sees of the statement's WITH

@@ -42,7 +42,8 @@ std::string authorization_as_role(std::string_view text) {
   const size_t session = s.is(1, "SESSION") ? 1 : 2;  // behind LOCAL
   if (!s.is(session, "SESSION") || !s.is(session + 1, "AUTHORIZATION")) return {};
   const bool back = s.is(0, "RESET") || s.is(session + 2, "DEFAULT");
-  return (s.is(1, "LOCAL") ? "SET LOCAL ROLE " : "SET ROLE ") + (back ? "NONE" : std::string{s.cut({session + 2, s.tokens.size()})});
+  return (s.is(1, "LOCAL") ? "SET LOCAL ROLE " : "SET ROLE ") +
+         (back ? "NONE" : std::string{s.cut({session + 2, s.tokens.size()})});
 }
 
 /// Of a function, a trigger that calls one, a domain, or a materialized view. Other statements may be long, and are not read for it.

@@ -448,7 +448,8 @@ SqlResult<void> Translator::create_index() {
       const sql::Table* const table = schema_ == nullptr ? nullptr : schema_->find_table(stored);
       // SQLite takes no table's name before a column here.
       for (size_t name = i + 1; name < last(); ++name)
-        if (named(name, stored.substr(stored.find('.') + 1)) && symbol(name + 1, ".") && !symbol(name + 3, "(") && !symbol(name - 1, "."))
+        if (named(name, stored.substr(stored.find('.') + 1)) && symbol(name + 1, ".") && !symbol(name + 3, "(") &&
+            !symbol(name - 1, "."))
           remove(name, name + 2);
       for (const std::string& name : words.included)
         if (table != nullptr && table->find_column(name) == nullptr)

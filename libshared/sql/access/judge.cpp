@@ -29,7 +29,8 @@ constexpr int nesting_max = 32;                 // of views and triggers that us
 constexpr int helpings_max = 64;                // functions and the like that one statement lacks
 constexpr std::string_view every_column = "*";  // no column's name: it takes the right to the whole table
 
-constexpr std::string_view restricted_words = ": row-level security applies to this role, and its policies cannot be evaluated here";
+constexpr std::string_view restricted_words =
+    ": row-level security applies to this role, and its policies cannot be evaluated here";
 
 void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
@@ -329,13 +330,15 @@ struct Judge::Impl final : Examiner {
       const Table* const table = schema->find_table(touch.object);
       const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
       if (table == nullptr && view == nullptr) continue;
-      if (table != nullptr && !rights.bypasses_policies() && RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
-        return std::unexpected(SqlError{{Code::refused,
-                                         "permission denied for table " + table->name + std::string{restricted_words},
-                                         "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views",
-                                         {}},
-                                        "42501",
-                                        std::nullopt});
+      if (table != nullptr && !rights.bypasses_policies() &&
+          RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
+        return std::unexpected(
+            SqlError{{Code::refused,
+                      "permission denied for table " + table->name + std::string{restricted_words},
+                      "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views",
+                      {}},
+                     "42501",
+                     std::nullopt});
       auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
                    : view != nullptr            ? query_free_of_policies(query_of(*view), view->id, roles, visits)
                                      : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
@@ -398,7 +401,8 @@ struct Judge::Impl final : Examiner {
     if (!query) return std::unexpected(query.error());
     std::string columns;
     for (int i = 0; i < query->columns(); ++i) columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
-    const auto made = stand_ins.contains(name) ? Result<void>{} : db->run("CREATE TABLE main." + quote_name(name) + "(" + columns + ")");
+    const auto made =
+        stand_ins.contains(name) ? Result<void>{} : db->run("CREATE TABLE main." + quote_name(name) + "(" + columns + ")");
     if (!made) return std::unexpected(made.error());
     stand_ins.insert(name);
     return columns;
@@ -430,7 +434,8 @@ struct Judge::Impl final : Examiner {
     if (inside && joins_by_names(s))
       for (const SourceName& source : sources_of(s))
         inside->insert({Right::select, s.name(source.name), std::string{every_column}});
-    if (auto dropped = db->run("DROP TRIGGER main." + quote_name(trigger.name)); !dropped) return std::unexpected(dropped.error());
+    if (auto dropped = db->run("DROP TRIGGER main." + quote_name(trigger.name)); !dropped)
+      return std::unexpected(dropped.error());
     return inside;
   }
 
@@ -496,10 +501,13 @@ SqlResult<void> Judge::permits(const ParsedStatement& s, const std::shared_ptr<c
 
 SqlResult<Secured> Judge::secured(const ParsedStatement& s, PolicyReader& reader) {
   const auto schema = impl_->schema;
-  if (schema == nullptr) return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
+  if (schema == nullptr)
+    return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
   return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->self, *impl_, reader));
 }
 
-bool lacks_policies(const SqlError& error) { return error.sqlstate == "42501" && error.error.message.ends_with(restricted_words); }
+bool lacks_policies(const SqlError& error) {
+  return error.sqlstate == "42501" && error.error.message.ends_with(restricted_words);
+}
 
 }  // namespace ddb::sql

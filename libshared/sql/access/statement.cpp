@@ -199,9 +199,12 @@ class Statement : TokenCursor {
       std::string_view word;
       bool Role::*field;
     };
-    static constexpr std::array flags{Flag{"LOGIN", &Role::login}, Flag{"SUPERUSER", &Role::superuser},
-                                      Flag{"CREATEROLE", &Role::creates_roles}, Flag{"CREATEDB", &Role::creates_databases},
-                                      Flag{"INHERIT", &Role::inherits}, Flag{"BYPASSRLS", &Role::bypasses_policies}};
+    static constexpr std::array flags{Flag{"LOGIN", &Role::login},
+                                      Flag{"SUPERUSER", &Role::superuser},
+                                      Flag{"CREATEROLE", &Role::creates_roles},
+                                      Flag{"CREATEDB", &Role::creates_databases},
+                                      Flag{"INHERIT", &Role::inherits},
+                                      Flag{"BYPASSRLS", &Role::bypasses_policies}};
     const std::string said = upper();
     for (const auto& [keyword, field] : flags) {
       if (said != keyword && said != "NO" + std::string{keyword}) continue;

@@ -130,6 +130,9 @@ PrivateDb::PrivateDb() {
   sqlite3_limit(db_, SQLITE_LIMIT_EXPR_DEPTH, expression_depth_max);
   sqlite3_limit(db_, SQLITE_LIMIT_COMPOUND_SELECT, compound_select_max);
   sqlite3_limit(db_, SQLITE_LIMIT_LIKE_PATTERN_LENGTH, like_pattern_bytes_max);
+  // SQLite 3.40 hashes a text by its length, whatever the collation: a join of subqueries would not find 1.5 for 1.50.
+  constexpr unsigned bloom_filters = 0x80000;
+  sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db_, bloom_filters);
   add_functions(db_);
 }
 

@@ -2,6 +2,7 @@
 //   DDB_REPORT=1                    print each statement that differs in any way, shortest first, and the counts
 //   DDB_PSQL="psql -X -h ... db"    ask anew and write the file, for the statements that are there and the seeded ones
 //   DDB_SEEDS=100-199               with DDB_PSQL: leave the file alone, and report on NestedQueries of these seeds, 100 each
+//   DDB_POLICIES=1                  ask as a role that row-level security applies to, with policies that hide nothing
 #include "unit/pg/answers.hpp"
 
 #include <doctest/doctest.h>
@@ -99,6 +100,7 @@ class Examinee {
  public:
   Examinee() {
     for (const std::string& statement : tables_of_statements()) REQUIRE(does(talk_, statement));
+    if (std::getenv("DDB_POLICIES") != nullptr) restrict_role();
     first_rows_ = all_rows();
   }
 
@@ -133,6 +135,16 @@ class Examinee {
   }
 
  private:
+  void restrict_role() {
+    REQUIRE(does(talk_, "CREATE ROLE reader; GRANT CREATE ON SCHEMA public TO reader"));
+    REQUIRE(
+        does(talk_, "GRANT ALL ON ALL TABLES IN SCHEMA public TO reader; GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO reader"));
+    for (const std::string& table : names_of_tables())
+      REQUIRE(does(talk_, "ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY; CREATE POLICY each ON " + table +
+                              " USING (current_user = 'reader')"));
+    REQUIRE(does(talk_, "SET ROLE reader"));
+  }
+
   std::string all_rows() {
     std::string out;
     for (const std::string& table : names_of_tables()) out += answer_of(talk_.sql(query_of_rows(table)));
@@ -156,8 +168,7 @@ constexpr std::string_view known_differences[]{
     // Only the result of a sum has to fit its type.
     "SELECT 2147483647 + id - id",
     // The value is equal, and has other zeros or spaces at its end.
-    "SELECT a FROM c UNION SELECT 'ab'", "SELECT id, min(n) OVER (ORDER BY id ROWS 1 PRECEDING), sum(n)",
-    "INSERT INTO journal (at, doc, list) VALUES ('2024-1-2 3:04'",
+    "SELECT a FROM c UNION SELECT 'ab'", "INSERT INTO journal (at, doc, list) VALUES ('2024-1-2 3:04'",
     // An array of records is one of texts.
     "SELECT ARRAY(SELECT (id, name)",
     // A RANGE counts in 15 digits.

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "sql/catalog/schema_level.hpp"
 #include "codec/archive.hpp"
 #include "policy/place_rules.hpp"
+#include "sql/catalog/schema_level.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
 #include "unit/pg/talk.hpp"
@@ -185,7 +185,8 @@ TEST_CASE("Y2: a table that is rebuilt keeps its rules of placement") {
   };
   const policy::PlaceRules before = rules();
   for (const policy::PlaceRule& rule : before)
-    REQUIRE(talk.memory.meta.txn({}, {{.key = policy::place_key(rule.prefix), .value = codec::encode(rule), .end = {}, .lease = {}}}));
+    REQUIRE(talk.memory.meta.txn(
+        {}, {{.key = policy::place_key(rule.prefix), .value = codec::encode(rule), .end = {}, .lease = {}}}));
   REQUIRE(does(talk, "INSERT INTO t VALUES ('eu', 1, '5'); ALTER TABLE t ALTER n TYPE int USING n::int"));
   REQUIRE(rules() != before);
   const auto stored = talk.memory.meta.range(policy::place_prefix, prefix_end(BytesView{policy::place_prefix}));

@@ -121,6 +121,13 @@ TEST_CASE("a column of bits as releases declared it takes no value that it would
   CHECK(rows(talk, "UPDATE t SET a = '0010'").starts_with("E 0A000"));
 }
 
+TEST_CASE("a join of subqueries finds equal values whose texts differ in length") {
+  Talk talk;
+  REQUIRE(does(
+      talk, "CREATE TABLE a (n numeric); CREATE TABLE b (n numeric); INSERT INTO a VALUES (1.50); INSERT INTO b VALUES (1.5)"));
+  CHECK(rows(talk, "SELECT a.n FROM (SELECT n FROM a GROUP BY n) a JOIN (SELECT n FROM b GROUP BY n) b ON a.n = b.n") == "1.50");
+}
+
 TEST_CASE("sums of squares and products") {
   Talk talk;
   CHECK(rows(talk, "SELECT regr_sxx(y, x), regr_syy(y, x), regr_sxy(y, x) FROM (VALUES (1, 2), (3, 8)) v (x, y)") == "2|18|6");
