@@ -111,7 +111,9 @@ SqlResult<RoutineRows> Backend::run_routine(BlockRun& run, const Routine& routin
   };
   if (stack_ - here > stack_bytes_max)
     return refuse("54001", "stack depth limit exceeded", "functions call each other too deeply");
-  auto out = with_settings(routine, [&] { return returned_by(run, routine); });
+  const auto body = [&] { return returned_by(run, routine); };
+  const bool is_owners = environment_.role != sql::everybody && is_definer(routine);
+  auto out = with_settings(routine, [&] { return is_owners ? policies_.needing_all_rows(body) : body(); });
   end();
   return out;
 }

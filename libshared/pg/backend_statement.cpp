@@ -298,7 +298,7 @@ Backend::Tag Backend::run(Statement& statement, std::span<const sql::Parameter> 
 
 Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Parameter> parameters, Rows& rows, bool alone) {
   const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
-  auto tag = is_definition(statement) ? policies_.for_definition(run) : run();
+  auto tag = is_definition(statement) || policies_.calls_definer_of_rows(statement.text) ? policies_.needing_all_rows(run) : run();
   if (auto followed = tag ? follow_role() : SqlResult<void>{}; !followed) return std::unexpected(followed.error());
   return tag;
 }

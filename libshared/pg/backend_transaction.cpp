@@ -33,7 +33,7 @@ sql::SqlResult<sql::StatementResult> Backend::commit_session() {
   auto committed = session_->execute("COMMIT");
   if (committed)
     for (std::string& warning : committed->warnings) notice(Severity::warning, "01000", std::move(warning));
-  if (committed && !removed_partitions_.empty()) policies_.for_definition([&] { return Definer{*this}.remove_late_rows(), true; });
+  if (committed && !removed_partitions_.empty()) policies_.needing_all_rows([&] { return Definer{*this}.remove_late_rows(), true; });
   return committed;
 }
 

@@ -8,9 +8,9 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/translate/names.hpp"
-#include "pg/translate/routine.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -29,21 +29,53 @@ std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const
   return sql::sealed(std::move(out));
 }
 
-/// Also by way of other functions. `seen`: names that have been looked at.
-bool calls_definer(std::string_view text, const sql::Schema& schema, std::set<std::string>& seen) {
+/// Whether a SECURITY DEFINER function is reached that names a table with row-level security, itself or by way of others and of views.
+/// `within`: the text belongs to one. `seen`: what has been looked at so.
+bool reaches_definer(std::string_view text, bool within, const sql::Schema& schema,
+                     std::set<std::pair<std::string, bool>>& seen) {
   const sql::ParsedStatement s = sql::parse_statement(text);
   for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i) || !s.symbol(i + 1, "(") || !seen.insert(sql::to_lower(s.name(i))).second) continue;
+    const std::string name = s.is_identifier(i) ? sql::to_lower(s.name(i)) : "";
+    if (name.empty() || !seen.emplace(name, within).second) continue;
+    const auto is_named = [&](std::string_view stored) {
+      stored = stored.substr(0, stored.find('('));
+      return sql::same_name(stored.substr(stored.find('.') + 1), name);
+    };
+    for (const auto& [id, table] : schema.tables)
+      if (within && is_named(table.name) && sql::RowSecurity::of(schema, table.name).enabled) return true;
     for (const auto& [id, view] : schema.views) {
-      const auto routine = sql::to_lower(view.name).contains(sql::to_lower(s.name(i)) + "(") ? Routine::of(view) : std::nullopt;
-      if (routine && (sql::to_lower(routine->definition).contains("definer") || calls_definer(routine->body, schema, seen)))
+      if (!is_named(view.name)) continue;
+      const auto routine = Routine::of(view);
+      if (reaches_definer(routine ? routine->body : view.sql, within || (routine && is_definer(*routine)), schema, seen))
         return true;
     }
   }
   return false;
 }
 
+bool reaches_definer(std::string_view text, const sql::Schema& schema) {
+  std::set<std::pair<std::string, bool>> seen;
+  return reaches_definer(text, false, schema, seen);
+}
+
 }  // namespace
+
+bool is_definer(const Routine& routine) {
+  const sql::ParsedStatement s = sql::parse_statement(routine.definition);
+  for (size_t i = 1; i < s.tokens.size(); ++i)
+    if (s.is(i - 1, "SECURITY") && s.is(i, "DEFINER")) return true;
+  return false;
+}
+
+bool Policies::calls_definer_of_rows(std::string_view text) {
+  if (environment_.role == sql::everybody) return false;
+  if (auto schema = environment_.whole_schema(); schema != searched_) {
+    const auto may_be = [](const auto& entry) { return sql::to_lower(entry.second.sql).contains("definer"); };
+    has_both_ = std::ranges::any_of(schema->views, may_be) && sql::has_security_notes(*schema);
+    searched_ = std::move(schema);
+  }
+  return has_both_ && reaches_definer(text, *searched_);
+}
 
 std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression) {
   return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", sql::quote_name(table), sql::quote_name(place_of(schema, table).name),
@@ -64,19 +96,18 @@ SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, co
   if (!why.empty() || !query->by_tree() || where == s.tokens.size() || !sql::parameter_names(s).empty())
     return refuse("0A000", fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, why),
                   "it can call functions of a single SELECT that belong to a superuser or to the table's owner");
-  std::set<std::string> seen;
   will_run_(query->sql());
   return Condition{.sql = std::string{s.cut({where + 1, s.tokens.size()})},
                    .alias = std::string{s.at(where - 1)},
-                   .by_definer = calls_definer(expression, *trusted, seen)};
+                   .by_definer = reaches_definer(expression, *trusted)};
 }
 
 SqlResult<void> Policies::admits(const std::string& table) const {
-  if (definitions_ > 0)
-    return refuse(
-        "42501",
-        "permission denied for table " + table + ": row-level security applies to this role, and the definition needs all rows",
-        "use a superuser, or ALTER TABLE ... NO FORCE ROW LEVEL SECURITY before it");
+  if (needs_ > 0)
+    return refuse("42501",
+                  "permission denied for table " + table +
+                      ": row-level security applies to this role, and a definition or a SECURITY DEFINER function needs all rows",
+                  "use a role that the policies do not apply to");
   if (environment_.settings->is_on("row_security")) return {};
   return refuse("42501", fmt::format("query would be affected by row-level security policy for table \"{}\"", table));
 }

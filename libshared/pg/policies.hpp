@@ -2,16 +2,20 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "pg/catalog/environment.hpp"
+#include "pg/translate/routine.hpp"
 #include "sql/access/policies.hpp"
 
 namespace ddb::pg {
 
 /// A query of the table that has the policy's expression as its WHERE.
 std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression);
+
+bool is_definer(const Routine& routine);
 
 /// Of one client. Not thread-safe.
 class Policies final : public sql::PolicyReader {
@@ -25,19 +29,23 @@ class Policies final : public sql::PolicyReader {
   bool is_cast(std::string_view function) const override { return is_steady_cast(function); }
   sql::SqlResult<void> admits(const std::string& table) const override;
 
-  /// Runs statements of a definition, which must see all rows: those that have policies are refused meanwhile.
+  /// Whether the text calls a SECURITY DEFINER function that names a table with policies. Functions have their caller's rights here.
+  bool calls_definer_of_rows(std::string_view text);
+  /// Runs the statements of a definition, or of such a function: those that have policies are refused meanwhile.
   template <class Run>
-  auto for_definition(const Run& run) {
-    ++definitions_;
+  auto needing_all_rows(const Run& run) {
+    ++needs_;
     auto result = run();
-    --definitions_;
+    --needs_;
     return result;
   }
 
  private:
   const Environment& environment_;
   std::function<void(std::string_view)> will_run_;
-  int definitions_ = 0;  // under way
+  int needs_ = 0;  // calls of needing_all_rows() under way
+  std::shared_ptr<const sql::Schema> searched_;
+  bool has_both_ = false;  // it has policies, and SECURITY DEFINER functions
 };
 
 }  // namespace ddb::pg

@@ -102,6 +102,20 @@ TEST_CASE("SE13: a policy is not guessed at") {
   CHECK(notes.refuses("SET ROLE eve; SELECT * FROM note"));
 }
 
+TEST_CASE("a SECURITY DEFINER function is refused rather than shown the caller's rows") {
+  Notes notes;
+  REQUIRE(does(
+      notes,
+      "SET ROLE boss; CREATE FUNCTION total() RETURNS bigint SECURITY DEFINER LANGUAGE sql AS 'SELECT count(*) FROM note';"
+      "CREATE FUNCTION one() RETURNS int SECURITY DEFINER LANGUAGE sql AS 'SELECT 1';"
+      "CREATE FUNCTION clear() RETURNS void SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN EXECUTE ''DELETE FROM note''; END'"));
+  CHECK(rows(notes, "SELECT total()") == "2");
+  REQUIRE(does(notes, "SET ROLE ada"));
+  CHECK(notes.refuses("SELECT total()"));
+  CHECK(notes.refuses("SELECT clear()"));
+  CHECK(rows(notes, "SELECT id FROM note WHERE id = one()") == "1");
+}
+
 TEST_CASE("SE14: SQLite's own ways to reach a row early fail on none that is hidden") {
   Notes notes;
   REQUIRE(does(notes,
