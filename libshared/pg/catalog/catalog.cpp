@@ -157,6 +157,8 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     if (!literal) return text;
     const uint32_t type = declared_type(column.type).oid;
     if (type == oid::numeric && !text.starts_with("'-")) return sql::unquote(text);
+    // Without a length, "character" and "bit" would cut it to one.
+    if (type == oid::bpchar || type == oid::bit) return text + (type == oid::bit ? "::\"bit\"" : "::bpchar");
     const std::string made = made_name(column.type);
     return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
   }

@@ -402,7 +402,11 @@ int64_t number_of_type(const sql::Schema& schema, std::string_view written) {
   const std::string name = unqualified(std::string{written});
   const std::string one = name.substr(0, name.find('['));
   const auto made = made_type(schema, one);
-  const uint32_t type = made ? made->type : declared_type(one == "integer" ? "int4" : one).oid;
+  const std::string bare = one.substr(0, one.find('('));
+  const auto is_it = [&](const Type& known) { return bare == known.name || bare == known.words; };
+  const auto known = std::ranges::find_if(types(), is_it);
+  const bool bits = known != types().end() && is_bits(known->oid);  // which a declaration calls otherwise
+  const uint32_t type = made ? made->type : bits ? known->oid : declared_type(one == "integer" ? "int4" : one).oid;
   return name.contains('[') ? array_type_of(type).oid : type;
 }
 /// {int,text} as {23,25}

@@ -338,6 +338,7 @@ Translator::TypeName Translator::type_name(size_t i) const {
     type.name += " " + sql::to_lower(at(i++));
   }
   if (type.name == "bit" && is(i, "VARYING")) type.name = "varbit", ++i;
+  if ((type.name == "bit" || type.name == "varbit") && is(i, "TEXT")) ++i;  // as it is stored
   // These fields cut nothing off.
   if (type.name == "interval" && (is(i, "DAY") || is(i, "HOUR")) && is(i + 1, "TO") && is(i + 2, "SECOND")) i += 3;
   if (symbol(i, "(") && match(i) != last()) {

@@ -134,7 +134,8 @@ SqlResult<void> Translator::retype(const sql::Table& table, const sql::Column& c
     return replace(at, end, "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid))), SqlResult<void>{};
   const size_t value = is(behind, "USING") ? behind + 1 : end;
   const bool plain = value >= end || (named(value, column.name) && (value + 1 == end || tokens_[value + 1].form == Form::cast));
-  const bool sorts_alike = !from.exact || column.collation == sql::Collation::decimal;
+  const bool sorts_alike = from.oid == oid::citext ? column.collation == sql::Collation::nocase
+                                                   : !from.exact || column.collation == sql::Collation::decimal;
   if (plain && sorts_alike && keeps_values(from, to)) return replace(at, end, with_order(std::move(text))), SqlResult<void>{};
   if (value >= end && !converts_itself(from.oid, to.oid)) {
     const std::string words = type_words(to.oid, to.modifier);

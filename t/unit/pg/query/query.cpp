@@ -121,6 +121,14 @@ TEST_CASE("a column of bits as releases declared it takes no value that it would
   CHECK(rows(talk, "UPDATE t SET a = '0010'").starts_with("E 0A000"));
 }
 
+TEST_CASE("ALTER TYPE gives a citext column of a release keys without case") {
+  Talk talk;
+  REQUIRE(talk.memory.session()->execute("CREATE TABLE t (a citext UNIQUE)"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('Ada'); SELECT a FROM t WHERE a = 'ADA'") == "Ada");
+  REQUIRE(does(talk, "ALTER TABLE t ALTER a TYPE citext"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('ada')").starts_with("E 23505"));
+}
+
 TEST_CASE("a join of subqueries finds equal values whose texts differ in length") {
   Talk talk;
   REQUIRE(does(
