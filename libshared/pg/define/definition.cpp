@@ -141,9 +141,9 @@ ReadDefinition altered_object(const Node& alter, const DefinitionSource& source)
 /// CREATE or ALTER POLICY.
 Definition written_policy(const Node& statement, const DefinitionSource& source) {
   const bool creates = statement.is("CreatePolicyStmt");
-  Policy policy{.name = std::string{statement["policy_name"].text()},
-                .command = std::string{statement["cmd_name"].text()},
-                .permissive = static_cast<bool>(statement["permissive"])};
+  sql::Policy policy{.name = std::string{statement["policy_name"].text()},
+                     .command = std::string{statement["cmd_name"].text()},
+                     .permissive = static_cast<bool>(statement["permissive"])};
   for (const Node& role : statement["roles"])
     policy.roles.emplace_back(role["roletype"].text() == "ROLESPEC_PUBLIC" ? "public" : role["rolename"].text());
   const auto behind = [&](std::string_view word) {
