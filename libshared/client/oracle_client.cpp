@@ -24,6 +24,9 @@ constexpr Duration silence_max = std::chrono::seconds{5};  // of watches, before
 constexpr Duration quiet_wait = std::chrono::seconds{2};    // an election is over by then
 constexpr uint32_t timestamps_max = 65'536;                // in one request
 constexpr Duration recent_max = std::chrono::milliseconds{10};  // a commit at an older one would often have to ask for another
+constexpr uint32_t spares_asked = 128;                      // P14
+constexpr Duration spare_age_max = std::chrono::milliseconds{50};  // a repeated commit is looked for among all versions since its C0
+constexpr Duration near_max = std::chrono::milliseconds{5};  // a leader beside this gateway holds latches for such a round trip
 constexpr size_t addresses_max = 32;                       // learnt ones included
 constexpr Duration members_delay = std::chrono::seconds{1};  // who is done by then needs no other members
 
@@ -141,6 +144,10 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
   Timestamp highest;  // of those given
   Instant highest_asked{};
   Instant highest_heard{};
+  bool spares_wanted = false;
+  Timestamp next_spare;
+  uint32_t spares_left = 0;
+  Instant spares_until{};
 
   std::map<WatchId, Watch> watches;
   WatchId last_watch = 0;
@@ -337,7 +344,8 @@ void OracleClient::Impl::give_up(Call& call) {
 void OracleClient::Impl::send_waiters() {
   if (timestamps_in_flight || waiters.empty()) return;
   timestamps_in_flight = true;
-  const auto count = static_cast<uint32_t>(std::min<size_t>(waiters.size(), timestamps_max - 1));
+  const uint32_t spares = std::exchange(spares_wanted, false) ? spares_asked : 0;
+  const auto count = static_cast<uint32_t>(std::min<size_t>(waiters.size(), timestamps_max - 1 - spares));
   std::vector<Done<Timestamp>> served;
   for (uint32_t i = 0; i < count; ++i) {
     served.push_back(std::move(waiters.front()));
@@ -349,18 +357,23 @@ void OracleClient::Impl::send_waiters() {
   }
   auto call = std::make_shared<Call>();
   // One more, above all of these: a short transaction commits at it, and needs no second trip to the oracle (P2).
-  call->body = codec::encode(OracleRequest{proto::TimestampRequest{count + 1}});
+  call->body = codec::encode(OracleRequest{proto::TimestampRequest{spares + count + 1}});
   call->deadline = net::Loop::now() + options.timeout;
-  call->done = expecting<proto::TimestampReply>([this, served = std::move(served), asked = net::Loop::now()](Result<proto::TimestampReply> reply) mutable {
+  call->done = expecting<proto::TimestampReply>([this, spares, served = std::move(served), asked = net::Loop::now()](Result<proto::TimestampReply> reply) mutable {
     timestamps_in_flight = false;
     if (reply) {
-      highest = Timestamp{reply->first.value + served.size()};
+      highest = Timestamp{reply->first.value + spares + served.size()};
       highest_asked = asked;
       highest_heard = net::Loop::now();
     }
+    if (reply && spares > 0 && highest_heard - asked <= near_max) {
+      next_spare = reply->first;
+      spares_left = spares;
+      spares_until = asked + spare_age_max;
+    }
     send_waiters();
     for (uint64_t i = 0; i < served.size(); ++i)
-      served[i](reply ? Result<Timestamp>{Timestamp{reply->first.value + i}} : std::unexpected(reply.error()));
+      served[i](reply ? Result<Timestamp>{Timestamp{reply->first.value + spares + i}} : std::unexpected(reply.error()));
   });
   attempt(std::move(call));
 }
@@ -455,6 +468,15 @@ Timestamp OracleClient::recent_timestamp() const {
   // Far from the oracle there is more to gain.
   const bool recent = net::Loop::now() - impl_->highest_heard < std::max(recent_max, (impl_->highest_heard - impl_->highest_asked) / 2);
   return recent ? impl_->highest : Timestamp{};
+}
+
+Timestamp OracleClient::spare_timestamp() {
+  if (impl_->spares_left == 0 || net::Loop::now() >= impl_->spares_until) {
+    impl_->spares_wanted = true;
+    return {};
+  }
+  --impl_->spares_left;
+  return std::exchange(impl_->next_spare, impl_->next_spare.next());
 }
 
 env::Kv::Lately OracleClient::lately() const {

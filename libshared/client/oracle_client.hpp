@@ -38,6 +38,8 @@ class OracleClient {
   void timestamp(Done<Timestamp> done);
   /// The highest that it has given here, if that came just now; else zero. It is above all that timestamp() has passed on.
   Timestamp recent_timestamp() const;
+  /// P14: one that was given here lately, and is nobody else's. Zero: there is none, or the oracle is far; then the next request asks for some.
+  Timestamp spare_timestamp();
   /// As env::Kv.
   env::Kv::Lately lately() const;
 

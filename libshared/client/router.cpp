@@ -25,6 +25,7 @@ constexpr Duration resend_pause_min = std::chrono::milliseconds{2};
 constexpr Duration resend_pause_max = std::chrono::milliseconds{100};
 constexpr uint64_t answers_per_note = 16;  // of the present: to note each would cost a tenth of a read
 constexpr Duration near_patience = std::chrono::milliseconds{300};
+constexpr Duration near_leader_max = std::chrono::milliseconds{5};
 constexpr uint32_t long_page_rows = 2048;  // backups ask for at least so many
 constexpr uint32_t near_in_a_row = 1024;  // then others have their turn, and it is found out how near they are
 
@@ -331,6 +332,17 @@ void Router::ask(const net::Address& address, const proto::AdminRequest& request
     if (!body) return done(std::unexpected(std::move(body.error())));
     done(codec::decode<proto::AdminReply>(*body));
   });
+}
+
+bool Router::leads_near(BytesView key) const {
+  const txn::RangeMap& map = impl_->cache.map();
+  const auto* route = map.find(key);
+  if (route == nullptr) return false;
+  const auto& replicas = route->descriptor.replicas;
+  const auto leader = std::ranges::find(replicas, route->leader, &proto::ReplicaInfo::id);
+  const auto* address = leader != replicas.end() ? map.address(leader->node) : nullptr;
+  const auto round_trip = address != nullptr ? impl_->round_trips.least(*address, net::Loop::now()) : std::nullopt;
+  return round_trip && *round_trip <= near_leader_max;
 }
 
 Router::Answerer Router::answerer() const {

@@ -35,6 +35,9 @@ class Router {
   void send(const Bytes& key, std::shared_ptr<const proto::RangeRequestBody> body, uint32_t repeats, Instant deadline,
             Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on);
 
+  /// The node that is believed to lead the range of `key` has answered within a few milliseconds lately.
+  bool leads_near(BytesView key) const;
+
   /// Of the answer whose callback is running.
   struct Answerer {
     std::string address;

@@ -90,6 +90,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   void count(const Result<Timestamp>& outcome);
   void renew_later();
   void want_timestamp(Timestamp known_above);
+  bool give_spare();
   void give_timestamp(Result<Timestamp> ts);
   void send(txn::Send send);
   void answered(uint64_t token, Result<proto::RangeReply> reply);
@@ -134,7 +135,7 @@ void Txn::Impl::pump() {
   if (waiting != nullptr && *waiting) *waiting = coordinator.is_waiting();
   while (coordinator.has_effects()) {
     auto effects = coordinator.take();
-    if (effects.want_timestamp) want_timestamp(effects.known_above);
+    if (effects.want_timestamp && !(effects.spare_will_do && give_spare())) want_timestamp(effects.known_above);
     for (auto& wanted : effects.sends) send(std::move(wanted));
     for (auto& read : effects.reads) {
       auto callback = reads.extract(read.id);
@@ -207,6 +208,15 @@ void Txn::Impl::want_timestamp(Timestamp known_above) {
     self->give_timestamp(std::move(ts));
     self->pump();
   });
+}
+
+/// P14. A leader that is far from this gateway may be far from the oracle, too. False: there is none.
+bool Txn::Impl::give_spare() {
+  const Duration left = lease != nullptr ? lease->left() : Duration::max();
+  if (left <= Duration{} || !cluster.router().leads_near(coordinator.anchor())) return false;
+  const Timestamp spare = cluster.oracle().spare_timestamp();
+  if (spare) coordinator.spare_timestamp(spare, lease != nullptr ? env::last_before_end(spare, left) : Timestamp{});
+  return static_cast<bool>(spare);
 }
 
 /// SC5: a commit takes only timestamps that were given under its lease.

@@ -129,6 +129,9 @@ struct ReadReply {
   }
 };
 
+/// The read_ts of a blind commit (P14): it has read nothing, its C0 may be old, and the leader gets C. Older nodes refuse it (usage).
+inline constexpr Timestamp never_read{UINT64_MAX};
+
 /// Commit of a transaction whose reads and writes are all in this range (P8). May be repeated as it is:
 /// the record answers (P8, P9). The anchor is the first write's key.
 struct CommitRequest {

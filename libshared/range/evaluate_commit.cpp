@@ -210,6 +210,9 @@ Checked<> check_record(const CommitContext& context, const proto::PrepareRequest
 Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest& request) {
   const Bytes& anchor = request.writes.front().key;
   const proto::Attempt& attempt = request.attempt;
+  const bool blind = request.read_ts == proto::never_read;
+  if (blind && !context.fresh && DDB_KEEPS("P14")) return NeedsTimestamp{};
+  const Timestamp read_ts = blind ? std::max(attempt.c0, context.fresh) : request.read_ts;
   mvcc::Reader reader{context.state};
   const auto newest = newest_of(reader, anchor);
   if (!newest) return newest.error();
@@ -218,16 +221,16 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   if (DDB_KEEPS("P8.record") && *recorded) return proto::CommitReply{**recorded};
   if (DDB_KEEPS("P9") && attempt.c0 <= context.record.threshold) return unknown_outcome();
   if (DDB_KEEPS("V2") && attempt.c0 <= context.record_floor.at(transaction_key(anchor, attempt.id))) return settled_before(anchor);
-  if (auto ok = check_age(context, request.read_ts, anchor); !ok) return ok.error();
+  if (auto ok = check_age(context, read_ts, anchor); !ok) return ok.error();
 
   CommitCommand command{.attempt = attempt, .commit_ts = std::max(attempt.c0, context.fresh), .writes = {}, .rows = 0};
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, request.read_ts, attempt.c0, [&](const env::Write&, int8_t rows) { command.rows += rows; });
+      check_written(context, reader, request.writes, read_ts, attempt.c0, [&](const env::Write&, int8_t rows) { command.rows += rows; });
   if (!min_commit_ts) return min_commit_ts.error();
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
   if (request.latest && command.commit_ts > request.latest) return conflict("the commit came too late for its lease", {});  // SC5
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, request.read_ts, command.commit_ts);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts);
   if (!valid) return valid.error();
   command.writes.reserve(request.writes.size());
   for (const env::Write& write : request.writes) command.writes.push_back({write.key, row_of(write)});

@@ -4,7 +4,8 @@
 // range is the version that it wrote at its anchor, the first key written: see mvcc::Version::record.
 //
 // A conflict or `exists` answer is final for the attempt: whatever made it stays true for ever, also of a
-// version that is collected later, because then the threshold is above read_ts. Locked is final for nobody.
+// version that is collected later, because then the threshold is above read_ts. Locked is final for nobody, and
+// neither is any of these for a blind commit (P14), each copy of which reads at its own timestamp.
 #pragma once
 
 #include <variant>
@@ -33,7 +34,7 @@ struct CommitContext {
   mvcc::LockReader locks() const { return {state, record.locks > 0}; }
 };
 
-/// It cannot be said without a fresh timestamp: C0 is too low (P8), or a key was read at a time that only such a one tells (R3).
+/// It cannot be said without a fresh timestamp: C0 is too low (P8) or may be old (P14), or a key was read at a time that only such a one tells (R3).
 struct NeedsTimestamp {};
 
 /// An answer now, or what must be applied first.

@@ -97,7 +97,8 @@ Result<void> check(const proto::Attempt& attempt, Timestamp read_ts) {
 }
 
 Result<void> check(const proto::CommitRequest& request, size_t commit_bytes_max) {
-  if (auto ok = check(request.attempt, request.read_ts); !ok) return ok;
+  const bool blind = request.read_ts == proto::never_read && request.read_spans.empty();
+  if (auto ok = check(request.attempt, blind ? Timestamp{} : request.read_ts); !ok) return ok;
   if (auto ok = check(request.writes, commit_bytes_max); !ok) return ok;
   return check(request.read_spans);
 }

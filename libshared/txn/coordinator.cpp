@@ -82,6 +82,13 @@ void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
   send_waiting_reads();
 }
 
+void Coordinator::spare_timestamp(Timestamp spare, Timestamp latest) {
+  if (!timestamp_wanted_) return;  // given up
+  DDB_ASSERT(phase_ == Phase::starting && !id_.id);
+  c0_is_spare_ = true;
+  timestamp(spare, latest);
+}
+
 /// K2, for what was read without a timestamp.
 void Coordinator::settle_now(Timestamp at) {
   moving_ = true;
@@ -391,7 +398,11 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   writes_ = std::make_shared<const std::vector<env::Write>>(std::move(writes));
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   start_over(id_.id || !DDB_KEEPS("P2.c0") ? std::max(latest_read_, Timestamp{1}) : Timestamp{});
+  effects_.spare_will_do = is_blind();
 }
+
+/// P14: nothing about it depends on a timestamp yet, and one request commits it.
+bool Coordinator::is_blind() { return !id_.id && !has_read_ && commit_spans().empty() && fits_one_request() && in_one_range(); }
 
 /// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
@@ -399,6 +410,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
 /// second one's: (id, C0) names an attempt.
 void Coordinator::start_over(Timestamp known_above) {
   attempt_ = nullptr;
+  c0_is_spare_ = false;
   phase_ = Phase::starting;
   want_timestamp(known_above);
 }
@@ -414,10 +426,12 @@ void Coordinator::start_attempt(Timestamp c0) {
   several_ranges_ = !in_one_range();
   if (!several_ranges_ && fits_one_request()) {
     request_ = std::make_shared<RangeRequestBody>(
-        proto::CommitRequest{.attempt = id_, .read_ts = read_ts, .writes = *writes_, .read_spans = commit_spans(), .latest = latest_,
-                             .there = there_in(commits_there_, commit_spans()), .minds_locks = true});
+        proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = *writes_,
+                             .read_spans = commit_spans(), .latest = latest_, .there = there_in(commits_there_, commit_spans()),
+                             .minds_locks = true});
     return send_commit();
   }
+  if (c0_is_spare_) return start_over();  // P14: locks would commit it at C0
   attempt_ = make_attempt(read_ts);
   attempt_->start();
 }
@@ -477,6 +491,7 @@ void Coordinator::commit_refused(Error error) {
   if (in_doubt_) return settle(std::move(error));
   // Nothing of this attempt has been carried out, or ever will be.
   if (error.code == Code::wrong_range && ++reroutes_ <= reroutes_max) return start_attempt(id_.c0);
+  if (error.code == Code::usage && c0_is_spare_) return start_over();  // UP4
   if (!certain(error.code) && error.code != Code::wrong_range) return settle(std::move(error));
   finish(std::unexpected(std::move(error)));
 }
@@ -517,7 +532,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
   }
   const bool cut_anew = refusal_.code == Code::wrong_range && ++reroutes_ <= reroutes_max;
   const bool unread = refusal_.code == Code::conflict && !has_read_;
-  const bool again = cut_anew || unread;
+  const bool again = cut_anew || unread || (refusal_.code == Code::usage && c0_is_spare_);
   if (!again && !may_be_repeatable()) {
     finish(std::unexpected(std::move(refusal_)));
     if (attempt_) attempt_->resolve_locks(std::nullopt, [](bool) {});

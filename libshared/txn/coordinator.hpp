@@ -1,6 +1,6 @@
 // The coordinator of one transaction: which requests to send, and what their answers mean.
 //
-// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12, P13, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
+// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
 // recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
 // coordinator_locks.cpp K5 to K11. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
 // unchanged.
@@ -43,6 +43,7 @@ struct ReadDone {
 struct Effects {
   bool want_timestamp = false;  // fresh, asked for after this; answered by timestamp()
   Timestamp known_above;        // with that: not zero: any that the oracle has given, to anybody, will do if it is above this
+  bool spare_will_do = false;   // with that: it may be answered by spare_timestamp() instead
   std::vector<Send> sends;
   std::vector<ReadDone> reads;
   std::optional<Result<Timestamp>> outcome;  // of commit(): the commit timestamp; read_ts where nothing was written
@@ -120,6 +121,8 @@ class Coordinator {
 
   /// `latest`: of a commit under a lease, what it may commit at if it starts with this timestamp (SC5); zero: anything. An error ends it.
   void timestamp(Result<Timestamp> ts, Timestamp latest = {});
+  /// P14. `spare`: the oracle gave it at any time before, and nobody has used it, or will. `latest`: as above.
+  void spare_timestamp(Timestamp spare, Timestamp latest = {});
   void reply(uint64_t token, proto::RangeReply reply);
   /// unknown_outcome: sent, perhaps received. Any other code: it was not sent.
   void no_answer(uint64_t token, const Error& why);
@@ -141,6 +144,7 @@ class Coordinator {
   Timestamp read_ts() const { return read_ts_; }  // zero: not known yet; of the newest that there is, it rises with the first answer
   /// What was written since then matters to it; zero: not known yet.
   Timestamp oldest_ts() const { return isolation_ == env::Isolation::read_committed ? id_.id : read_ts_; }
+  const Bytes& anchor() const { return writes_->front().key; }  // after a commit() that writes
   uint32_t restarts() const { return restarts_; }
   bool over_several_ranges() const { return several_ranges_; }  // the last attempt was
   /// V4: the commit under way has to be renewed.
@@ -211,7 +215,7 @@ class Coordinator {
   void finish(Result<Timestamp> outcome);
   Error uncertainty(const Error& trouble, bool in_doubt) const;
   Error unsettled(const Error& trouble) const;
-  const Bytes& anchor() const { return writes_->front().key; }
+  bool is_blind();
   bool in_one_range();
   bool fits_one_request() const;
   bool has_read_much() const { return steps_.size() > options_.whole_steps_max && isolation_ == env::Isolation::serializable; }
@@ -259,6 +263,7 @@ class Coordinator {
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
   bool several_ranges_ = false;
+  bool c0_is_spare_ = false;                 // P14
   size_t bytes_ = 0;                         // of the writes
   std::shared_ptr<const proto::RangeRequestBody> request_;  // of P8
   Calls::CallId call_ = 0;  // of P8, or the settling

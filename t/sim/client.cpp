@@ -24,6 +24,7 @@ Client::Client(World& world, Network& network, Endpoint self, const Directory& d
 
 void Client::begin(Duration limit, const ddb::env::Past& past) {
   vanish();
+  must_pass_ = world_.acknowledged;
   ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map()};
   if (world_.chance(0.2)) {  // P2: some are too large to be staged, or for one request
     options.staging_keys_max = 1;
@@ -174,7 +175,13 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
 void Client::commit(std::vector<ddb::env::Write> writes, CommitDone done) {
   for (ddb::env::Write& write : writes)
     if (const auto read = read_at_.find(write.key); read != read_at_.end()) write.since = read->second;
-  commit_ = std::move(done);
+  commit_ = [this, changes = !writes.empty(), done = std::move(done)](ddb::Result<ddb::Timestamp> outcome) {
+    if (outcome && changes) {
+      require(*outcome > must_pass_, "a transaction has committed below one that had ended before it began");
+      world_.acknowledged = std::max(world_.acknowledged, *outcome);
+    }
+    done(std::move(outcome));
+  };
   coordinator_->commit(std::move(writes));
   pump();
   renew_later();
@@ -208,13 +215,24 @@ void Client::renew_later() {
 
 void Client::want_timestamp(ddb::Timestamp known_above) {
   if (known_above && *given_ > known_above) return coordinator_->timestamp(*given_);
-  oracle_.call(ddb::proto::TimestampRequest{2}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
+  oracle_.call(ddb::proto::TimestampRequest{3}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
     const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
-    if (got != nullptr) *given_ = std::max(*given_, got->first.next());  // as client::OracleClient has it
+    if (got != nullptr) {  // as client::OracleClient has them: a spare one, the one that was asked for, and one to commit at
+      spare_ = got->first;
+      *given_ = std::max(*given_, got->first.next().next());
+    }
     if (transaction != transaction_ || !coordinator_) return;
-    give_timestamp(got ? ddb::Result<ddb::Timestamp>{got->first} : ddb::fail(ddb::Code::unavailable, "no timestamp"));
+    give_timestamp(got ? ddb::Result<ddb::Timestamp>{got->first.next()} : ddb::fail(ddb::Code::unavailable, "no timestamp"));
     pump();
   });
+}
+
+/// P14: as client::Txn has it.
+bool Client::give_spare() {
+  if (!spare_ || (lease_ != nullptr && lease_->left() <= Duration{})) return false;
+  const ddb::Timestamp spare = std::exchange(spare_, {});
+  coordinator_->spare_timestamp(spare, lease_ != nullptr ? ddb::env::last_before_end(spare, lease_->left()) : ddb::Timestamp{});
+  return true;
 }
 
 /// SC5: as client::Txn has it.
@@ -229,7 +247,7 @@ void Client::pump() {
   while (coordinator_ && coordinator_->has_effects()) {
     auto effects = coordinator_->take();
     const uint64_t transaction = transaction_;
-    if (effects.want_timestamp) want_timestamp(effects.known_above);
+    if (effects.want_timestamp && !(effects.spare_will_do && give_spare())) want_timestamp(effects.known_above);
     for (const auto& wanted : effects.sends) send(wanted);
     for (auto& read : effects.reads) {
       const auto done = reads_.extract(read.id);

@@ -74,6 +74,7 @@ class Client {
   void scan_piece(std::shared_ptr<Scan> scan);
   void pump();
   void want_timestamp(ddb::Timestamp known_above);
+  bool give_spare();
   void give_timestamp(ddb::Result<ddb::Timestamp> ts);
   void send(const ddb::txn::Send& wanted);
   void send_now(const ddb::txn::Send& wanted);
@@ -87,6 +88,8 @@ class Client {
   Router router_;
   ddb::env::Isolation isolation_ = ddb::env::Isolation::serializable;
   std::shared_ptr<ddb::Timestamp> given_ = std::make_shared<ddb::Timestamp>();  // the highest
+  ddb::Timestamp spare_;       // P14, of any age; zero: none
+  ddb::Timestamp must_pass_;   // what was acknowledged when the transaction began
   uint64_t transaction_ = 0;  // counts them: answers to older ones are dropped
   void next_statement();
   void note_read(const ddb::Bytes& key);

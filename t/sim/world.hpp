@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "env/clock.hpp"
 #include "env/random.hpp"
 
@@ -60,6 +61,8 @@ class World {
   }
   uint64_t steps() const { return steps_; }
   uint64_t fresh_id() { return ++last_id_; }  // never given twice in a run
+
+  ddb::Timestamp acknowledged;  // the highest commit timestamp that a client has been told
 
   /// Mixed from everything that matters as the run goes on: equal for equal seeds, or replay is broken.
   void note(uint64_t fact) { digest_ = (digest_ ^ fact) * 0x100000001b3; }

@@ -137,6 +137,25 @@ TEST_CASE_FIXTURE(OracleFixture, "P2: with a timestamp comes a higher one, which
   CHECK(timestamp().value() > recent);
 }
 
+TEST_CASE_FIXTURE(OracleFixture, "P14: spare timestamps come with the next request, are nobody else's, and do not last") {
+  Timestamp fresh;
+  Timestamp spare = client.spare_timestamp();
+  CHECK(!spare);
+  for (int tries = 0; tries < 200 && !spare; ++tries) {  // on a busy machine the oracle may seem far
+    fresh = timestamp().value();
+    spare = client.spare_timestamp();
+  }
+  REQUIRE(spare);
+  SUBCASE("each is given once") {
+    for (Timestamp next; (next = client.spare_timestamp()); spare = next) CHECK(next > spare);
+    CHECK(spare < fresh);
+  }
+  SUBCASE("old ones are not given") {
+    run_for(loop, std::chrono::milliseconds{60});
+    CHECK(!client.spare_timestamp());
+  }
+}
+
 TEST_CASE_FIXTURE(OracleFixture, "a killed leader is replaced without the caller noticing") {
   CHECK(timestamp());
   group.members[0]->stop();

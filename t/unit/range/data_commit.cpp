@@ -136,6 +136,31 @@ TEST_CASE("P8: latches are held while the fresh timestamp is on its way") {
   CHECK(group.answered(r2));
 }
 
+TEST_CASE("P14: a blind commit is above all that the oracle had given when it arrived, however old its C0") {
+  DataGroup group;
+  auto blind = group.txn({DataGroup::put("k", "blind")});
+  blind.read_ts = proto::never_read;
+  Timestamp before;
+  SUBCASE("nobody has touched its key") { before = group.commit_now({DataGroup::put("other", "v")}); }
+  SUBCASE("a newer version is no conflict") { before = group.commit_now({DataGroup::put("k", "v")}); }
+  const Timestamp committed = group.ask<proto::CommitReply>(blind).commit_ts;
+  CHECK(committed > before);
+  CHECK(group.value("k") == "blind");
+  group.commit_now({DataGroup::put("k", "later")});
+  CHECK(group.ask<proto::CommitReply>(blind).commit_ts == committed);
+  CHECK(group.value("k") == "later");
+}
+
+TEST_CASE("P14: a blind commit finds a key that came after its C0, and names no reads") {
+  DataGroup group;
+  auto blind = group.txn({{env::WriteKind::insert, "k", "blind"}});
+  blind.read_ts = proto::never_read;
+  group.commit_now({DataGroup::put("k", "v")});
+  CHECK(group.ask<Error>(blind).code == Code::exists);
+  blind.read_spans = {{"a", "b"}};
+  CHECK(group.ask<Error>(blind).code == Code::usage);
+}
+
 TEST_CASE("P8: the lease is checked again when the fresh timestamp has come") {
   DataGroup group;
   const auto commit = group.txn({DataGroup::put("k", "v")});

@@ -302,6 +302,67 @@ TEST_CASE("P2: a first C0 may be known already, if it is above what the transact
   }
 }
 
+TEST_CASE("P14: a spare timestamp does only for what has read nothing, and is one request") {
+  const auto spare_will_do = [](World& world, const std::vector<Write>& writes) {
+    world.coordinator.commit(writes);
+    return world.coordinator.take().spare_will_do;
+  };
+  World blind, reader, large{{.whole_keys_max = 1}};
+  CHECK(spare_will_do(blind, one_write));
+  reader.read("a", 10);
+  CHECK(!spare_will_do(reader, one_write));
+  CHECK(!spare_will_do(large, {{WriteKind::put, "a", "v"}, {WriteKind::put, "b", "v"}}));
+}
+
+TEST_CASE("P14: a spare timestamp names one attempt, and nothing commits at it") {
+  struct Splitting final : Ranges {
+    bool split = false;
+    KeySpan range_of(BytesView key) const override { return !split ? KeySpan{} : key < "b" ? KeySpan{"", "b"} : KeySpan{"b", ""}; }
+  } ranges;
+  World world{{.ranges = &ranges}};
+  world.coordinator.commit({{WriteKind::put, "a", "v"}, {WriteKind::put, "b", "v"}});
+  REQUIRE(world.coordinator.take().spare_will_do);
+  world.coordinator.spare_timestamp(Timestamp{5}, Timestamp{99});
+  const auto request = world.sent_as<CommitRequest>();
+  CHECK(request.attempt == proto::Attempt{Timestamp{5}, Timestamp{5}});
+  CHECK(request.read_ts == proto::never_read);
+  CHECK(request.latest == Timestamp{99});
+  const Error older_node{Code::usage, "a commit's C0 is below its read timestamp", {}, {}};
+  const auto goes_on_at_a_fresh_one = [&] {
+    const Effects effects = world.coordinator.take();
+    CHECK((effects.want_timestamp && !effects.spare_will_do && !effects.known_above && effects.sends.empty()));
+    world.coordinator.timestamp(Timestamp{20});
+  };
+  SUBCASE("the leader tells C") {
+    world.reply(CommitReply{Timestamp{30}});
+    CHECK(world.outcome() == Timestamp{30});
+  }
+  SUBCASE("UP4: an older node refuses it") {
+    world.reply(older_node);
+    goes_on_at_a_fresh_one();
+    CHECK(world.sent_as<CommitRequest>().read_ts == Timestamp{20});
+    world.reply(older_node);
+    CHECK(world.outcome().error() == older_node);
+  }
+  SUBCASE("P11: an older node refuses it, but a newer one may have got a copy") {
+    world.coordinator.no_answer(world.last.token, broken);
+    world.sent();
+    world.reply(older_node);
+    CHECK(world.sent_as<SettleRequest>().attempt == request.attempt);
+    world.reply(SettleReply{});
+    goes_on_at_a_fresh_one();
+    CHECK(world.sent_as<CommitRequest>().attempt == proto::Attempt{Timestamp{5}, Timestamp{20}});
+  }
+  SUBCASE("its keys are in two ranges by now") {
+    ranges.split = true;
+    world.reply(Error{Code::wrong_range, "the request spans several ranges", {}, {}});
+    goes_on_at_a_fresh_one();
+    const Effects effects = world.coordinator.take();
+    REQUIRE(!effects.sends.empty());
+    CHECK(std::get<proto::PrepareRequest>(*effects.sends[0].body).attempt.c0 == Timestamp{20});
+  }
+}
+
 TEST_CASE("P2: C0 is fresh where the caller gave the timestamp that was read at") {
   World world{{.read_ts = Timestamp{7}}};
   world.read("a", 0);
