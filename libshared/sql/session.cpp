@@ -2,6 +2,8 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 
 #include "sql/parse/statement.hpp"
@@ -30,7 +32,15 @@ SqlResult<StatementResult> Session::Impl::execute(const Request& request, Delive
   return result;
 }
 
+/// What drivers send around every transaction is parsed once. Null: it is something else.
+static const ParsedStatement* usual_control(std::string_view sql) {
+  static const auto* const all = new std::array{parse_statement("BEGIN"), parse_statement("BEGIN "), parse_statement("COMMIT")};  // never destroyed: programs commit while they end
+  const auto found = std::ranges::find(*all, sql, &ParsedStatement::text);
+  return found != all->end() ? &*found : nullptr;
+}
+
 SqlResult<StatementResult> Session::Impl::execute_any(const Request& request, Delivery& delivery) {
+  if (const ParsedStatement* known = usual_control(request.sql)) return control(*known);
   if (executor.knows(request.sql)) return run(request, delivery);
   // SQLite would run what stands before it: DELETE FROM t, and not WHERE.
   if (const size_t nul = request.sql.find('\0'); nul != std::string_view::npos)

@@ -32,6 +32,7 @@ bool may_commit(std::string_view sql) {
 }
 
 bool begins_with_lock(std::string_view sql) {
+  if (sql.size() < std::string_view{"BEGIN IMMEDIATE"}.size()) return false;
   const auto tokens = sql::tokenize(sql);
   const auto is = [&](size_t i, std::string_view word) {
     return i < tokens.size() && sql::equal_nocase(sql.substr(tokens[i].offset, tokens[i].size), word);

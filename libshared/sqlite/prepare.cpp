@@ -202,7 +202,8 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
     return set_error(connection.outer(), {SQLITE_TOOBIG, "statement too long"});
   if (sqlite3_stmt* const spare =
           connection.hooks.authorizer.authorize == nullptr ? connection.spares.take(script, flags) : nullptr) {
-    const int code = prepare_own(connection, "", flags, stmt);  // which clears the connection's error
+    const bool has_error = sqlite3_errcode(connection.outer()) != SQLITE_OK;
+    const int code = has_error ? prepare_own(connection, "", flags, stmt) : SQLITE_OK;  // which clears it
     *stmt = spare;
     taken = script.size();
     return code;
