@@ -63,6 +63,7 @@ class Raft::Impl {
   LogIndex applicable() const { return DDB_KEEPS("A1") ? std::min(hard_.commit, durable_) : hard_.commit; }
   bool in_own_term() const { return lead_ && applied_ >= lead_->own; }
   bool lease_valid(Instant now) const;
+  bool would_gather() const { return lead_ && hard_.commit < handed_index_ && now_ < lead_->gather_until; }
   Instant next_deadline() const;
   bool at_rest(const std::vector<ReplicaId>& without) const;
   std::vector<Progress> progress() const;
@@ -88,6 +89,12 @@ class Raft::Impl {
     bool trailing = false;  // entries wait for trail_until, for followers that may_trail()
     Instant trail_until;
     LogIndex urgent;        // that this is committed followers are told as soon as they hold it
+
+    size_t gathered_bytes = 0;  // of entries that take() has yet to hand out
+    Instant gather_until;       // B3
+    LogIndex timed;             // an entry that was handed out at `timed_at`, and is not committed yet; zero: none
+    Instant timed_at;
+    bool quick = false;         // the last such one was committed within gather_max
 
     uint64_t round = 0;          // the latest one; marks.front().round <= round
     bool round_unsent = false;   // its heartbeats have not left yet, so a read may still join it
@@ -146,6 +153,8 @@ class Raft::Impl {
   void on(const RaftMessage& m, const proto::HeartbeatReply& reply);
   void on_accepted(Follower& follower, LogIndex match);
   void on_rejected(Follower& follower, const proto::AppendEntriesReply& reply);
+  bool gathers() const;
+  void begin_gathering();
   void replicate();
   bool may_send(const Follower& follower) const;
   bool may_trail(const Follower& follower) const;

@@ -42,13 +42,15 @@ void Raft::Impl::presume_committed() {
 Effects Raft::Impl::take(BatchNumber batch) {
   DDB_ASSERT(batch >= last_batch_);
   last_batch_ = batch;
+  const bool waits = gathers();
   if (lead_) {
-    replicate();
+    if (!waits) replicate();
     lead_->round_unsent = false;
   }
-  if (handed_index_ < log_.last().index) {
+  if (!waits && handed_index_ < log_.last().index) {
     fx_.entries = log_.copy(handed_index_.next(), std::numeric_limits<size_t>::max());
     handed_index_ = log_.last().index;
+    if (lead_) begin_gathering();
   }
   // A commit index is only a hint for recovery: it rides along, but is not worth a sync of its own.
   const bool writes = fx_.begin || !fx_.entries.empty();
@@ -58,9 +60,9 @@ Effects Raft::Impl::take(BatchNumber batch) {
 }
 
 bool Raft::Impl::has_effects() const {
-  return hard_state_due() || handed_index_ < log_.last().index || (lead_ && lead_->replicate) || fx_.begin ||
-         !fx_.now.empty() || !fx_.after_sync.empty() || !fx_.reads.empty() || !fx_.reads_failed.empty() ||
-         !fx_.snapshots_wanted.empty();
+  const bool has_entries = handed_index_ < log_.last().index || (lead_ && lead_->replicate);
+  return hard_state_due() || (has_entries && !gathers()) || fx_.begin || !fx_.now.empty() || !fx_.after_sync.empty() ||
+         !fx_.reads.empty() || !fx_.reads_failed.empty() || !fx_.snapshots_wanted.empty();
 }
 
 void Raft::Impl::synced(BatchNumber batch) {

@@ -7,6 +7,7 @@ namespace {
 
 /// A larger entry is not sent before it is known that the follower takes it: a probe is repeated with each heartbeat that is answered first.
 constexpr size_t probe_bytes_max = 1 << 20;
+constexpr size_t gathered_bytes_max = 32 << 10;  // B3: so much is worth a sync and a message of its own
 
 }  // namespace
 
@@ -24,9 +25,24 @@ LogIndex Raft::Impl::append_own(proto::EntryKind kind, Bytes data) {
   const LogIndex index = log_.last().index.next();
   log_.append({.term = hard_.term, .index = index, .kind = kind, .data = std::move(data)});
   lead_->uncommitted_bytes += size_of(log_.at(index));
+  lead_->gathered_bytes += size_of(log_.at(index));
   lead_->replicate = true;
   note_effort(size_of(log_.at(index)));
   return index;
+}
+
+/// B3: new entries are neither written nor sent yet.
+bool Raft::Impl::gathers() const {
+  return would_gather() && handed_index_ < log_.last().index && lead_->gathered_bytes < gathered_bytes_max;
+}
+
+/// Called by take(), when it has handed out entries.
+void Raft::Impl::begin_gathering() {
+  lead_->gathered_bytes = 0;
+  if (lead_->quick) lead_->gather_until = now_ + options_.gather_max;
+  if (lead_->timed) return;
+  lead_->timed = handed_index_;
+  lead_->timed_at = now_;
 }
 
 // Called by take(): all that was proposed since the last call travels together.
@@ -204,6 +220,10 @@ void Raft::Impl::advance_commit(LogIndex index) {
   const bool first = hard_.commit < lead_->own;
   for (LogIndex i = hard_.commit.next(); i <= index; i = i.next()) lead_->uncommitted_bytes -= size_of(log_.at(i));
   hard_.commit = index;
+  if (lead_->timed && lead_->timed <= index) {
+    lead_->timed = {};
+    lead_->quick = now_ - lead_->timed_at < options_.gather_max;
+  }
   lead_->replicate = true;
   if (first) release_postponed_reads();
   leave_joint_when_due();

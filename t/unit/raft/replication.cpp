@@ -211,6 +211,47 @@ TEST_CASE("whom a quorum can do without trails: one append in an interval, with 
   }
 }
 
+TEST_CASE("B3: proposals wait for the commit before them, and are written and sent together") {
+  Member leader{1, with_log(voters({1, 2, 3}), {}), {.id = {}, .prompt_commits = false, .gather_max = 3ms}};
+  leader.elect();
+  (void)leader.flush();
+  const auto sent = [&] {
+    const auto messages = leader.flush();
+    const auto* append = find_body<proto::AppendEntries>(messages, 2);
+    return append == nullptr ? 0 : append->entries.size();
+  };
+  const auto acknowledge = [&](uint64_t match) {
+    leader.step(2, 1, proto::AppendEntriesReply{.match = LogIndex{match}, .hint = {}, .round = 1});
+    return sent();
+  };
+  const auto propose = [&](size_t bytes = 1) {
+    REQUIRE(leader.raft.propose(Bytes(bytes, 'x'), leader.now));
+    return sent();
+  };
+  acknowledge(1);
+  CHECK(propose() == 1);  // nothing is under way
+  CHECK(propose() == 0);
+  CHECK(propose() == 0);
+  CHECK(leader.raft.durable_index() == LogIndex{2});
+  SUBCASE("the commit comes") {
+    CHECK(acknowledge(2) == 2);
+    CHECK(leader.raft.durable_index() == LogIndex{4});
+  }
+  SUBCASE("they are many bytes") { CHECK(propose(64 << 10) == 3); }
+  SUBCASE("the commit is late: they leave, and nothing waits until one is quick again") {
+    CHECK(leader.raft.next_deadline() == leader.now + 3ms);
+    leader.raft.tick(leader.now += 3ms);
+    CHECK(sent() == 2);
+    leader.now += 3ms;
+    acknowledge(4);
+    CHECK(propose() == 1);
+    CHECK(propose() == 1);
+    acknowledge(6);
+    CHECK(propose() == 1);
+    CHECK(propose() == 0);
+  }
+}
+
 TEST_CASE("what a peer says wrongly is refused") {
   Member follower{2, with_log(voters({1, 2, 3}), {1, 1})};
   const auto append = [&](Base prev, std::vector<Entry> entries) {

@@ -151,6 +151,26 @@ TEST_CASE("P14: a blind commit is above all that the oracle had given when it ar
   CHECK(group.value("k") == "later");
 }
 
+TEST_CASE("P14: blind commits ask for their timestamps together, when the entry before them is applied") {
+  DataGroup group;
+  group.send(group.txn({DataGroup::put("before", "v")}));
+  group.host().gathering = true;
+  const auto send_blind = [&](const char* key) {
+    auto blind = group.txn({DataGroup::put(key, "v")});
+    blind.read_ts = proto::never_read;
+    return group.send(blind);
+  };
+  const auto first = send_blind("a");
+  const auto second = send_blind("b");
+  CHECK(group.host().wanted.empty());
+  SUBCASE("it is") { group.commit(); }
+  SUBCASE("or at the next tick") { group.machine().tick(); }
+  CHECK(group.host().wanted.size() == 2);
+  group.settle();
+  CHECK(group.answered(first));
+  CHECK(group.answered(second));
+}
+
 TEST_CASE("P14: a blind commit finds a key that came after its C0, and names no reads") {
   DataGroup group;
   auto blind = group.txn({{env::WriteKind::insert, "k", "blind"}});
