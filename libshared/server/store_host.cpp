@@ -193,8 +193,9 @@ void StoreHost::turn() {
   note_needs(now);
   for (auto& batch : out.messages) events_.send(std::move(batch));
   write_next();
-  for (auto& reply : out.replies) events_.reply(std::move(reply));
+  // Before the replies: the next commits wait for this, and each client that wakes may take the processor.
   for (auto& call : out.oracle_calls) events_.oracle(std::move(call));
+  for (auto& reply : out.replies) events_.reply(std::move(reply));
   for (const auto& line : out.warnings) {
     if (events_.warning) events_.warning(line);
   }

@@ -153,15 +153,15 @@ TEST_CASE("P14: a blind commit is above all that the oracle had given when it ar
 
 TEST_CASE("P14: blind commits ask for their timestamps together, when the entry before them is applied") {
   DataGroup group;
+  auto a = group.txn({DataGroup::put("a", "v")});
+  auto b = group.txn({DataGroup::put("b", "v")});
+  a.read_ts = b.read_ts = proto::never_read;
   group.send(group.txn({DataGroup::put("before", "v")}));
+  group.give();
+  REQUIRE(group.host().proposals.size() == 1);
   group.host().gathering = true;
-  const auto send_blind = [&](const char* key) {
-    auto blind = group.txn({DataGroup::put(key, "v")});
-    blind.read_ts = proto::never_read;
-    return group.send(blind);
-  };
-  const auto first = send_blind("a");
-  const auto second = send_blind("b");
+  const auto first = group.send(a);
+  const auto second = group.send(b);
   CHECK(group.host().wanted.empty());
   SUBCASE("it is") { group.commit(); }
   SUBCASE("or at the next tick") { group.machine().tick(); }
