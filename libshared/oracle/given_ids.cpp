@@ -310,8 +310,8 @@ std::vector<MetaOp> skip_ids(env::State& state, std::vector<proto::NodeInfo> sto
   IdChanges out;
   const auto last_range = read_entry(state, proto::last_range_key);
   raise_ranges(state, number_in(last_range ? last_range->value : "1") + range_ids_spare, out);
-  if (const auto next = read_entry(state, next_database_key))
-    raise_databases(state, codec::decode<uint64_t>(next->value).value_or(1) + databases_spare, out);
+  const auto next = read_entry(state, next_database_key);
+  raise_databases(state, (next ? codec::decode<uint64_t>(next->value).value_or(1) : 1) + databases_spare, out);
   for (const Bytes& database : databases(state)) {
     skip_objects(state, database, out);
     skip_columns(state, database, out);

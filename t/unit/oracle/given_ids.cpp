@@ -121,6 +121,12 @@ TEST_CASE("N5: tables that only lost members had heard of have ids, where the sc
   CHECK(one.head().next_id > 4096);
 }
 
+TEST_CASE("N5: numbers of databases are skipped, also if only lost members had heard of the first one") {
+  Alone one;
+  one.go_on();
+  CHECK(one.number("databases/next") > 10);
+}
+
 TEST_CASE("N5: a new column is none that rows may have a value for already") {
   Alone one;
   StoredTable table{.id = 5, .name = "t", .sql = "CREATE TABLE t (a)"};
