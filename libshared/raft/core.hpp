@@ -63,7 +63,6 @@ class Raft::Impl {
   LogIndex applicable() const { return DDB_KEEPS("A1") ? std::min(hard_.commit, durable_) : hard_.commit; }
   bool in_own_term() const { return lead_ && applied_ >= lead_->own; }
   bool lease_valid(Instant now) const;
-  bool would_gather() const { return lead_ && hard_.commit < handed_index_ && now_ < lead_->gather_until; }
   Instant next_deadline() const;
   bool at_rest(const std::vector<ReplicaId>& without) const;
   std::vector<Progress> progress() const;

@@ -54,7 +54,6 @@ const Entry& Raft::entry(LogIndex index) const { return impl_->log().at(index); 
 Term Raft::term_at(LogIndex index) const { return impl_->log().term_at(index); }
 bool Raft::in_own_term() const { return impl_->in_own_term(); }
 bool Raft::lease_valid(Instant now) const { return impl_->lease_valid(now); }
-bool Raft::would_gather() const { return impl_->would_gather(); }
 Instant Raft::next_deadline() const { return impl_->next_deadline(); }
 bool Raft::at_rest(const std::vector<ReplicaId>& without) const { return impl_->at_rest(without); }
 size_t Raft::log_bytes() const { return impl_->log().bytes(); }

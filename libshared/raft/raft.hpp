@@ -38,7 +38,7 @@ struct Options {
   /// that spares a busy group almost a third of its messages and syncs. If a follower that was counted on hangs, commits wait so
   /// long, once. Zero: entries leave at once, to everyone.
   Duration trail_interval{};
-  /// Small proposals wait for the commit of the entries before them, at most so long, and are then written and sent together (B3). Only
+  /// A few small proposals wait for the commit of the entries before them, at most so long, and are then written and sent together (B3). Only
   /// while commits take less than this. Zero: they never wait.
   Duration gather_max{};
   size_t append_bytes_max = 256 << 10;      // entries in one message, at least one entry
@@ -153,7 +153,6 @@ class Raft {
   Term term_at(LogIndex index) const;        // base <= index <= last
   bool in_own_term() const;   // leads, and has applied an entry of its own term
   bool lease_valid(Instant now) const;  // L1, but for the store's lease; false after TimeoutNow was sent
-  bool would_gather() const;            // B3: a small proposal would wait, until next_deadline() at most
   Instant next_deadline() const;  // tick() does nothing before it
   /// Leads a group that may become quiet (Q1): every member holds everything and was told that it is committed, it is
   /// applied here, and nothing is under way. A follower agrees if it has the same term, last entry and commit index.

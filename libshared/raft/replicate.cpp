@@ -7,7 +7,9 @@ namespace {
 
 /// A larger entry is not sent before it is known that the follower takes it: a probe is repeated with each heartbeat that is answered first.
 constexpr size_t probe_bytes_max = 1 << 20;
-constexpr size_t gathered_bytes_max = 32 << 10;  // B3: so much is worth a sync and a message of its own
+// B3: so much is worth a sync and a message of its own.
+constexpr uint64_t gathered_entries_max = 4;
+constexpr size_t gathered_bytes_max = 32 << 10;
 
 }  // namespace
 
@@ -33,7 +35,9 @@ LogIndex Raft::Impl::append_own(proto::EntryKind kind, Bytes data) {
 
 /// B3: new entries are neither written nor sent yet.
 bool Raft::Impl::gathers() const {
-  return would_gather() && handed_index_ < log_.last().index && lead_->gathered_bytes < gathered_bytes_max;
+  if (!lead_ || hard_.commit >= handed_index_ || now_ >= lead_->gather_until) return false;
+  const LogIndex last = log_.last().index;
+  return handed_index_ < last && last < handed_index_.plus(gathered_entries_max) && lead_->gathered_bytes < gathered_bytes_max;
 }
 
 /// Called by take(), when it has handed out entries.

@@ -114,7 +114,7 @@ Instant Raft::Impl::next_deadline() const {
   Instant due = lead_->heartbeat_due;
   if (lead_->transferee) due = std::min(due, lead_->transfer_deadline);
   if (lead_->trailing) due = std::min(due, lead_->trail_until);
-  if (would_gather()) due = std::min(due, lead_->gather_until);
+  if (gathers()) due = std::min(due, lead_->gather_until);
   return due;
 }
 

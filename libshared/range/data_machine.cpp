@@ -255,7 +255,6 @@ void DataMachine::lost_leadership() {
   floor_known_ = false;
   timestamps_ = {};
   questions_.clear();
-  gathered_.clear();
   leases_ = {};
   given_.forget();
   awaiting_answers_.clear();
@@ -338,18 +337,6 @@ void DataMachine::want_timestamp(TaskId cookie) {
   host_.want_timestamp(cookie);
 }
 
-/// P14: blind commits that would wait for the entries before them anyway do so first, and then share one trip to the oracle.
-void DataMachine::await_timestamp(TaskId id, const Task& task) {
-  const auto* commit = std::get_if<proto::CommitRequest>(&task.request.body);
-  const bool blind = commit != nullptr && commit->read_ts == proto::never_read;
-  blind && host_.would_gather() ? gathered_.push_back(id) : want_timestamp(id);
-}
-
-void DataMachine::ask_for_gathered() {
-  for (const TaskId id : gathered_) want_timestamp(id);
-  gathered_.clear();
-}
-
 void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
   heard_ = std::max(heard_, ts);
   if (const auto question = questions_.extract(cookie)) floor_.settle(question.mapped(), ts);
@@ -422,7 +409,6 @@ void DataMachine::raise_floor(const proto::RangeRequestBody& body) {
 
 void DataMachine::applied() {
   if (barred() && !tasks_.empty()) begin_anew();
-  ask_for_gathered();
   std::vector<TaskId> waiters;
   for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
   relatch(waiters, false);
@@ -511,7 +497,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return answer(id, task, std::move(*reply));
   }
   if (DDB_KEEPS("P8.lease")) task.confirmed = false;  // what comes next takes its time
-  if (std::holds_alternative<NeedsTimestamp>(verdict)) return await_timestamp(id, task);
+  if (std::holds_alternative<NeedsTimestamp>(verdict)) return want_timestamp(id);
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = host_.no_room()) return refuse_full(id, task, *std::move(full));

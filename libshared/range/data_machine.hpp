@@ -179,8 +179,6 @@ class DataMachine : public replica::Machine {
   Timestamp highest_possible(Timestamp heard) const;
   void ask_timestamp();
   void want_timestamp(TaskId cookie);
-  void await_timestamp(TaskId id, const Task& task);
-  void ask_for_gathered();
   void admit_known(const std::vector<TaskId>& waiting, bool asked);
   bool awaits_rows(TaskId id, Task& task);
   void pass_rows(RowLocks::Changes changes);
@@ -278,8 +276,6 @@ class DataMachine : public replica::Machine {
   Instant changed_{};                      // when something was last to be
   Instant next_promise_{};
   Instant asked_back_{};
-
-  std::vector<TaskId> gathered_;  // P14: blind commits that have yet to ask for their timestamps
 
   bool met_damage_ = false;
   std::optional<Instant> frozen_since_;  // as far as this leader knows

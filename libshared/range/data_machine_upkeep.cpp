@@ -10,7 +10,6 @@ void DataMachine::tick() {
   if (!host_.leads()) return;
   watch_freeze();
   if (barred()) return;
-  ask_for_gathered();
   const bool stale = std::exchange(heard_lately_, false) && options_.timestamp_slack.count() > 0;
   if (stale && timestamps_.cookie == 0) ask_timestamp();
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();

@@ -58,8 +58,6 @@ class MachineHost {
   virtual Term term() const = 0;
   virtual ReplicaId leader() const = 0;      // zero: unknown
   virtual bool lease_valid() const = 0;      // L1 and the store's lease (D5), at this moment
-  /// B3: what is proposed now waits for the entries under way. Machine::applied() or tick() follows within milliseconds.
-  virtual bool would_gather() const { return false; }
   /// Up to here this replica has all that will ever be written, or a lock of it (F7); zero: nothing is known. Nullopt: it must not say,
   /// for it lacks rows, or its store its lease (D5).
   virtual std::optional<Timestamp> closed() const { return std::nullopt; }

@@ -225,7 +225,6 @@ class Replica final : public MachineHost {
   Term term() const override { return raft_.term(); }
   ReplicaId leader() const override { return raft_.leader(); }
   bool lease_valid() const override;
-  bool would_gather() const override { return raft_.would_gather(); }
   LogIndex reached() const override { return raft_.applied_index(); }
   LogIndex last() const override { return raft_.last().index; }
   Incarnation incarnation() const override { return context_.incarnation_of({}); }

@@ -237,6 +237,10 @@ TEST_CASE("B3: proposals wait for the commit before them, and are written and se
     CHECK(acknowledge(2) == 2);
     CHECK(leader.raft.durable_index() == LogIndex{4});
   }
+  SUBCASE("they are four") {
+    CHECK(propose() == 0);
+    CHECK(propose() == 4);
+  }
   SUBCASE("they are many bytes") { CHECK(propose(64 << 10) == 3); }
   SUBCASE("the commit is late: they leave, and nothing waits until one is quick again") {
     CHECK(leader.raft.next_deadline() == leader.now + 3ms);

@@ -151,26 +151,6 @@ TEST_CASE("P14: a blind commit is above all that the oracle had given when it ar
   CHECK(group.value("k") == "later");
 }
 
-TEST_CASE("P14: blind commits ask for their timestamps together, when the entry before them is applied") {
-  DataGroup group;
-  auto a = group.txn({DataGroup::put("a", "v")});
-  auto b = group.txn({DataGroup::put("b", "v")});
-  a.read_ts = b.read_ts = proto::never_read;
-  group.send(group.txn({DataGroup::put("before", "v")}));
-  group.give();
-  REQUIRE(group.host().proposals.size() == 1);
-  group.host().gathering = true;
-  const auto first = group.send(a);
-  const auto second = group.send(b);
-  CHECK(group.host().wanted.empty());
-  SUBCASE("it is") { group.commit(); }
-  SUBCASE("or at the next tick") { group.machine().tick(); }
-  CHECK(group.host().wanted.size() == 2);
-  group.settle();
-  CHECK(group.answered(first));
-  CHECK(group.answered(second));
-}
-
 TEST_CASE("P14: a blind commit finds a key that came after its C0, and names no reads") {
   DataGroup group;
   auto blind = group.txn({{env::WriteKind::insert, "k", "blind"}});

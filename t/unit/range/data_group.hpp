@@ -43,8 +43,6 @@ class FakeHost final : public replica::MachineHost {
   Term term() const override { return Term{1}; }
   ReplicaId leader() const override { return known_leader; }
   bool lease_valid() const override { return leading && lease; }
-  bool gathering = false;
-  bool would_gather() const override { return gathering; }
   std::optional<Timestamp> closed() const override { return closed_up_to; }
   std::optional<Error> no_room() const override {
     return disk_full ? std::optional{Error{Code::store_full, "the disk is nearly full", {}, {}}} : std::nullopt;
