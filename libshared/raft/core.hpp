@@ -89,6 +89,12 @@ class Raft::Impl {
     Instant trail_until;
     LogIndex urgent;        // that this is committed followers are told as soon as they hold it
 
+    size_t gathered_bytes = 0;  // of entries that take() has yet to hand out
+    Instant gather_until;       // B3
+    LogIndex timed;             // an entry that was handed out at `timed_at`, and is not committed yet; zero: none
+    Instant timed_at;
+    bool quick = false;         // the last such one was committed within gather_max
+
     uint64_t round = 0;          // the latest one; marks.front().round <= round
     bool round_unsent = false;   // its heartbeats have not left yet, so a read may still join it
     std::vector<Mark> marks;     // the heartbeats of the last election timeout, oldest first
@@ -146,6 +152,8 @@ class Raft::Impl {
   void on(const RaftMessage& m, const proto::HeartbeatReply& reply);
   void on_accepted(Follower& follower, LogIndex match);
   void on_rejected(Follower& follower, const proto::AppendEntriesReply& reply);
+  bool gathers() const;
+  void begin_gathering();
   void replicate();
   bool may_send(const Follower& follower) const;
   bool may_trail(const Follower& follower) const;

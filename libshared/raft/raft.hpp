@@ -38,6 +38,9 @@ struct Options {
   /// that spares a busy group almost a third of its messages and syncs. If a follower that was counted on hangs, commits wait so
   /// long, once. Zero: entries leave at once, to everyone.
   Duration trail_interval{};
+  /// A few small proposals wait for the commit of the entries before them, at most so long, and are then written and sent together (B3). Only
+  /// while commits take less than this. Zero: they never wait.
+  Duration gather_max{};
   size_t append_bytes_max = 256 << 10;      // entries in one message, at least one entry
   uint32_t inflight_messages_max = 64;      // un-acknowledged appends to one follower
   size_t inflight_bytes_max = 2 << 20;      // the same, by size; so many may go at once, and nobody else is served meanwhile
