@@ -15,7 +15,7 @@ constexpr int64_t modifier_header = 4;  // of a modifier
 constexpr int64_t bytes_of_character = 4;
 constexpr int64_t bytes_of_text = 1 << 30;
 
-int64_t bits_of(uint32_t type) {
+int64_t precision_bits(uint32_t type) {
   switch (type) {
     case oid::int2: return 16;
     case oid::int4: return 32;
@@ -51,7 +51,7 @@ TypeSizes sizes_of(const DeclaredType& type) {
   if (is_bits(type.oid) && type.modifier > 0) out.characters = type.modifier;
   if (type.oid == oid::numeric) out.radix = 10;
   if (type.oid == oid::numeric && given > 0) out.precision = given >> 16, out.scale = given & 0x7ff;
-  if (const int64_t bits = bits_of(type.oid); bits > 0) {
+  if (const int64_t bits = precision_bits(type.oid); bits > 0) {
     out.precision = bits;
     out.radix = 2;
     if (is_integer(type.oid)) out.scale = 0;

@@ -6,6 +6,7 @@
 #include "unit/pg/answers.hpp"
 
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <csignal>
@@ -140,8 +141,8 @@ class Examinee {
     REQUIRE(
         does(talk_, "GRANT ALL ON ALL TABLES IN SCHEMA public TO reader; GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO reader"));
     for (const std::string& table : names_of_tables())
-      REQUIRE(does(talk_, "ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY; CREATE POLICY each ON " + table +
-                              " USING (current_user = 'reader')"));
+      REQUIRE(does(talk_, fmt::format("ALTER TABLE {0} ENABLE ROW LEVEL SECURITY; CREATE POLICY each ON {0} USING ({1})", table,
+                                      "current_user = 'reader'")));
     REQUIRE(does(talk_, "SET ROLE reader"));
   }
 
