@@ -80,7 +80,8 @@ test_expect_success 'SE10: a REVOKE holds at every gateway once it is answered, 
 
 test_expect_success 'SE11: who guesses has to wait, others do not' '
 	since=$(date +%s%N) && for i in 1 2 3 4 5; do test_expect_code 77 remote ada guess -c "SELECT 1" 2>/dev/null || return; done &&
-	took=$((($(date +%s%N) - since) / 1000000)) && echo "$took ms" && test "$took" -gt 1000 && since=$(date +%s%N) && remote boss boss -c "SELECT 1" && test "$((($(date +%s%N) - since) / 1000000))" -lt 800
+	took=$((($(date +%s%N) - since) / 1000000)) && echo "$took ms" && test "$took" -gt 1000 && since=$(date +%s%N) && remote boss boss -c "SELECT 1" &&
+	test_grant 800 && test "$((($(date +%s%N) - since) / 1000000))" -lt "$test_granted"
 '
 
 test_expect_success 'SE12: the audit says who did what, and no password' '

@@ -14,13 +14,14 @@
 #   test_done                           last line
 #
 # A test that hangs is ended after test_seconds (set it before sourcing; 300). One that computes all the time, and waits for no event, says
-# there for about how many seconds, as test_computes=60: it gives way to others.
+# there for about how many seconds, as test_computes=60.
 # shellcheck shell=sh
 
 set -u
 
 if [ -z "${DDB_TEST_TIMED-}" ]; then
-	DDB_TEST_TIMED=1 exec ${test_computes:+nice -n 5} timeout --kill-after=20 "${test_seconds:-300}" /bin/sh "$0" "$@"
+	# Linux shares processors among sessions first, and each server has its own: without one, a test that computes would hardly run beside them.
+	DDB_TEST_TIMED=1 exec ${test_computes:+setsid --wait nice -n 5} timeout --kill-after=20 "${test_seconds:-300}" /bin/sh "$0" "$@"
 fi
 unset DDB_TEST_TIMED
 
