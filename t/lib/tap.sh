@@ -135,7 +135,7 @@ test_within() {
 		IFS=. read -r test_now _ </proc/uptime
 		test_grant "$test_limit"
 		[ $((test_now - test_since)) -le "$test_granted" ] || return 1
-		if [ $((test_now - test_since)) -le 1 ]; then sleep 0.05; else sleep 0.25; fi
+		if [ $((test_now - test_since)) -le 1 ]; then sleep 0.05; else sleep 0.1; fi
 	done
 }
 
