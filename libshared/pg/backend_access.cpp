@@ -6,7 +6,7 @@
 #include "pg/backend.hpp"
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/session_defaults.hpp"
-#include "pg/define/source.hpp"
+#include "pg/translate/source.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
 

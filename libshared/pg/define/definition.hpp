@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "pg/define/partition.hpp"
-#include "pg/define/source.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/translate/source.hpp"
 #include "pg/type/error.hpp"
 #include "sql/catalog/row_security.hpp"
 

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <utility>
 
-#include "pg/define/source.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/sequence_command.hpp"
+#include "pg/translate/source.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/alter_table.hpp"

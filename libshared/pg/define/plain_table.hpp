@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "pg/define/source.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/translate/source.hpp"
 
 namespace ddb::pg {
 

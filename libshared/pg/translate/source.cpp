@@ -1,4 +1,4 @@
-#include "pg/define/source.hpp"
+#include "pg/translate/source.hpp"
 
 #include <algorithm>
 
