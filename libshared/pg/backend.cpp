@@ -6,14 +6,11 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/violation.hpp"
-#include "pg/define/definition.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
-#include "pg/define/plain_table.hpp"
-#include "pg/parse/tree.hpp"
+#include "pg/dispatch.hpp"
 #include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/scan.hpp"
-#include "pg/translate/source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "pg/wording.hpp"
@@ -150,30 +147,12 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   const auto schema = with_temporaries();
   if (partitioned_)
     if (auto whole = reads_all_partitions(text, *schema, search_path(*schema)); !whole) return std::unexpected(whole.error());
-  const sql::Token first = sql::Lexer{text}.next();
-  const auto is_verb = [&](std::string_view word) { return sql::equal_nocase(text.substr(first.offset, first.size), word); };
-  if (is_verb("CREATE") || is_verb("ALTER") || is_verb("DROP")) return make_definition(std::string{text}, *schema);
-  return Statement::make(text, *schema, settings_.zone(), search_path(*schema), parameter_types);
-}
-
-/// What PostgreSQL's grammar refuses may be SQLite's.
-SqlResult<std::shared_ptr<Statement>> Backend::make_definition(std::string text, const sql::Schema& schema) {
-  if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
-  const auto path = search_path(schema);
-  if (const auto tree = Tree::of(text)) {
-    const DefinitionSource source{text, schema, path};
-    auto read = read_definition(tree->root(), source);
-    if (!read) return std::unexpected(read.error());
-    if (*read) return Statement::of_command(text, DefineCommand{std::make_shared<const Definition>(**std::move(read))});
-    auto plain = plain_table(tree->root(), source);
-    if (!plain) return std::unexpected(plain.error());
-    text = *std::move(plain);
-  }
-  const auto is_domain = [](const auto& entry) { return entry.second.sql.contains("domain_definition"); };
-  const bool abridged = sql::to_lower(text).contains("like") || std::ranges::any_of(schema.views, is_domain);
-  const auto whole = abridged ? written_out(text, schema) : text;
-  if (!whole) return std::unexpected(whole.error());
-  return Statement::make(with_present(*whole, surroundings_.unix_microseconds()), schema, settings_.zone(), path);
+  return read_statement({.text = text,
+                         .schema = *schema,
+                         .zone = settings_.zone(),
+                         .path = search_path(*schema),
+                         .parameters = parameter_types,
+                         .unix_microseconds = surroundings_.unix_microseconds()});
 }
 
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.

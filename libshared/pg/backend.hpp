@@ -233,10 +233,8 @@ class Backend {
   std::shared_ptr<const sql::Schema> with_temporaries();
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);  // with those that are known
   SqlResult<std::shared_ptr<Statement>> make_statement(std::string_view text, std::span<const uint32_t> parameter_types = {});
-  SqlResult<std::shared_ptr<Statement>> make_definition(std::string text, const sql::Schema& schema);
   std::shared_ptr<Statement> shared_statement(std::string_view text, std::vector<sql::Parameter>& values);
   std::shared_ptr<Statement> make_shared_statement(const LiftedStatement& one);
-  SqlResult<std::string> written_out(std::string_view text, const sql::Schema& schema) const;
   /// nullopt: there is no schema beside public.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
   void note_temporary(const std::string& table, std::string create);

@@ -4,6 +4,7 @@
 #include "pg/backend.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/dispatch.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/composite.hpp"
@@ -51,7 +52,8 @@ Parts parts_of(const sql::Schema& schema, const sql::Table& table, const Taken& 
 }  // namespace
 
 /// The same text where it says no such thing.
-SqlResult<std::string> Backend::written_out(std::string_view text, const sql::Schema& schema) const {
+SqlResult<std::string> written_out(std::string_view text, const Reading& reading) {
+  const sql::Schema& schema = reading.schema;
   const Tokens tokens = scan(text);
   const auto at = [&](size_t i) {
     return i < tokens.size() ? text.substr(tokens[i].offset, tokens[i].size) : std::string_view{};
@@ -64,7 +66,7 @@ SqlResult<std::string> Backend::written_out(std::string_view text, const sql::Sc
     out += std::string{text.substr(behind, tokens[first].offset - behind)} + instead;
     behind = tokens[last].end();
   };
-  const auto path = search_path(schema);
+  const auto& path = reading.path;
   const auto find_domain = [&](size_t i, size_t& last) {  // whose name ends there
     std::string name = sql::unquote(at(i));
     for (last = i; at(last + 1) == "."; last += 2)

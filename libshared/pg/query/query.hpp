@@ -13,6 +13,7 @@
 #include "pg/parse/tree.hpp"
 #include "pg/query/context.hpp"
 #include "pg/query/refusal.hpp"
+#include "pg/query/value.hpp"
 
 namespace ddb::pg::queries {
 
@@ -27,5 +28,15 @@ struct Written {
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.
 std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context);
+
+/// What an expression in a table's definition is for. With neither it keeps its own type, as the key of an index does.
+struct Purpose {
+  bool condition = false;               // a CHECK, or the WHERE of an index
+  const sql::Column* column = nullptr;  // that stores it: a DEFAULT, a generated column, or USING
+};
+
+/// It sees the columns of `table`, which need not be in the schema, and names them without the table.
+std::expected<Value, Refusal> write_expression(const Node& node, size_t size, const sql::Table& table, const Purpose& purpose,
+                                               const Context& context);
 
 }  // namespace ddb::pg::queries

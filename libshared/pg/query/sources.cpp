@@ -103,14 +103,14 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   if (common == commons_.rend())
     common = std::find_if(commons_.rbegin(), common,
                           [&](const Common& one) { return space.empty() && sql::same_name(one.name, name); });
-  const bool is_users = space.empty() || space == "public";
-  const sql::Table* const table = is_users ? context_.schema.find_table(name) : nullptr;
-  const sql::View* const view = is_users && context_.columns_of_view ? context_.schema.find_view(name) : nullptr;
+  const std::string own = context_.stored_name(space, name);
+  const sql::Table* const table = context_.schema.find_table(own);
+  const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
   const SystemRelation* const catalog = space.empty() || space == "pg_catalog" ? find_system_relation(name)
                                         : space == "information_schema" ? find_system_relation("information_schema." + name)
                                                                         : nullptr;
   Source source{.name = name, .columns = {}, .star = alias + ".*"};
-  std::string stored = sql_name(name);
+  std::string stored = sql_name(own);
   if (common != commons_.rend()) {
     stored = common->sql_name;
     for (const Column& column : common->columns)
@@ -127,6 +127,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     }
   } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {
     source = source_of(*table, alias);
+    if (own != name) source.name = name;
     tables_read_.push_back(table);
     if (is_locked(node, scope) && sql::RowSecurity::of(context_.schema, table->name).enabled) stored += sql::locked_mark;
     stored = as_before_change(table, nullptr, std::move(stored), node.offset());

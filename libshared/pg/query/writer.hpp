@@ -27,6 +27,7 @@ class Writer {
  public:
   Writer(const Context& context, size_t size);
   Written statement(const Node& node);
+  Value stored_expression(const Node& node, const sql::Table& table, const Purpose& purpose);
 
  private:
   /// Counts a step into the tree. 54001.

@@ -6,6 +6,7 @@
 
 #include "pg/query/query.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/reading.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/translate/translator.hpp"
 #include "pg/translate/view_source.hpp"
@@ -111,6 +112,17 @@ class TreeTranslator {
     return written ? std::move(written) : placed(std::move(written.error().error), written.error().final);
   }
 
+  queries::Context context(const Reading& reading, bool view, bool portable) {
+    return {.schema = schema_,
+            .zone = reading.zone,
+            .parameters = reading.parameters,
+            .view = view,
+            .portable = portable,
+            .path = reading.path ? *reading.path : std::span<const std::string>{},
+            .alias_prefix = reading.alias_prefix,
+            .columns_of_view = [this](const sql::View& one) { return columns_of(one); }};
+  }
+
  private:
   /// By the words of its maker, if they were kept and still fit the schema; else by those that SQLite runs.
   std::vector<NamedKind> columns_of(const sql::View& view) {
@@ -143,6 +155,32 @@ class TreeTranslator {
   std::map<uint64_t, std::vector<NamedKind>> views_;
   size_t depth_ = 0;
 };
+
+SqlResult<queries::Written> Reading::query(const Node& node) const {
+  const ClientFacts client{zone};
+  auto written = queries::write_statement(node, text.size(), TreeTranslator{schema, client}.context(*this, false, false));
+  if (!written) return std::unexpected(std::move(written.error().error));
+  return *std::move(written);
+}
+
+SqlResult<queries::Written> Reading::view(const Node& node) const {
+  const ClientFacts client{zone};
+  auto written = queries::write_statement(node, text.size(), TreeTranslator{schema, client}.context(*this, true, false));
+  if (!written) return std::unexpected(std::move(written.error().error));
+  return *std::move(written);
+}
+
+SqlResult<queries::Value> Reading::expression(const Node& node, const sql::Table& table, const queries::Purpose& purpose) const {
+  const ClientFacts client{zone};
+  auto written =
+      queries::write_expression(node, text.size(), table, purpose, TreeTranslator{schema, client}.context(*this, true, true));
+  if (!written) return std::unexpected(std::move(written.error().error));
+  return *std::move(written);
+}
+
+Translation Translation::of(std::string_view statement, queries::Written written) {
+  return *of_written(statement, 0, statement.size(), std::move(written));
+}
 
 SqlResult<Translation> Translation::of(std::string_view statement, const sql::Schema* schema, const ClientFacts& client) {
   const auto span = schema == nullptr ? std::nullopt : query_in(statement);

@@ -188,6 +188,10 @@ std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command 
   return std::shared_ptr<Statement>{new Statement{std::string{text}, Translation::none(text), std::move(command)}};
 }
 
+std::shared_ptr<Statement> Statement::of(std::string_view text, Translation translation, Command command) {
+  return std::shared_ptr<Statement>{new Statement{std::string{text}, std::move(translation), std::move(command)}};
+}
+
 std::shared_ptr<Statement> Statement::of_sql(std::string_view sql, std::vector<NamedKind> columns) {
   Translation translation = Translation::none(sql);
   translation.set_columns(std::move(columns));

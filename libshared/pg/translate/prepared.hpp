@@ -25,6 +25,7 @@ struct Statement {
   static std::shared_ptr<Statement> of_sql(std::string_view sql, std::vector<NamedKind> columns = {});
   /// Of a text that needs no translation.
   static std::shared_ptr<Statement> of_command(std::string_view text, Command command);
+  static std::shared_ptr<Statement> of(std::string_view text, Translation translation, Command command = SqlCommand{});
   Statement(const Statement&) = delete;
   Statement& operator=(const Statement&) = delete;
 

@@ -54,6 +54,7 @@ class Translation {
   /// 42704: a cast to a type that does not exist; 0A000: a construct without a bridge. Without a schema no column has a type.
   static SqlResult<Translation> of(std::string_view statement, const sql::Schema* schema = nullptr,
                                    const ClientFacts& client = {});
+  static Translation of(std::string_view statement, queries::Written written);
   /// As earlier releases read every statement. Literals are left to typed_literals().
   static SqlResult<Translation> by_tokens(std::string_view statement, const sql::Schema* schema);
 
@@ -67,6 +68,10 @@ class Translation {
   const std::string& without_tree() const { return without_tree_; }
   /// Of a cursor's query.
   void set_columns(std::vector<NamedKind> columns) { columns_ = std::move(columns); }
+  /// Of CREATE TABLE: see the three functions below.
+  void set_implied(std::vector<std::string> sequences, std::vector<std::string> indexes, std::string at_commit) {
+    sequences_ = std::move(sequences), indexes_ = std::move(indexes), at_commit_ = std::move(at_commit);
+  }
   /// CREATE SEQUENCE for each that CREATE TABLE implies, to be run before it; PostgreSQL's.
   const std::vector<std::string>& sequences() const { return sequences_; }
   /// CREATE UNIQUE INDEX for each UNIQUE of CREATE TABLE, to be run behind it; SQLite's.

@@ -134,7 +134,7 @@ std::string time_text(int64_t microseconds) {
 std::string spelled_out(std::string_view text, bool day_first) {
   Zone zone;
   zone.set_day_first(day_first);
-  const auto read = read_written_time(text, Reading::moment, "timestamp", zone, std::nullopt);
+  const auto read = read_written_time(text, TimeReading::moment, "timestamp", zone, std::nullopt);
   const bool moment = read && read->kind == WrittenTime::Kind::moment;
   const auto out = moment ? timestamp_text(read->wall - read->ahead.value_or(0) * int64_t{1'000'000}, read->ahead.has_value()) : std::nullopt;
   return out.value_or(std::string{text});

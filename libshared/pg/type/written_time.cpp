@@ -181,7 +181,7 @@ enum class Wrong : uint8_t { no, format, range, day_range, year_range, zone_rang
 /// By the rules of PostgreSQL's DecodeDateTime() and DecodeTimeOnly() (datetime.c).
 class Decoder {
  public:
-  Decoder(Reading reading, const Zone& session, std::optional<int64_t> now) : reading_{reading}, session_{session}, now_{now} {}
+  Decoder(TimeReading reading, const Zone& session, std::optional<int64_t> now) : reading_{reading}, session_{session}, now_{now} {}
 
   Wrong decode(const std::vector<Field>& fields);
   const WrittenTime& found() const { return out_; }
@@ -211,7 +211,7 @@ class Decoder {
   Wrong check_date();
   void fraction(std::string_view digits);
 
-  Reading reading_;
+  TimeReading reading_;
   const Zone& session_;
   std::optional<int64_t> now_;
   uint16_t known_ = 0;
@@ -389,16 +389,16 @@ Wrong Decoder::date_field(const std::vector<Field>& fields, size_t i) {
   const std::string& text = fields[i].text;
   const bool digits = is_digit(text.front());
   const bool may_be_date =
-      reading_ == Reading::moment ||
+      reading_ == TimeReading::moment ||
       (i == 0 && fields.size() > 1 && (fields.back().kind == FieldKind::date || fields[1].kind == FieldKind::time));
   const bool dated = (known_ & (months | days_of_month)) == (months | days_of_month);
-  if (!time_follows_ && !dated && may_be_date && (digits || reading_ == Reading::moment)) return three_parts(text);
+  if (!time_follows_ && !dated && may_be_date && (digits || reading_ == TimeReading::moment)) return three_parts(text);
   if (!digits && !time_follows_) return zone_name(text);
   const size_t zone = text.find('-');
   if (has(hours) || zone == text.npos) return Wrong::format;
   time_follows_ = false;
   const Wrong wrong = zone_offset(std::string_view{text}.substr(zone));
-  return wrong == Wrong::no ? run_together(text.substr(0, zone), reading_ == Reading::moment ? none : date) : wrong;
+  return wrong == Wrong::no ? run_together(text.substr(0, zone), reading_ == TimeReading::moment ? none : date) : wrong;
 }
 
 Wrong Decoder::number_field(const std::vector<Field>& fields, size_t i) {
@@ -410,7 +410,7 @@ Wrong Decoder::number_field(const std::vector<Field>& fields, size_t i) {
     const auto number = number_of(text);
     return number ? day_at(*number - epoch_number) : Wrong::format;
   }
-  if (reading_ == Reading::time_of_day) {
+  if (reading_ == TimeReading::time_of_day) {
     if (point != text.npos && i == 0 && fields.back().kind == FieldKind::date) return three_parts(text);
     if (point != text.npos) return point > 2 ? run_together(text, date) : Wrong::format;
     return text.size() > 4 ? run_together(text, date) : one_number(text, date);
@@ -464,23 +464,23 @@ Wrong Decoder::word(const std::vector<Field>& fields, size_t i) {
     return complete({.wall = wall, .ahead = static_cast<int32_t>((wall - *now_) / second)});
   }
   if (text == "yesterday" || text == "today" || text == "tomorrow")
-    return reading_ == Reading::moment ? named_day(text == "today" ? 0 : text == "tomorrow" ? 1 : -1) : Wrong::format;
+    return reading_ == TimeReading::moment ? named_day(text == "today" ? 0 : text == "tomorrow" ? 1 : -1) : Wrong::format;
   if (text == "allballs") return out_.ahead = 0, add(hours | zones);
-  if (reading_ == Reading::moment && text == "epoch")
+  if (reading_ == TimeReading::moment && text == "epoch")
     return complete({.wall = (sys_days{year{1970} / 1 / 1} - epoch).count() * day_length, .ahead = 0});
-  if (reading_ == Reading::moment && (text == "infinity" || text == "+infinity"))
+  if (reading_ == TimeReading::moment && (text == "infinity" || text == "+infinity"))
     return complete({.kind = WrittenTime::Kind::infinity, .ahead = {}});
-  if (reading_ == Reading::moment && text == "-infinity")
+  if (reading_ == TimeReading::moment && text == "-infinity")
     return complete({.kind = WrittenTime::Kind::minus_infinity, .ahead = {}});
   if (abbreviated_zone(text, 0)) return abbreviation_ = text, add(zones);
-  if (const auto month = reading_ == Reading::moment ? month_of(text) : std::nullopt) return month_name(*month);
+  if (const auto month = reading_ == TimeReading::moment ? month_of(text) : std::nullopt) return month_name(*month);
   if (text == "am" || text == "pm") return half_ = text.front(), add(halves);
   if (text == "ad" || text == "bc") return before_christ_ = text == "bc", add(eras);
   if (is_weekday(text)) return add(weekdays);
   if (is_julian(text)) return day_count_follows_ = true, Wrong::no;
   if (text == "t") {
     const bool time = i + 1 < fields.size() && fields[i + 1].kind != FieldKind::word && fields[i + 1].kind != FieldKind::zone;
-    if (!time || (reading_ == Reading::moment && !has(date))) return Wrong::format;
+    if (!time || (reading_ == TimeReading::moment && !has(date))) return Wrong::format;
     time_follows_ = true;
     return Wrong::no;
   }
@@ -525,12 +525,12 @@ Wrong Decoder::finish() {
   if (half_ == 'p' && hour_ != 12) hour_ += 12;
   const int64_t time = ((hour_ * 60 + minute_) * 60 + second_) * second + microsecond_;
   if (hour_ > 24 || minute_ > 59 || second_ > 60 || time > day_length) return Wrong::range;
-  if (!has(reading_ == Reading::moment ? date : hours)) return Wrong::format;
-  out_.kind = reading_ == Reading::moment ? WrittenTime::Kind::moment : WrittenTime::Kind::time;
+  if (!has(reading_ == TimeReading::moment ? date : hours)) return Wrong::format;
+  out_.kind = reading_ == TimeReading::moment ? WrittenTime::Kind::moment : WrittenTime::Kind::time;
   const year_month_day day{year{static_cast<int>(year_)}, month{static_cast<unsigned>(month_)},
                            std::chrono::day{static_cast<unsigned>(day_)}};
   const int64_t midnight = has(date) ? (sys_days{day} - epoch).count() * day_length : 0;
-  out_.wall = reading_ == Reading::moment ? midnight + time : time;
+  out_.wall = reading_ == TimeReading::moment ? midnight + time : time;
   out_.day = midnight / day_length;
   if (!abbreviation_.empty()) out_.ahead = abbreviated_zone(abbreviation_, midnight + time);
   if (!zone_) return Wrong::no;
@@ -621,7 +621,7 @@ std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall) {
   return zone ? std::optional{zone->offset_of(absl::AsciiStrToUpper(lower), zone->to_moment(wall))} : std::nullopt;
 }
 
-SqlResult<WrittenTime> read_written_time(std::string_view text, Reading reading, std::string_view words, const Zone& session,
+SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading reading, std::string_view words, const Zone& session,
                                          std::optional<int64_t> now) {
   constexpr size_t length_max = 150;  // of PostgreSQL, without the space between
   const auto fields = text.size() > 4 * length_max ? std::nullopt : written_fields(text);
@@ -669,7 +669,7 @@ std::string_view type_words(uint32_t type) {
 SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now) {
   const bool clock = type == oid::time || type == oid::timetz;
   const auto read =
-      read_written_time(text, clock ? Reading::time_of_day : Reading::moment, time_reader::type_words(type), session, now);
+      read_written_time(text, clock ? TimeReading::time_of_day : TimeReading::moment, time_reader::type_words(type), session, now);
   if (!read) return std::unexpected(read.error());
   if (read->kind == WrittenTime::Kind::infinity) return "infinity";
   if (read->kind == WrittenTime::Kind::minus_infinity) return "-infinity";

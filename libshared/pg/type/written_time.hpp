@@ -30,11 +30,11 @@ struct WrittenField {
 std::optional<std::vector<WrittenField>> written_fields(std::string_view text);
 
 /// What a text is read as. A time of day may have a date before it, which says nothing but the offset of a zone.
-enum class Reading : uint8_t { moment, time_of_day };
+enum class TimeReading : uint8_t { moment, time_of_day };
 
 /// `words`: the type, for errors. `session`: of 1/5/2024 it tells the month. `now`, in microseconds since 2000-01-01 UTC: of "now" and
 /// "today"; without it they are no times. 22007: it is none; 22008: a field is out of range; 22009: a zone is; 22023: no such zone.
-SqlResult<WrittenTime> read_written_time(std::string_view text, Reading reading, std::string_view words, const Zone& session,
+SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading reading, std::string_view words, const Zone& session,
                                          std::optional<int64_t> now);
 
 /// The form in which SQLite stores a date, a time, or a timestamp, which is the one of datetime.hpp. A zone counts where the type has one;

@@ -1,0 +1,38 @@
+// What the readers of a statement's tree have beside it, and how they get the queries and expressions within it written for SQLite.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/parse/tree.hpp"
+#include "pg/query/query.hpp"
+#include "pg/type/error.hpp"
+#include "pg/type/zone.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg {
+
+/// It refers to the text, the schema and the parameters. Errors have their place in the text.
+struct Reading {
+  std::string_view text;  // of one statement; the offsets of its nodes count from here
+  const sql::Schema& schema;
+  Zone zone = {};  // of literals
+  /// The schemas that are searched for names; nullopt: there is none beside public.
+  std::optional<std::vector<std::string>> path = {};
+  std::span<const uint32_t> parameters = {};  // the types that the client has declared
+  int64_t unix_microseconds = 0;              // for DEFAULT 'now'
+  std::string_view alias_prefix = {};         // as queries::Context has it
+
+  /// Of SELECT, VALUES, INSERT, UPDATE or DELETE.
+  SqlResult<queries::Written> query(const Node& node) const;
+  /// Of a query that is stored, and that other clients may run.
+  SqlResult<queries::Written> view(const Node& node) const;
+  /// Of an expression in a table's definition: see queries::write_expression().
+  SqlResult<queries::Value> expression(const Node& node, const sql::Table& table, const queries::Purpose& purpose = {}) const;
+};
+
+}  // namespace ddb::pg
