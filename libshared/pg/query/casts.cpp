@@ -344,10 +344,12 @@ Value Conversions::cast(Value value, const Kind& type) {
 Value Conversions::resolved(Value value) {
   if (value.form == Form::untyped || (value.form == Form::null && value.type() == oid::unknown))
     return convert(std::move(value), oid::text);
-  return value.form == Form::constant && value.type() == oid::numeric ? as_exact(std::move(value)) : checked(std::move(value));
+  const bool keeps_digits = value.form == Form::constant && value.type() == oid::numeric && !context_.portable;
+  return keeps_digits ? as_exact(std::move(value)) : checked(std::move(value));
 }
 
 Value Conversions::condition(Value value) {
+  if (context_.portable) return as_literal_of(std::move(value), oid::boolean);
   if (!is_implicit(value.type(), oid::boolean))
     stop("42804", "a condition must be type boolean, not type " + words_of(value.type()), value.offset);
   return convert(std::move(value), oid::boolean);
@@ -355,6 +357,10 @@ Value Conversions::condition(Value value) {
 
 Value Conversions::stored(Value value, const Kind& kind, const sql::Column& column) {
   const uint32_t from = value.type(), type = kind.type;
+  if (context_.portable) {
+    value = as_literal_of(checked(std::move(value)), type);
+    return kind.exact && value.form == Form::constant && is_number(value.type()) ? as_exact(std::move(value)) : value;
+  }
   if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
   if (type == oid::unknown) return as_number(std::move(value));             // SQLite stores anything there
   if (is_bits(type) && from == oid::bytea && value.form == Form::constant)  // X'1f'

@@ -108,6 +108,10 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = as_tuple(std::move(left)), right = as_tuple(std::move(right));
     return;
   }
+  if (context_.portable && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
+    left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
+    return;
+  }
   if (left.type() == oid::unknown) left = convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
   if (right.type() == oid::unknown) right = convert(std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
@@ -168,6 +172,12 @@ Value Conversions::conform(Value value, const Kind& common) {
 }
 
 Kind Conversions::unify(std::span<Value> values) {
+  if (context_.portable) {
+    const auto typed = std::ranges::find_if(values, [](const Value& value) { return value.type() != oid::unknown; });
+    const uint32_t type = typed == values.end() ? oid::text : typed->type();
+    for (Value& value : values) value = as_literal_of(checked(std::move(value)), type);
+    return {.type = type};
+  }
   Kind kind = common(values);
   for (Value& value : values) value = conform(std::move(value), kind);
   return kind;

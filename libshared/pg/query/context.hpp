@@ -19,7 +19,7 @@ struct Context {
   Zone zone = {};                             // in which literals are read
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
-  bool portable = false;                      // it is part of a table, which every client of every gateway computes
+  bool portable = false;                      // every connection evaluates it: see portable.hpp
   std::span<const std::string> path = {};     // the schemas that are searched for names; empty: public
   std::string_view alias_prefix = {};         // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.

@@ -66,6 +66,7 @@ class Conversions {
   Value as_json(Value value);
 
  private:
+  Value as_literal_of(Value value, uint32_t type);  // portable.cpp
   Value literal(Value value, uint32_t type) const;
   Value of_string(const Value& value, uint32_t type) const;
   Value to_string(Value value, uint32_t type) const;

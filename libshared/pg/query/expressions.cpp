@@ -88,7 +88,9 @@ Value Writer::expression(const Node& node, Scope& scope) {
     return node.skip(), ++scope.references, scope.groups->column(*key);
   const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
                              (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
-  Value value = returns_query ? returned_subquery(node, scope) : any_expression(node, scope);
+  Value value = returns_query       ? returned_subquery(node, scope)
+                : context_.portable ? portable(node, scope)
+                                    : any_expression(node, scope);
   if (value.sql.size() > bytes_max_)
     stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;

@@ -63,6 +63,24 @@ Written Writer::statement(const Node& node) {
   return out;
 }
 
+Value Writer::part(const Node& node, std::vector<Source> rows, const sql::Column* column) {
+  Scope scope{.sources = std::move(rows)};
+  for (const Source& row : scope.sources)
+    if (row.joined) (void)new_alias(row.name);
+  if (node.type().ends_with("Stmt"))
+    return {.sql = (node.is("SelectStmt") ? query(node, &scope) : change(node, &scope)).text(false)};
+  Value value = node ? expression(node, scope) : scope.column("", column->name, std::string_view::npos).value();
+  if (!node && value.type() == oid::unknown) value.kind.type = oid::text;
+  if (scope.aggregates > 0 || scope.window_calls > 0 || scope.row_calls > 0)
+    stop("42803", "aggregate, window and set-returning functions are not allowed in a definition", node.offset());
+  return column == nullptr ? checked(std::move(value))
+                           : conversions_.stored(std::move(value), kind_of(column->type, true), *column);
+}
+
+Value write_part(const Node& node, size_t size, const Context& context, std::vector<Source> rows, const sql::Column* column) {
+  return Writer{context, size}.part(node, std::move(rows), column);
+}
+
 std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context) {
   try {
     return Writer{context, size}.statement(statement);

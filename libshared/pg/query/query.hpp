@@ -13,7 +13,7 @@
 #include "pg/parse/tree.hpp"
 #include "pg/query/context.hpp"
 #include "pg/query/refusal.hpp"
-#include "pg/query/value.hpp"
+#include "pg/query/scope.hpp"
 
 namespace ddb::pg::queries {
 
@@ -29,14 +29,11 @@ struct Written {
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.
 std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context);
 
-/// What an expression in a table's definition is for. With neither it keeps its own type, as the key of an index does.
-struct Purpose {
-  bool condition = false;               // a CHECK, or the WHERE of an index
-  const sql::Column* column = nullptr;  // that stores it: a DEFAULT, a generated column, or USING
-};
-
-/// It sees the columns of `table`, which need not be in the schema, and names them without the table.
-std::expected<Value, Refusal> write_expression(const Node& node, size_t size, const sql::Table& table, const Purpose& purpose,
-                                               const Context& context);
+/// An expression or a statement within a definition, which reads one row of each of `rows`. `column`: that stores the value, or nullptr; an
+/// absent node stands for its present value. Throws a Refusal.
+Value write_part(const Node& node, size_t size, const Context& context, std::vector<Source> rows,
+                 const sql::Column* column = nullptr);
+/// Of a table's columns, read under this alias; empty: by their names alone.
+Source source_of(const sql::Table& table, const std::string& alias);
 
 }  // namespace ddb::pg::queries

@@ -15,7 +15,7 @@ namespace ddb::pg::queries {
 namespace {
 
 Column column_in(const std::string& alias, const std::string& name, const Kind& kind) {
-  return {name, fmt::format("{}.{}", alias, sql_name(name)), kind};
+  return {name, fmt::format("{}{}{}", alias, alias.empty() ? "" : ".", sql_name(name)), kind};
 }
 
 /// All that can be named without a table, of one side of a join.
@@ -47,7 +47,8 @@ void make_optional(std::span<Source> sources) {
 }  // namespace
 
 Source source_of(const sql::Table& table, const std::string& alias) {
-  Source out{.name = table.name, .columns = {}, .star = alias + ".*", .type = type_of_composite(table.name)};
+  Source out{
+      .name = table.name, .columns = {}, .star = alias.empty() ? "*" : alias + ".*", .type = type_of_composite(table.name)};
   out.columns.reserve(table.columns.size());
   for (const sql::Column& column : table.columns) {
     const bool key = std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0;

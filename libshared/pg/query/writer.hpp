@@ -18,8 +18,6 @@ namespace ddb::pg::queries {
 std::string result_name(const Node& expression);
 /// The last part of a function's name. 42883 if the first is a schema of the user's.
 std::string_view function_name(const Node& call);
-/// Of a table's columns, read under this alias.
-Source source_of(const sql::Table& table, const std::string& alias);
 /// "t.a, t.b": what tells its rows apart.
 std::string key_of_row(const sql::Table& table, const std::string& alias);
 
@@ -27,7 +25,7 @@ class Writer {
  public:
   Writer(const Context& context, size_t size);
   Written statement(const Node& node);
-  Value stored_expression(const Node& node, const sql::Table& table, const Purpose& purpose);
+  Value part(const Node& node, std::vector<Source> rows, const sql::Column* column);
 
  private:
   /// Counts a step into the tree. 54001.
@@ -122,6 +120,14 @@ class Writer {
   Value null_if(const Node& node, Scope& scope);
   Value among(Value left, std::vector<Value> items, bool negate);
   std::optional<Value> compare_each(const Value& left, std::vector<Value>& others, bool equality);
+
+  // portable.cpp
+  Value portable(const Node& node, Scope& scope);
+  Value portable_column(const Node& node, Scope& scope);
+  Value portable_operation(const Node& node, Scope& scope);
+  Value portable_operator(std::string_view symbol, Value left, Value right, size_t offset);
+  Value portable_call(const Node& node, Scope& scope);
+  Value portable_cast(const Node& node, Scope& scope);
 
   // subqueries.cpp
   Value subquery(const Node& node, Scope& scope);

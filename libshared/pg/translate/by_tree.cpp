@@ -170,12 +170,11 @@ SqlResult<queries::Written> Reading::view(const Node& node) const {
   return *std::move(written);
 }
 
-SqlResult<queries::Value> Reading::expression(const Node& node, const sql::Table& table, const queries::Purpose& purpose) const {
+queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, bool portable,
+                             const sql::Column* column) const {
   const ClientFacts client{zone};
-  auto written =
-      queries::write_expression(node, text.size(), table, purpose, TreeTranslator{schema, client}.context(*this, true, true));
-  if (!written) return std::unexpected(std::move(written.error().error));
-  return *std::move(written);
+  return queries::write_part(node, text.size(), TreeTranslator{schema, client}.context(*this, false, portable), std::move(rows),
+                             column);
 }
 
 Translation Translation::of(std::string_view statement, queries::Written written) {

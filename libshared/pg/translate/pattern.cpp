@@ -23,19 +23,6 @@ std::optional<std::string> like_pattern(std::string_view glob) {
   return out;
 }
 
-std::optional<std::string> glob_pattern(std::string_view like, char escape) {
-  std::string out;
-  for (size_t i = 0; i < like.size(); ++i) {
-    const bool itself = like[i] == escape;
-    if (itself && ++i == like.size()) return std::nullopt;
-    const char c = like[i];
-    if (!itself && (c == '%' || c == '_')) out += c == '%' ? '*' : '?';
-    else if (c == '*' || c == '?' || c == '[') ((out += '[') += c) += ']';
-    else out += c;
-  }
-  return out;
-}
-
 std::string in_postgres_words(std::string_view written) {
   std::string expression{written};
   for (size_t at = 0; (at = expression.find(json_kind_open)) != expression.npos;) {

@@ -31,8 +31,9 @@ struct Reading {
   SqlResult<queries::Written> query(const Node& node) const;
   /// Of a query that is stored, and that other clients may run.
   SqlResult<queries::Written> view(const Node& node) const;
-  /// Of an expression in a table's definition: see queries::write_expression().
-  SqlResult<queries::Value> expression(const Node& node, const sql::Table& table, const queries::Purpose& purpose = {}) const;
+  /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
+  queries::Value part(const Node& node, std::vector<queries::Source> rows, bool portable,
+                      const sql::Column* column = nullptr) const;
 };
 
 }  // namespace ddb::pg

@@ -1,0 +1,277 @@
+#include "pg/query/portable.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/bits.hpp"
+#include "pg/type/enumeration.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+bool is_listed(std::string_view list, std::string_view word) { return list.contains(fmt::format(" {} ", word)); }
+
+/// Functions of function_table.cpp that every connection has under the same name.
+constexpr std::string_view shared_functions =
+    " abs ceil ceiling floor round trunc sign sqrt exp ln log log10 power pow mod pi random sin cos tan asin acos atan atan2 sinh"
+    " cosh tanh asinh acosh atanh degrees radians length lower upper substr substring ltrim rtrim replace format date json_object"
+    " json_array_length md5 digest sha224 sha256 sha384 sha512 count min max sum avg ";
+/// The same, but their arguments are converted as in a query.
+constexpr std::string_view shared_typed_functions =
+    " nextval currval lastval setval to_tsvector to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery setweight strip"
+    " numnode tsquery_phrase ";
+
+/// Under another name; empty: under none.
+std::string_view shared_name(std::string_view function) {
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 10> others{
+      {{"btrim", "trim"},
+       {"char_length", "length"},
+       {"character_length", "length"},
+       {"string_agg", "group_concat"},
+       {"json_agg", "json_group_array"},
+       {"json_object_agg", "json_group_object"},
+       {"json_array_length", "json_array_length"},
+       {"json_build_object", "json_object"},
+       {"json_build_array", "json_array"},
+       {"json_typeof", "json_type"}}};
+  const std::string name = function.starts_with("jsonb_") ? fmt::format("json{}", function.substr(5)) : std::string{function};
+  const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, std::string_view>::first);
+  return other != others.end() ? other->second : is_listed(shared_functions, function) ? function : "";
+}
+
+/// SQLite's operators and functions take it as PostgreSQL's do.
+bool is_simple(const Value& value) {
+  const uint32_t type = value.type();
+  return type == oid::unknown || type == oid::boolean || type == oid::uuid || is_number(type) || is_text(type);
+}
+
+/// The type of a call, as far as the table tells it.
+Kind result_kind(std::string_view name, const std::vector<Value>& given, Conversions& conversions) {
+  try {
+    const uint32_t type = resolve(name, given, conversions, std::string_view::npos).returned().type;
+    return {.type = type == oid::unknown ? oid::text : type};
+  } catch (const Refusal&) {
+    return {.type = oid::text};
+  }
+}
+
+Value joined_by(const Value& left, std::string_view symbol, const Value& right, Level level, uint32_t type) {
+  const auto above = static_cast<Level>(static_cast<uint8_t>(level) + 1);
+  return {.sql = fmt::format("{} {} {}", operand(left, level == Level::equality ? Level::bits : level), symbol,
+                             operand(right, level == Level::equality ? Level::bits : above)),
+          .kind = {.type = type},
+          .level = level};
+}
+
+/// There is no schema where it is evaluated, so state < 'done' becomes state IN ('new', 'running'). Only earlier labels are named: one that
+/// is appended to the type is then on the right side.
+Value by_labels(const Enumeration& type, const Value& column, std::string_view symbol, const Value& label) {
+  const auto place = type.place(label.said);
+  if (!place) stop("22P02", fmt::format("invalid input value for enum {}: \"{}\"", type.name, label.said), label.offset);
+  std::string labels;
+  for (size_t i = 0; i < *place + (symbol == "<=" || symbol == ">" ? 1 : 0); ++i) append(labels, sql::quote_text(type.labels[i]));
+  const bool below = symbol.starts_with('<');
+  return truth(labels.empty() ? fmt::format("{} {} {} ''", column.sql, below ? "=" : "<>", label_order_mark)
+                              : fmt::format("{} {}IN ({} {})", column.sql, below ? "" : "NOT ", label_order_mark, labels),
+               Level::equality);
+}
+
+/// SQLite's LIKE knows no case and no backslash, but its GLOB knows the case.
+Value matching(const Value& text, std::string_view symbol, const Value& pattern, const std::optional<Value>& escape) {
+  const std::string negation = symbol.starts_with('!') ? "NOT " : "";
+  const bool written = pattern.form == Form::untyped || pattern.form == Form::constant;
+  const std::string sign = escape ? escape->said : "\\";
+  const auto glob = written && !symbol.ends_with('*') && sign.size() == 1 ? glob_pattern(pattern.said, sign[0]) : std::nullopt;
+  Value out =
+      joined_by(text, negation + (glob ? "GLOB" : "LIKE"), glob ? text_constant(*glob) : pattern, Level::equality, oid::boolean);
+  if (!glob && (escape || pattern.said.contains('\\'))) out.sql += " ESCAPE " + (escape ? operand(*escape) : "'\\'");
+  return out;
+}
+
+/// What the casts around it are of.
+const Node& uncast(const Node& node) { return node.is("TypeCast") ? uncast(node["arg"]) : node; }
+
+}  // namespace
+
+std::string session_function(std::string_view sql) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if (!s.is_identifier(i) || (!s.symbol(i + 1, "(") && !s.is(i - 1, "COLLATE"))) continue;
+    std::string name = s.name(i);
+    const bool shared = is_listed(shared_functions, name) || is_listed(shared_typed_functions, name);
+    if (name.starts_with("pg_") || name.starts_with("current_") || is_listed(" session_user greatest least ", name) ||
+        (!shared && !signatures_of(name).empty()))
+      return name;
+  }
+  return {};
+}
+
+std::optional<std::string> glob_pattern(std::string_view like, char escape) {
+  std::string out;
+  for (size_t i = 0; i < like.size(); ++i) {
+    const bool itself = like[i] == escape;
+    if (itself && ++i == like.size()) return std::nullopt;
+    const char c = like[i];
+    if (!itself && (c == '%' || c == '_')) out += c == '%' ? '*' : '?';
+    else if (c == '*' || c == '?' || c == '[') ((out += '[') += c) += ']';
+    else out += c;
+  }
+  return out;
+}
+
+/// A value that has no type of PostgreSQL's counts as a text, which SQLite's operators take as it is.
+Value Writer::portable(const Node& node, Scope& scope) {
+  if (node.is("ColumnRef")) return portable_column(node, scope);
+  if (node.is("A_Expr")) return portable_operation(node, scope);
+  if (node.is("FuncCall")) return portable_call(node, scope);
+  if (node.is("TypeCast")) return portable_cast(node, scope);
+  if (node.is("SQLValueFunction"))  // SQLite lets a column be called user without quotes
+    if (auto column = scope.column("", result_name(node), node.offset())) return *std::move(column);
+  if (const std::string_view word = node.is("SQLValueFunction") ? node["op"].text() : "";
+      is_listed(" SVFOP_CURRENT_DATE SVFOP_CURRENT_TIME SVFOP_CURRENT_TIMESTAMP ", word))
+    return {.sql = std::string{word.substr(word.find('_') + 1)}, .kind = {.type = type_of_word(result_name(node))}};
+  if (const std::string_view order = node["collname"].back().text();
+      is_listed(" nocase rtrim binary decimal ", sql::to_lower(order)))
+    return collated(expression(node["arg"], scope), order);
+  if (const auto bits = node["bsval"].text().starts_with('b') ? bits_of(node["bsval"].text()) : refuse("22P02", ""))
+    return text_constant(*bits, oid::bit);
+  Value value = any_expression(node, scope);
+  if (node["fval"]) value.sql = node["fval"].text();  // 1e3 is no integer
+  return value;
+}
+
+/// SQLite decides about a name that is not known here: it may be rowid, or a column that is added before the statement runs.
+Value Writer::portable_column(const Node& node, Scope& scope) {
+  const Node& names = node["fields"];
+  const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
+  const Source* const source = scope.source(table.empty() ? name : table).second;
+  auto found = names.back().is("A_Star") ? std::nullopt : scope.column(table, name, node.offset());
+  if (!found && (names.back().is("A_Star") || (source == nullptr) != table.empty())) return column(node, scope);
+  if (!found) found = Value{.sql = (source == nullptr ? "" : source->star.substr(0, source->star.size() - 1)) + sql_name(name)};
+  if (found->type() == oid::unknown) found->kind.type = oid::text;
+  if (found->type() == oid::citext) found->kind.table = 0;  // its collation does the work
+  return *std::move(found);
+}
+
+Value Writer::portable_operation(const Node& node, Scope& scope) {
+  const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
+  const Node& second = node["rexpr"];
+  const bool among_items = kind == (symbol == "=" ? "AEXPR_OP_ANY" : "AEXPR_OP_ALL") && (symbol == "=" || symbol == "<>");
+  if (const Node& items = uncast(second)["elements"]; among_items && items) {  // as PostgreSQL shows IN
+    second.skip();
+    return among(expression(node["lexpr"], scope), expressions(items, scope), symbol == "<>");
+  }
+  if (!is_listed(" AEXPR_OP AEXPR_LIKE AEXPR_ILIKE AEXPR_DISTINCT AEXPR_NOT_DISTINCT AEXPR_NULLIF AEXPR_NOT_BETWEEN ", kind))
+    return operation(node, scope);
+  if (!node["lexpr"]) {
+    const Value value = expression(second, scope);
+    if (!is_simple(value) || !is_listed(" + - ~ ", symbol)) return resolve(symbol, {value}, conversions_, node.offset()).value();
+    return {.sql = fmt::format("{}{}", symbol, operand(value)),
+            .kind = result_kind(symbol, {value}, conversions_),
+            .level = Level::sign};
+  }
+  Value left = expression(node["lexpr"], scope);
+  if (kind == "AEXPR_NOT_BETWEEN") {
+    const std::vector<Value> bounds = expressions(second, scope);
+    return connected(std::array{apply("<", left, bounds[0], node.offset()), apply(">", left, bounds[1], node.offset())},
+                     Level::ors);
+  }
+  const bool escapes = second.is("FuncCall") && function_name(second) == "like_escape";
+  Value right = expression(escapes ? second["args"].at(0) : second, scope);
+  if (is_listed(" ~~ !~~ ~~* !~~* ", symbol))
+    return matching(left, symbol, right, escapes ? std::optional{expression(second["args"].at(1), scope)} : std::nullopt);
+  if (kind == "AEXPR_OP") return portable_operator(symbol, std::move(left), std::move(right), node.offset());
+  conversions_.compare(left, right, true);
+  if (kind == "AEXPR_NULLIF")
+    return {.sql = fmt::format("nullif({}, {})", left.sql, right.sql), .kind = conversions_.resolved(left).kind};
+  return joined_by(left, kind == "AEXPR_DISTINCT" ? "IS DISTINCT FROM" : "IS NOT DISTINCT FROM", right, Level::equality,
+                   oid::boolean);
+}
+
+Value Writer::portable_operator(std::string_view symbol, Value left, Value right, size_t offset) {
+  const bool is_label = right.form == Form::untyped || right.form == Form::constant;
+  if (is_enumeration(left.type()) && left.form == Form::column && is_label && is_listed(" < <= > >= ", symbol))
+    if (const auto type = Enumeration::find(context_.schema, left.type())) return by_labels(*type, left, symbol, right);
+  if (symbol == "->" || symbol == "->>")
+    return joined_by(left, symbol, right, Level::concatenation, symbol == "->" && is_json(left.type()) ? left.type() : oid::text);
+  const auto is_joined = [](const Value& one) {
+    return !is_array(one.type()) && !is_json(one.type()) && !is_search(one.type()) && one.type() != oid::bytea && !one.is_row();
+  };
+  if (symbol == "||" && ((is_joined(left) && is_joined(right)) || (left.type() == oid::bytea && right.type() == oid::bytea)))
+    return joined_by(left, symbol, right, Level::concatenation, oid::text);
+  if (is_listed(" ~ !~ ~* !~* ", symbol)) {
+    if (symbol.ends_with('*')) right = joined_by(text_constant("(?i)"), "||", right, Level::concatenation, oid::text);
+    return joined_by(left, symbol.starts_with('!') ? "NOT REGEXP" : "REGEXP", right, Level::equality, oid::boolean);
+  }
+  if (!is_simple(left) || !is_simple(right) || !is_listed(" + - * / % & | << >> ", symbol))
+    return apply(symbol, std::move(left), std::move(right), offset);
+  const Level level = is_listed(" + - ", symbol) ? Level::sums : is_listed(" * / % ", symbol) ? Level::products : Level::bits;
+  return joined_by(left, symbol, right, level, result_kind(symbol, {left, right}, conversions_).type);
+}
+
+Value Writer::portable_call(const Node& node, Scope& scope) {
+  const std::string_view name = function_name(node);
+  const auto known = signatures_of(name);
+  const std::string_view shared = shared_name(name);
+  const bool of_several = (name == "min" || name == "max") && node["args"].size() > 1;  // SQLite's least() and greatest()
+  const bool of_rows = !known.empty() && known.front().role != Role::scalar && !of_several;
+  if (name == "raise") {
+    const auto given = expressions(node["args"], scope);
+    return {.sql = fmt::format("RAISE({}{})", node["args"].at(0)["fields"].back().text(),
+                               given.size() > 1 ? ", " + given[1].sql : ""),
+            .kind = {.type = oid::text}};
+  }
+  if (of_rows && (shared.empty() || node["over"] || node["agg_order"] || node["agg_filter"] || scope.groups))
+    return call(node, scope);
+  std::vector<Value> given = arguments(node, scope);
+  const bool has_own_meaning = std::ranges::any_of(given, [&](const Value& one) {
+    const bool is_pattern = name == "substring" && &one != &given.front() &&
+                            (one.form == Form::untyped || one.form == Form::constant) && !is_number(one.type());
+    return is_range(one.type()) || is_search(one.type()) || one.is_row() || is_pattern;
+  });
+  if (shared.empty() || has_own_meaning) {
+    if (auto special = special_call(name, given, node.offset())) return *std::move(special);
+    if (!known.empty()) return resolve(name, std::move(given), conversions_, node.offset()).value();
+  }
+  scope.aggregates += of_rows ? 1 : 0;
+  const std::string sql = fmt::format("{}({}{}{})", shared.empty() ? name : shared, node["agg_star"] ? "*" : "",
+                                      node["agg_distinct"] ? "DISTINCT " : "", listed(given));
+  return {.sql = shared == "json_type" ? fmt::format("{}{}{}", json_kind_open, sql, json_kind_close) : sql,
+          .kind = result_kind(name, given, conversions_)};
+}
+
+Value Writer::portable_cast(const Node& node, Scope& scope) {
+  const Node& written = node["typeName"];
+  const Kind type = conversions_.named(written);
+  if (!is_number(type.type) && !is_string(type.type) && written["names"].back().text() != "blob") return cast(node, scope);
+  Value value = expression(node["arg"], scope);
+  const bool is_literal = value.form == Form::untyped || (value.form == Form::constant && is_text(value.type()));
+  const std::string_view affinity = is_real(type.type)        ? "REAL"
+                                    : type.type == oid::bytea ? "BLOB"
+                                    : type.type == oid::oid   ? "INTEGER"
+                                                              : type_of(type.type).name;
+  if (!is_string(type.type)) return {.sql = fmt::format("CAST({} AS {})", value.sql, affinity), .kind = {.type = type.type}};
+  if (value.type() == oid::boolean)
+    return {.sql = fmt::format("CASE {} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END", value.sql), .kind = {.type = oid::text}};
+  value = is_literal ? text_constant(std::move(value.said)) : called("CAST", value, oid::text, " AS text");
+  if (type.modifier >= 4) value = called("substr", value, oid::text, fmt::format(", 1, {}", type.modifier - 4));
+  return type.modifier >= 4 && type.type == oid::bpchar ? called("rtrim", value, oid::text, ", ' '") : value;
+}
+
+/// It stays as it is unless it is a value of the type: SQLite's dialect compares a date with ''.
+Value Conversions::as_literal_of(Value value, uint32_t type) {
+  if (value.form != Form::untyped || type == oid::unknown) return value;
+  try {
+    if (Value typed = convert(value, type); typed.form == Form::constant) return typed;
+    return is_bits(type) ? text_constant(value.said, type) : value;
+  } catch (const Refusal&) {
+    return value;
+  }
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,26 @@
+// Expressions that a schema stores: CHECKs, indexes, generated columns, DEFAULTs and triggers. Every connection evaluates them, and only those of
+// PostgreSQL's clients have the functions pg_...; so with Context::portable they are written with SQLite's own operators and functions, as far as
+// there are any. What SQLite alone knows, such as rowid or typeof(), is passed on.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace ddb::pg::queries {
+
+/// The first function or collation in the SQL that other connections lack; empty: there is none.
+std::string session_function(std::string_view sql);
+
+/// GLOB's pattern for what LIKE's matches, with `escape` before what stands for itself. nullopt: it ends with that.
+std::optional<std::string> glob_pattern(std::string_view like, char escape = '\\');
+
+/// jsonb_typeof(x), in SQLite's words: these around json_type(x).
+constexpr std::string_view json_kind_open = "replace(replace(replace(replace(replace(";
+constexpr std::string_view json_kind_close =
+    ", 'text', 'string'), 'integer', 'number'), 'real', 'number'), 'true', 'boolean'), 'false', 'boolean')";
+
+/// Within a stored condition that lists the labels of an enumeration up to some place in their order.
+constexpr std::string_view label_order_mark = "/* in order */";
+
+}  // namespace ddb::pg::queries
