@@ -123,10 +123,8 @@ class Backend {
   void log_in();
   void prove(const PasswordMessage& message);
   void let_in(const Result<std::string>& proof);
-  /// Tells of passwords that are MD5 verifiers. `before`: the statement.
-  void mind_hashes(const sql::ParsedStatement& s, const sql::Access* before);
   void welcome(uint64_t role);
-  SqlResult<std::string> change_access(const Statement& statement, const AccessCommand& command);
+  SqlResult<std::string> change_access(const AccessCommand& command);
   /// The session gets the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
   SqlResult<void> follow_role();
   void begin_query(SimpleQuery message);
@@ -224,6 +222,9 @@ class Backend {
   Tag set(const SetCommand& command);
   Tag set_transaction(const SetTransactionCommand& command);
   Tag show(const ShowCommand& command, Rows& rows);
+  /// That of DECLARE or COPY, whose errors have their place in the whole statement.
+  SqlResult<std::shared_ptr<Statement>> inner_query(const Statement& whole, const std::string& query);
+  Tag discard(const DiscardCommand& command);
   Tag declare(const Statement& declaration, const DeclareCommand& command);
   Tag fetch(const FetchCommand& command, Rows& rows);
   Tag scroll(const FetchCommand& command, Portal& portal);
@@ -282,7 +283,7 @@ class Backend {
   Tag give_database(const DatabaseCommand& command);
   // How sessions begin (backend_defaults.cpp).
   SqlResult<void> begin_with_defaults(std::vector<std::string>& refused);
-  Tag define_defaults(const DefaultsCommand& command);
+  Tag define_defaults(DefaultsCommand command);
   SqlResult<void> forget_defaults(const std::function<bool(const SessionDefaults&)>& gone);
   SqlResult<void> may_define_defaults(const DefaultsCommand& command) const;
   Tag define_domains(const DomainCommand& command, bool alone);
@@ -293,7 +294,6 @@ class Backend {
   Tag rename_materialized(const MaterializedCommand& command);
   Tag run_words(const std::string& text);
   Tag define_routine(const FunctionCommand& command, bool alone);
-  SqlResult<Routine> with_types(Routine routine);
   Tag define_temporary(const Routine& routine, bool replaces);
   Tag define_temporary(const sql::Table& table, const std::vector<std::string>& triggers);
   Tag define_routine(const DropFunctionCommand& command, bool alone);

@@ -1,14 +1,13 @@
 // Logging in, and what clients say about roles.
 #include <openssl/crypto.h>
 
+#include <algorithm>
 #include <array>
 
 #include "pg/backend.hpp"
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/session_defaults.hpp"
-#include "pg/translate/source.hpp"
 #include "sql/access/password.hpp"
-#include "sql/access/statement.hpp"
 
 namespace ddb::pg {
 
@@ -16,26 +15,6 @@ namespace {
 
 constexpr std::string_view binding_suffix = "-PLUS";
 constexpr std::string_view mechanism = "SCRAM-SHA-256";
-
-/// GRANT, REVOKE or ALTER ... OWNER TO, with the objects that `path` finds called as they are stored.
-std::string with_stored_names(const std::string& text, const sql::Schema& schema, const std::vector<std::string>& path) {
-  const sql::ParsedStatement s = sql::parse_statement(text);
-  const sql::TokenSpan all{0, s.tokens.size()};
-  const size_t first = s.is(0, "ALTER") ? 2 : sql::find_word(s, all, "ON") + 1;
-  const size_t end = sql::find_word(s, {std::min(first, all.last), all.last},
-                                    s.is(0, "ALTER")   ? "OWNER"
-                                    : s.is(0, "GRANT") ? "TO"
-                                                       : "FROM");
-  if (s.is(first, "SCHEMA") || s.is(first, "DATABASE") || s.is(first, "ALL")) return text;
-  const std::optional searched{path};
-  const DefinitionSource source{text, schema, searched};
-  sql::Edits edits{text};
-  for (size_t i = first; i < end; ++i) {
-    const bool alone = s.is_identifier(i) && !s.symbol(i - 1, ".") && (i + 1 == end || s.symbol(i + 1, ","));
-    if (alone) edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(source.existing("", sql::folded_name(s, i))));
-  }
-  return edits.apply();
-}
 
 }  // namespace
 
@@ -107,44 +86,21 @@ void Backend::let_in(const Result<std::string>& proof) {
   welcome(*role);
 }
 
-void Backend::mind_hashes(const sql::ParsedStatement& s, const sql::Access* before) {
-  const sql::Role* const role = before == nullptr ? nullptr : before->find(sql::folded_name(s, 2));
-  if (s.is(3, "RENAME") && role != nullptr && sql::is_md5_verifier(role->verifier))
-    notice(Severity::notice, "00000", "MD5 password cleared because of role rename");
-  for (size_t i = 3; i + 1 < s.tokens.size(); ++i)
-    if (s.is(i, "PASSWORD") && s.tokens[i + 1].kind == sql::TokenKind::string && sql::is_md5_verifier(sql::unquote(s.at(i + 1))))
-      notice(Severity::warning, "01P01",
-             "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
-}
-
-Backend::Tag Backend::change_access(const Statement& statement, const AccessCommand& command) {
+Backend::Tag Backend::change_access(const AccessCommand& command) {
   const auto access = surroundings_.access ? surroundings_.access() : nullptr;
-  std::string text = statement.text;
-  alter_as_table(text);
-  const sql::ParsedStatement s = sql::parse_statement(text);
-  const auto kind = sql::access_statement(s);
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
-  if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return kind->tag;
-  if (kind->kind != sql::AccessKind::self) {
-    const auto known = schema();
-    const bool of_tables = s.is(0, "GRANT") || s.is(0, "REVOKE") || !command.owner.empty();
-    const auto path = of_tables ? search_path(*known) : std::nullopt;
-    const auto done = session_->execute(path ? with_stored_names(text, *known, *path) : text);
-    if (!done) return std::unexpected(done.error());
-    if (kind->kind == sql::AccessKind::roles) mind_hashes(s, access.get());
-    const auto of_dropped = [&](const SessionDefaults& one) {
-      bool named = false;
-      for (size_t i = 2; i < s.tokens.size() && !one.role.empty(); ++i) named = named || sql::folded_name(s, i) == one.role;
-      return named;
-    };
-    const auto forgotten = kind->tag == "DROP ROLE" ? forget_defaults(of_dropped) : SqlResult<void>{};
-    return forgotten ? Tag{done->tag} : std::unexpected(forgotten.error());
-  }
-  const bool resets = s.is(0, "RESET") || s.is(2, "NONE");
-  const size_t name = s.symbol(2, "=") || (s.is(2, "TO") && s.tokens.size() > 3) ? 3 : 2;
-  if (!resets && (!s.is_name(name) || name + 1 != s.tokens.size())) return refuse("42601", "SET ROLE takes the name of one role");
-  if (auto set = settings_.set("role", resets ? "none" : sql::folded_name(s, name)); !set) return std::unexpected(set.error());
-  return kind->tag;
+  if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return command.tag;
+  const auto done = session_->execute(command.sql);
+  if (!done) return std::unexpected(done.error());
+  const sql::Role* const renamed = access ? access->find(command.renamed) : nullptr;
+  if (renamed != nullptr && sql::is_md5_verifier(renamed->verifier))
+    notice(Severity::notice, "00000", "MD5 password cleared because of role rename");
+  if (command.hashed)
+    notice(Severity::warning, "01P01",
+           "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
+  const auto gone = [&](const SessionDefaults& one) { return !one.role.empty() && std::ranges::count(command.dropped, one.role) > 0; };
+  const auto forgotten = command.dropped.empty() ? SqlResult<void>{} : forget_defaults(gone);
+  return forgotten ? Tag{command.tag} : std::unexpected(forgotten.error());
 }
 
 SqlResult<void> Backend::follow_role() {

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 
 #include "pg/block_run.hpp"
@@ -59,16 +58,14 @@ Backend::BlockRun::Variable* Backend::BlockRun::find(std::string_view name) {
 
 void Backend::BlockRun::take_columns(RoutineRows& to) {
   to.columns.clear(), to.types.clear();
-  std::vector<codec::Value> row, inner;
+  std::vector<codec::Value> row;
   for (const Routine::Column& column : routine_->columns) {
     const Variable* const variable = find(sql::to_lower(column.name));
     to.columns.push_back(column.name);
     to.types.push_back(column.type);
     if (variable == nullptr) row.emplace_back();
     else row.push_back(variable->type.empty() ? codec::Value{record_of(variable->fields)} : variable->value);
-    if (variable != nullptr) std::ranges::copy(variable->fields, std::back_inserter(inner));  // as columns_of() has them
   }
-  std::ranges::move(inner, std::back_inserter(row));
   to.rows.push_back(std::move(row));
 }
 

@@ -112,7 +112,7 @@ SqlResult<RoutineRows> Backend::run_routine(BlockRun& run, const Routine& routin
   if (stack_ - here > stack_bytes_max)
     return refuse("54001", "stack depth limit exceeded", "functions call each other too deeply");
   const auto body = [&] { return returned_by(run, routine); };
-  const bool is_owners = environment_.role != sql::everybody && is_definer(routine);
+  const bool is_owners = environment_.role != sql::everybody && routine.definer;
   auto out = with_settings(routine, [&] { return is_owners ? policies_.needing_all_rows(body) : body(); });
   end();
   return out;
@@ -136,7 +136,7 @@ SqlResult<RoutineRows> Backend::returned_by(BlockRun& run, const Routine& routin
 
 SqlResult<Backend::Called> Backend::call_routines(const CallsCommand& command, std::span<const sql::Parameter> parameters) {
   const auto schema = with_temporaries();
-  const auto calls = routine_calls(command.text, *schema);
+  const auto calls = routine_calls(command.text, *schema, search_path(*schema));
   if (!calls) return std::unexpected(calls.error());
   Called out{.statement = {}, .parameters = {parameters.begin(), parameters.end()}};
   out.parameters.resize(std::max(out.parameters.size(), parameters_in(command.text)));
@@ -172,8 +172,9 @@ Backend::Tag Backend::run_calls(Statement& statement, const CallsCommand& comman
       [&]() -> Tag {
         auto called = call_routines(command, parameters);
         if (!called) return std::unexpected(called.error());
-        const auto calls = routine_calls(command.text, *with_temporaries());
-        if (command.procedure && calls && calls->front().routine.columns.empty()) return "CALL";
+        const auto schema = with_temporaries();
+        const auto calls = routine_calls(command.text, *schema, search_path(*schema));
+        if (command.procedure && calls && !calls->empty() && calls->front().routine.columns.empty()) return "CALL";
         if (calls && std::ranges::any_of(*calls, &RoutineCall::each_row)) {
           if (auto described = statement.shown ? SqlResult<void>{} : describe_calls(statement, command); !described)
             return std::unexpected(described.error());
@@ -226,7 +227,7 @@ Backend::Tag Backend::call_each_row(const Statement& statement, const std::vecto
 /// As it is once its functions have run, which nobody wants them to do only to tell what they return.
 SqlResult<void> Backend::describe_calls(Statement& statement, const CallsCommand& command) {
   const auto schema = with_temporaries();
-  const auto calls = routine_calls(command.text, *schema);
+  const auto calls = routine_calls(command.text, *schema, search_path(*schema));
   if (!calls) return std::unexpected(calls.error());
   std::map<size_t, uint32_t> types;
   const auto text = without_calls(command.text, *calls, [&](const RoutineCall& call) -> SqlResult<std::string> {
@@ -248,7 +249,7 @@ SqlResult<void> Backend::describe_calls(Statement& statement, const CallsCommand
   for (size_t i = 0; i < statement.parameter_types.size() && i < all.size(); ++i)
     if (statement.parameter_types[i] != oid::unknown) all[i] = statement.parameter_types[i];
   statement.parameter_types = std::move(all);
-  if (command.procedure && calls->front().routine.columns.empty()) return {};
+  if (command.procedure && !calls->empty() && calls->front().routine.columns.empty()) return {};
   statement.columns = (*shown)->columns;
   statement.shown = *std::move(shown);
   return {};

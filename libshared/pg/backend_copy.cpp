@@ -245,21 +245,17 @@ class Backend::CopyRows final : public sql::RowSink {
 Backend::Tag Backend::copy_out(const Statement& statement, const CopyCommand& command) {
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
-  std::shared_ptr<Statement> table;
-  if (command.query.empty()) {
-    auto made = make_statement("SELECT " + (names.empty() ? "*" : names) + " FROM " + sql::quote_name(command.table));
-    if (!made) return std::unexpected(made.error());
-    table = *std::move(made);
-  }
-  const std::string& query = table ? table->sql() : command.query;
-  CopyRows rows{*this, command, table ? *table : statement};
+  const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + sql::quote_name(command.table);
+  const auto made = command.query.empty() ? make_statement(all) : inner_query(statement, command.query);
+  if (!made) return std::unexpected(made.error());
+  const std::string& query = (*made)->sql();
+  CopyRows rows{*this, command, **made};
   if (auto added = add_functions_for(query); !added) return std::unexpected(added.error());
   auto result = session_->execute(query, {}, rows);
   if (!result) {
     result.error().position.reset();
     return std::unexpected(result.error());
   }
-  if (result->kind != sql::StatementKind::select) return refuse("0A000", "COPY of this statement is not supported");
   if (command.binary) put_copy_data(out_, "\xff\xff");
   put_plain(out_, 'c');
   return fmt::format("COPY {}", result->rows);

@@ -14,11 +14,24 @@ constexpr size_t scrolled_bytes_max = 64 << 20;  // rows of a cursor that goes b
 
 }  // namespace
 
+SqlResult<std::shared_ptr<Statement>> Backend::inner_query(const Statement& whole, const std::string& query) {
+  auto made = make_statement(query);
+  if (!made && made.error().position) made.error().position->offset += whole.text.rfind(query);
+  if (!made) return made;
+  if ((*made)->translation.minds_locks())
+    return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
+  if (std::holds_alternative<CallsCommand>((*made)->command))
+    return refuse("0A000", "functions that run statements are not supported here", "put their rows into a temporary table");
+  if (!(*made)->is_sql() || (*made)->kind != sql::StatementKind::select) return refuse("42601", "a SELECT is expected here");
+  return made;
+}
+
 Backend::Tag Backend::declare(const Statement& declaration, const DeclareCommand& command) {
   if (!block_ && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
-  auto statement = Statement::of_sql(command.query, declaration.translation.columns());
-  if (statement->kind != sql::StatementKind::select) return refuse("42601", "a cursor is for a SELECT");
+  const auto query = inner_query(declaration, command.query);
+  if (!query) return std::unexpected(query.error());
+  auto statement = Statement::of_sql((*query)->sql(), (*query)->translation.columns());
   if (auto described = describe_statement(*statement); !described) return std::unexpected(described.error());
   Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
   if (command.hold) {

@@ -23,7 +23,8 @@ SqlResult<void> Backend::begin_with_defaults(std::vector<std::string>& refused) 
   return {};
 }
 
-Backend::Tag Backend::define_defaults(const DefaultsCommand& command) {
+Backend::Tag Backend::define_defaults(DefaultsCommand command) {
+  if (command.own_role) command.role = environment_.user;
   if (environment_.cluster == nullptr) return refuse("0A000", command.tag + " ... SET is not supported here");
   if (auto may = may_define_defaults(command); !may) return std::unexpected(may.error());
   std::string name;

@@ -103,9 +103,9 @@ Backend::Tag Backend::lock_tables(const LockCommand& command, bool alone) {
   std::vector<TableLock> wanted;
   std::vector<std::string> names;  // of each
   for (const std::string& name : command.tables) {
-    if (!add_lock(*schema, name, *lock_mode(command.mode), wanted) && find_system_relation(name) == nullptr)
+    if (!add_lock(*schema, name, command.mode, wanted) && find_system_relation(name) == nullptr)
       return refuse("42P01", "relation \"" + name + "\" does not exist");
-    if (!may_lock(environment_, *surroundings_.schema(), name, *lock_mode(command.mode)))
+    if (!may_lock(environment_, *surroundings_.schema(), name, command.mode))
       return refuse("42501", "permission denied for table " + name);
     names.resize(wanted.size(), name);
   }

@@ -123,39 +123,17 @@ SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) 
 SqlResult<RoutineRows> Backend::with_settings(const Routine& routine, const std::function<SqlResult<RoutineRows>()>& run) {
   std::vector<std::pair<std::string, std::string>> before;
   SqlResult<void> set;
-  for (const std::string& one : routine.settings) {
-    const auto command = command_of("SET LOCAL " + one);
-    const auto* const said = command ? std::get_if<SetCommand>(&*command) : nullptr;
-    const auto value = said != nullptr && said->value ? settings_.get(said->name) : std::nullopt;
-    if (!value) continue;  // FROM CURRENT, or one that there is not
-    before.emplace_back(said->name, *value);
-    if (set = settings_.set(said->name, *said->value, true); !set) break;
+  for (const auto& [name, value] : routine.settings) {
+    const auto now = settings_.get(name);
+    if (!now) continue;  // one that there is not
+    before.emplace_back(name, *now);
+    if (set = settings_.set(name, value, true); !set) break;
   }
   auto out = set ? run() : std::unexpected(set.error());
   for (const auto& [name, value] : std::views::reverse(before)) (void)settings_.set(name, value, true);
   return out;
 }
 
-/// t.a%TYPE is the column's type of now.
-SqlResult<Routine> Backend::with_types(Routine routine) {
-  std::vector<Routine::Column> all = routine.arguments;
-  std::ranges::copy(routine.columns, std::back_inserter(all));
-  all.push_back({{}, routine.returns});
-  for (const Routine::Column& one : all) {
-    if (!one.type.contains('%')) continue;
-    const std::string type = BlockRun{*this}.declared(one.type);
-    if (type.contains('%')) return refuse("42P01", "type reference " + one.type + " names no column");
-    const size_t at = sql::to_lower(routine.definition).find(one.type);
-    if (at != std::string::npos) routine.definition.replace(at, one.type.size(), type);
-  }
-  const auto again = routine_command(routine.definition);
-  if (!again) return std::unexpected(again.error());
-  const auto* const command = *again ? std::get_if<FunctionCommand>(&**again) : nullptr;
-  if (command != nullptr) return command->routine;
-  return routine;
-}
-
-/// Of this session alone, and never stored.
 SqlResult<std::vector<TriggerCommand>> Backend::take_triggers(const AlterCommand& command) {
   std::vector<TriggerCommand> out;
   const bool other_columns = std::ranges::any_of(
@@ -189,6 +167,7 @@ SqlResult<void> Backend::give_triggers(const std::vector<TriggerCommand>& trigge
   return {};
 }
 
+/// Of this session alone, and never stored.
 Backend::Tag Backend::define_temporary(const Routine& routine, bool replaces) {
   const std::string name = routine.stored_name();
   const auto removed = std::erase_if(temporary_routines_, [&](const sql::View& one) { return replaces && one.name == name; });
@@ -200,9 +179,7 @@ Backend::Tag Backend::define_temporary(const Routine& routine, bool replaces) {
 }
 
 Backend::Tag Backend::define_routine(const FunctionCommand& command, bool alone) {
-  const auto typed = with_types(command.routine);
-  if (!typed) return std::unexpected(typed.error());
-  const Routine& routine = *typed;
+  const Routine& routine = command.routine;
   if (settings_.is_on("check_function_bodies"))
     if (auto fits = check_result(routine, *with_temporaries()); !fits) return std::unexpected(fits.error());
   if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
@@ -261,7 +238,7 @@ Backend::Tag Backend::define_routine(const DropFunctionCommand& command, bool al
   }
   if (auto done = statements.empty() ? SqlResult<void>{} : run_together(statements, alone); !done)
     return std::unexpected(done.error());
-  return "DROP FUNCTION";
+  return command.tag;
 }
 
 /// One for each event, in SQLite's words.
@@ -273,9 +250,7 @@ SqlResult<std::vector<std::string>> Backend::trigger_statements(const TriggerCom
     return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
   std::vector<std::string> out;
   for (const std::string& event : command.events) {
-    const std::string operation = sql::equal_nocase(event.substr(0, 6), "INSERT")   ? "INSERT"
-                                  : sql::equal_nocase(event.substr(0, 6), "UPDATE") ? "UPDATE"
-                                                                                    : "DELETE";
+    const std::string operation = event.substr(0, event.find(' '));
     const bool temporary = table->id >= temporary_ids;  // whose triggers are this session's, with its functions
     const TriggerRun run{command, operation, *table, place_of(*schema, table->name)};
     const auto qualified = [&](SqlResult<std::string> text) {

@@ -332,10 +332,7 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
             if (!reset) return std::unexpected(reset.error());
             return "RESET";
           },
-          [&](const DiscardCommand& command) -> Tag {
-            if (command.all) settings_.reset_all(), statements_.clear(), statements_bytes_ = 0, (void)locks_.give_all_back();
-            return command.all ? "DISCARD ALL" : "DISCARD";
-          },
+          [&](const DiscardCommand& command) { return discard(command); },
           [&](const ScriptCommand& command) { return run_script(command, alone); },
           [&](const TruncateCommand& command) { return Definer{*this}.truncate(command, alone); },
           [&](const DropCommand& command) { return Definer{*this}.drop(command, alone); },
@@ -354,7 +351,7 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
             auto noted = notify(command.channel, command.payload);
             return noted ? Tag{"NOTIFY"} : std::unexpected(noted.error());
           },
-          [&](const AccessCommand& command) { return change_access(statement, command); },
+          [&](const AccessCommand& command) { return change_access(command); },
           [&](const DoCommand& command) { return run_block(*command.block, alone); },
           [&](const CallsCommand& command) { return run_calls(statement, command, parameters, rows, alone); },
           [&](const ReindexCommand& command) { return reindex(command); },
@@ -537,6 +534,24 @@ Backend::Tag Backend::set(const SetCommand& command) {
   if (auto done = change_setting(command); !done) return std::unexpected(done.error());
   if (auto isolated = isolate(); !isolated) return std::unexpected(isolated.error());
   return "SET";
+}
+
+/// A pooler sends DISCARD ALL before it gives the session to another client.
+Backend::Tag Backend::discard(const DiscardCommand& command) {
+  if (command.all) {
+    settings_.reset_all();
+    statements_.clear();
+    statements_bytes_ = 0;
+    channels_.clear();
+    (void)locks_.give_all_back();
+    if (auto followed = follow_role(); !followed) return std::unexpected(followed.error());
+  }
+  for (const sql::Table& table : std::vector{temporaries_})
+    if (auto done = execute_own("DROP TABLE IF EXISTS temp." + sql::quote_name(table.name)); !done) return std::unexpected(done.error());
+  temporary_routines_.clear();
+  temporary_triggers_.clear();
+  with_.reset();
+  return command.all ? "DISCARD ALL" : "DISCARD TEMP";
 }
 
 Backend::Tag Backend::set_transaction(const SetTransactionCommand& command) {

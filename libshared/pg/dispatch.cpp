@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "pg/define/plain_table.hpp"
+#include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
-#include "pg/translate/read_command.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -32,8 +32,10 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   const auto tree = Tree::of(reading.text);
   if (tree && !is_query(tree->root()))
-    for (const auto reader : {definition_statement, command_statement})
+    for (const auto reader : {command_statement, definition_statement})
       if (auto read = reader(tree->root(), reading); !read || *read) return read;
+  if (!tree)
+    if (auto read = respelled_command(reading, tree.error()); !read || *read) return read;
   const sql::Token first = sql::Lexer{reading.text}.next();
   const auto is_verb = [&](std::string_view word) {
     return sql::equal_nocase(reading.text.substr(first.offset, first.size), word);

@@ -46,7 +46,7 @@ bool reaches_definer(std::string_view text, bool within, const sql::Schema& sche
     for (const auto& [id, view] : schema.views) {
       if (!is_named(view.name)) continue;
       const auto routine = Routine::of(view);
-      if (reaches_definer(routine ? routine->body : view.sql, within || (routine && is_definer(*routine)), schema, seen))
+      if (reaches_definer(routine ? routine->body : view.sql, within || (routine && routine->definer), schema, seen))
         return true;
     }
   }
@@ -59,13 +59,6 @@ bool reaches_definer(std::string_view text, const sql::Schema& schema) {
 }
 
 }  // namespace
-
-bool is_definer(const Routine& routine) {
-  const sql::ParsedStatement s = sql::parse_statement(routine.definition);
-  for (size_t i = 1; i < s.tokens.size(); ++i)
-    if (s.is(i - 1, "SECURITY") && s.is(i, "DEFINER")) return true;
-  return false;
-}
 
 bool Policies::calls_definer_of_rows(std::string_view text) {
   if (environment_.role == sql::everybody) return false;

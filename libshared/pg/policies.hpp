@@ -15,8 +15,6 @@ namespace ddb::pg {
 /// A query of the table that has the policy's expression as its WHERE.
 std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression);
 
-bool is_definer(const Routine& routine);
-
 /// Of one client. Not thread-safe.
 class Policies final : public sql::PolicyReader {
  public:

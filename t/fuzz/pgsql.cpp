@@ -1,7 +1,7 @@
 // SQL of PostgreSQL's clients: split, translated, told apart; and rows of COPY.
 #include "fuzz/fuzz.hpp"
 #include "pg/copy.hpp"
-#include "pg/translate/block.hpp"
+#include "pg/dispatch.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/prepared.hpp"
 #include "pg/translate/scan.hpp"
@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const BytesView text = fuzz::view(data, size);
   for (const std::string_view statement : pg::split(text)) {
     DDB_ASSERT(!statement.empty());
-    (void)pg::do_command(statement);
+    (void)pg::read_statement({.text = statement, .schema = sql::Schema{}});
     const auto translation = pg::Translation::of(statement);
     if (!translation) continue;
     for (size_t i = 0; i <= translation->sql().size(); ++i) DDB_ASSERT(translation->original_offset(i) <= statement.size());

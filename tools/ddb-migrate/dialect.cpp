@@ -11,6 +11,7 @@
 #include "migrate/trace.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/dispatch.hpp"
 #include "pg/translate/prepared.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/enumeration.hpp"
@@ -81,7 +82,7 @@ class Rewriter {
   }
 
   Result<void> statement(std::string_view text) {
-    const auto made = pg::Statement::make(text, schema(), pg::Zone{}, std::nullopt);
+    const auto made = pg::read_statement({.text = text, .schema = schema()});
     if (!made) return std::unexpected(made.error().error);
     const pg::Statement& it = **made;
     for (const std::string& sequence : it.translation.sequences()) {

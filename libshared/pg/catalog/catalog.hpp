@@ -147,8 +147,6 @@ std::vector<CatalogRow> pg_language(const Environment& environment, const sql::S
 std::vector<CatalogRow> pg_trigger(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 /// CREATE TRIGGER as PostgreSQL words it; empty: there is none of that number.
 std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses parentheses = Parentheses::all);
-/// INSERT, UPDATE OF a
-std::vector<std::string> trigger_events(const TriggerCommand& trigger);
 /// What stands behind WHEN; empty: nothing.
 std::string trigger_condition(const sql::Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
                               Parentheses parentheses = Parentheses::all);

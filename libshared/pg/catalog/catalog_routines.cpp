@@ -1,4 +1,6 @@
 // Functions and triggers as PostgreSQL's catalogs show them.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -6,7 +8,6 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/query/signatures.hpp"
-#include "pg/translate/command.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
@@ -38,11 +39,7 @@ std::string qualified(const sql::Schema& schema, std::string_view name) {
 /// {"search_path=app, public"}: by it pg_dump writes the SET clauses.
 Value settings_of(const Routine& routine) {
   Array out;
-  for (const std::string& one : routine.settings) {
-    const auto command = command_of("SET LOCAL " + one);
-    const auto* const set = command ? std::get_if<SetCommand>(&*command) : nullptr;
-    if (set != nullptr && set->value) out.push_back(set->name + "=" + (set->value->empty() ? "\"\"" : *set->value));
-  }
+  for (const auto& [name, value] : routine.settings) out.emplace_back(fmt::format("{}={}", name, value));
   return out.empty() ? Value{} : text(array_text(out));
 }
 
@@ -128,20 +125,13 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
   // Drivers tell arrays by the function that reads them.
   for (const std::string& name : type_functions())
     add(type_function_number(name), name, catalog_namespace, internal_language,
-        {.name = name, .arguments = {}, .columns = {}, .returns = "text", .language = {}, .body = name, .definition = {}});
+        {.returns = "text", .body = name});
   int64_t oid = first_built_in;
   for (const queries::Signature& signature : queries::signatures()) {
     if (queries::is_operator(signature.name)) continue;
     for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size();
          ++count) {
-      add(oid++, signature.name, catalog_namespace, internal_language,
-          {.name = {},
-           .arguments = {},
-           .columns = {},
-           .returns = {},
-           .language = {},
-           .body = std::string{signature.name},
-           .definition = {}});
+      add(oid++, signature.name, catalog_namespace, internal_language, {.body = std::string{signature.name}});
       describe_built_in(signature, count, out.back());
     }
   }
@@ -206,20 +196,6 @@ std::optional<Routine> find_routine(const sql::Schema& schema, int64_t oid) {
   return std::nullopt;
 }
 
-std::vector<std::string> trigger_events(const TriggerCommand& trigger) {
-  std::vector<std::string> out;
-  for (const std::string& event : trigger.events) {
-    const size_t verb = std::min(event.find(' '), event.size());
-    const bool some = verb < event.size() && sql::equal_nocase(event.substr(verb, 4), " OF ");
-    std::string words = event.substr(0, verb) + (some ? " OF " : "");
-    for (char& c : words) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    out.push_back(words + (some ? event.substr(verb + 4) : ""));
-  }
-  const auto place = [](const std::string& event) { return event[0] == 'I' ? 0 : event[0] == 'D' ? 1 : 2; };
-  std::ranges::sort(out, {}, place);  // as PostgreSQL shows them
-  return out;
-}
-
 std::string trigger_condition(const sql::Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
                               Parentheses parentheses) {
   const sql::Table* const table = said.condition.empty() ? nullptr : schema.find_table(trigger.table);
@@ -231,7 +207,7 @@ std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses 
   const auto said = found == schema.triggers.end() ? std::nullopt : trigger_command(found->second);
   if (!said) return {};
   std::string events;
-  for (const std::string& event : trigger_events(*said)) events += (events.empty() ? "" : " OR ") + event;
+  for (const std::string& event : said->events) events += (events.empty() ? "" : " OR ") + event;
   const bool bare = parentheses != Parentheses::all && pg::place_of(schema, found->second.table).schema == "public";
   return "CREATE TRIGGER " + shown_identifier(said->name) + " " + said->timing + " " + events + " ON " +
          (bare ? shown_identifier(found->second.table) : qualified(schema, found->second.table)) +
@@ -243,7 +219,7 @@ std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses 
 /// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
 int64_t trigger_bits(const TriggerCommand& trigger) {
   int64_t bits = (trigger.each_row ? 1 : 0) + (trigger.timing == "BEFORE" ? 2 : trigger.timing == "INSTEAD OF" ? 64 : 0);
-  for (const std::string& event : trigger_events(trigger)) bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : 16;
+  for (const std::string& event : trigger.events) bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : 16;
   return bits;
 }
 

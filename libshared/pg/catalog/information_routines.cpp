@@ -115,7 +115,7 @@ std::vector<KnownTrigger> known_triggers(const Schema& schema) {
   for (const auto& [id, trigger] : schema.triggers) {
     const auto said = trigger_command(trigger);
     const auto same = [&](const KnownTrigger& one) { return one.said.name == said->name && one.stored->table == trigger.table; };
-    if (said && std::ranges::none_of(out, same)) out.push_back({&trigger, *said, trigger_events(*said)});
+    if (said && std::ranges::none_of(out, same)) out.push_back({&trigger, *said, said->events});
   }
   return out;
 }

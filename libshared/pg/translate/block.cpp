@@ -447,29 +447,6 @@ SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
   return std::make_shared<const Block>(*std::move(block));
 }
 
-SqlResult<std::optional<DoCommand>> do_command(std::string_view statement) {
-  const size_t verb = statement.find_first_not_of(" \t\r\n");
-  if (verb == statement.npos || !sql::equal_nocase(statement.substr(verb, 2), "DO")) return std::nullopt;
-  const Tokens tokens = scan(statement);
-  const auto at = [&](size_t i) {
-    return i < tokens.size() ? statement.substr(tokens[i].offset, tokens[i].size) : std::string_view{};
-  };
-  if (!sql::equal_nocase(at(0), "DO")) return std::nullopt;  // DOMAIN
-  std::string body;
-  std::string language = "plpgsql";
-  for (size_t i = 1; i + 1 < tokens.size(); ++i) {
-    if (sql::equal_nocase(at(i), "LANGUAGE") && i + 2 < tokens.size()) language = sql::to_lower(sql::unquote(at(++i)));
-    else if (tokens[i].kind == TokenKind::string && body.empty()) body = literal(statement, tokens[i]);
-    else return refuse("42601", "syntax error at or near \"" + std::string{at(i)} + "\"");
-  }
-  if (language != "plpgsql")
-    return refuse("0A000", "DO in the language " + language + " is not supported", "write it in plpgsql");
-  if (body.empty()) return refuse("42601", "no inline code specified");
-  auto block = block_of(body);
-  if (!block) return std::unexpected(block.error());
-  return DoCommand{*std::move(block)};
-}
-
 std::string with_variables(std::string_view text, const VariableText& value) {
   const Tokens tokens = scan(text);
   const size_t last = tokens.size() - 1;

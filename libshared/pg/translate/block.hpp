@@ -79,8 +79,6 @@ struct BlockStep {
 struct DoCommand {
   std::shared_ptr<const Block> block;
 };
-/// DO. nullopt: the statement is another. 42601, 0A000 (another language).
-SqlResult<std::optional<DoCommand>> do_command(std::string_view statement);
 
 /// A function's body. 42601.
 SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body);

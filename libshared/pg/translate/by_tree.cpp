@@ -5,6 +5,7 @@
 #include <map>
 
 #include "pg/query/query.hpp"
+#include "pg/translate/calling.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/reading.hpp"
 #include "pg/translate/translate.hpp"
@@ -95,7 +96,7 @@ class TreeTranslator {
       if (statement.size() >= work)
         return placed(refuse("54001", "so many calls of functions in one statement are not supported").error(), true);
       work -= statement.size();
-      auto step = Translator{statement, &schema_}.expand();
+      auto step = expanded(statement, schema_);
       if (!step) return placed(step.error(), true);
       if (!*step) break;
       statement = text = steps.emplace_back(**std::move(step)).apply();

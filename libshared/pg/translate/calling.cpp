@@ -1,14 +1,16 @@
 #include "pg/translate/calling.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <iterator>
+#include <utility>
 
+#include "pg/translate/domain.hpp"
 #include "pg/translate/plpgsql.hpp"
+#include "pg/translate/source.hpp"
+#include "pg/translate/spelling.hpp"
 #include "pg/translate/translate.hpp"
-#include "pg/translate/translator.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -26,17 +28,50 @@ bool inlines(const Routine& routine) {
   return routine_value(routine, std::vector<std::string>(routine.arguments.size(), "NULL")).has_value();
 }
 
-}  // namespace
+bool is_routine(const std::pair<const uint64_t, sql::View>& entry) { return entry.second.name.ends_with(')'); }
 
-SqlResult<std::optional<Routine>> Translator::routine_called(std::string_view name, const std::vector<std::string>& said) const {
-  std::vector<Routine> all = Routine::all(*schema_, name, said.size());
-  if (all.size() < 2) return all.empty() ? std::nullopt : std::optional{std::move(all.front())};
-  std::vector<uint32_t> types;
-  for (const std::string& one : said) {
-    const bool literal = scan(one).size() == 2 && scan(one).front().kind == sql::TokenKind::string;  // of any type
-    const auto alone = Translation::of("SELECT " + one, schema_);
-    types.push_back(!literal && alone && alone->columns().size() == 1 ? alone->columns().front().kind.type : oid::unknown);
-  }
+/// Whether an expression names a column of the query that it stands in.
+bool names_column(const Node& node) {
+  return node.is("ColumnRef") || (!node.is("SelectStmt") && std::ranges::any_of(node, names_column));
+}
+
+/// Of all nodes below.
+size_t first_offset(const Node& node) {
+  size_t out = node.offset();
+  for (const Node& child : node) out = std::min(out, first_offset(child));
+  return out;
+}
+
+/// Whether arguments name a column that would be another one where the function's body names it.
+bool means_another_in(const Routine& routine, const Node& node, const sql::Schema& schema) {
+  if (!node.is("ColumnRef"))
+    return std::ranges::any_of(node, [&](const Node& child) { return means_another_in(routine, child, schema); });
+  const std::string_view column = node["fields"].at(0).text();
+  return std::ranges::any_of(scan(routine.body), [&](const Token& token) {
+    if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
+    const std::string word = sql::unquote(std::string_view{routine.body}.substr(token.offset, token.size));
+    const auto is_it = [&](const Routine::Column& one) { return sql::same_name(one.name, word); };
+    if (std::ranges::any_of(routine.arguments, is_it)) return false;  // it gives way to what is given
+    const sql::Table* const table = schema.find_table(word);
+    return sql::same_name(word, column) || schema.find_view(word) != nullptr ||
+           (table != nullptr && table->find_column(column) != nullptr);
+  });
+}
+
+/// 42P13: a text is no integer. A literal without a type may be.
+SqlResult<void> returns_its_type(const Routine& routine, const sql::Schema& schema) {
+  const uint32_t type = type_of_cast(routine.returns);
+  if (routine.language != "sql" || type == oid::unknown || is_text(type) || scan(routine.body)[1].kind == sql::TokenKind::string)
+    return {};
+  const auto body = Translation::of(routine.body, &schema);
+  if (!body || body->columns().size() != 1 || !is_text(body->columns().front().kind.type)) return {};
+  auto error = refuse("42P13", "return type mismatch in function declared to return " + std::string{type_of(type).words});
+  error.error().error.detail = "Actual return type is " + std::string{type_of(body->columns().front().kind.type).words} + ".";
+  return error;
+}
+
+/// Among functions of one name, by the types of the arguments. nullopt: none takes them.
+SqlResult<std::optional<Routine>> chosen_routine(std::vector<Routine> all, const std::vector<uint32_t>& types) {
   const auto fits = [&](const Routine& routine) {  // -1: not at all
     int out = 0;
     for (size_t i = 0; i < std::min(types.size(), routine.arguments.size()); ++i) {
@@ -52,191 +87,366 @@ SqlResult<std::optional<Routine>> Translator::routine_called(std::string_view na
   const int most = fits(*best);
   if (most < 0) return std::nullopt;
   if (std::ranges::count(all, most, fits) > 1)
-    return refuse("42725", "function " + std::string{name} + " is not unique", "add casts to the arguments: their types tell it");
+    return refuse("42725", "function " + best->name + " is not unique", "add casts to the arguments: their types tell it");
   return std::optional{std::move(*best)};
 }
 
-/// Whether tokens [first, end) name a column of the query that they stand in.
-bool Translator::depends(size_t first, size_t end) const {
-  static constexpr std::array<std::string_view, 22> others{"NULL",    "TRUE", "FALSE", "NOT",  "AND",  "OR",   "IS",   "IN",
-                                                           "BETWEEN", "LIKE", "ILIKE", "CASE", "WHEN", "THEN", "ELSE", "END",
-                                                           "ARRAY",   "ROW",  "AT",    "TIME", "ZONE", "AS"};
-  for (size_t i = first; i < end; ++i) {
-    if (symbol(i, "(") && (is(i + 1, "SELECT") || is(i + 1, "WITH"))) {
-      i = match(i);
-    } else if (tokens_[i].form == Form::cast) {
-      i = std::max(type_name(i + 1).end, i + 1) - 1;
-    } else if (is_name(i) && !symbol(i + 1, "(") && token(i + 1).kind != sql::TokenKind::string) {
-      const bool word = std::ranges::any_of(others, [&](auto one) { return is(i, one); }) || type_of_word(at(i)) != oid::unknown;
-      const bool label = at(i + 1) == "=>" || at(i + 1) == ":=" || (at(i + 1) == "=" && at(i + 2) == ">") || at(i + 1) == ":";
-      if (!word && !label && !symbol(i + 1, ".")) return true;
-    }
-  }
-  return false;
-}
-
-/// Whether the query that a result column belongs to, which ends before token i, does something with its value: ORDER BY 1, DISTINCT.
-bool Translator::sorts_by(size_t i, std::string_view column) const {
-  if (is(1, "DISTINCT")) return true;
-  while (i < last() && !symbol(i, ")") && !is(i, "ORDER") && !is(i, "GROUP") && !is(i, "UNION")) i = next_outside(i);
-  if (!is(i, "ORDER")) return is(i, "GROUP") || is(i, "UNION");
-  for (; i < last() && !symbol(i, ")"); ++i)
-    if (tokens_[i].kind == sql::TokenKind::integer || named(i, column)) return true;
-  return false;
-}
-
-static bool is_routine(const std::pair<const uint64_t, sql::View>& entry) { return entry.second.name.ends_with(')'); }
-
-SqlResult<std::vector<RoutineCall>> Translator::routine_calls() const {
-  std::vector<RoutineCall> out;
-  if (schema_ == nullptr || std::ranges::none_of(schema_->views, is_routine)) return out;
-  for (size_t i = 0; i < last(); ++i) {
-    if (!is_name(i) || !symbol(i + 1, "(") || match(i + 1) == last()) continue;
-    if (i > 0 && (is(i - 1, "INTO") || is(i - 1, "TABLE"))) continue;
-    const bool qualified = i > 1 && symbol(i - 1, ".");
-    const std::string schema = qualified ? sql::to_lower(sql::unquote(at(i - 2))) : std::string{};
-    const std::string name = (qualified && schema != "public" ? schema + "." : "") + sql::unquote(at(i));
-    const size_t begin = qualified ? i - 2 : i;
-    const size_t close = match(i + 1);
-    std::vector<std::string> said;
-    for (const auto& [first, end] : comma_parts(i + 2, close))
-      if (end > first) said.push_back(words(first, end));
-    auto called = routine_called(name, said);
-    if (!called) return std::unexpected(called.error());
-    std::optional<Routine>& routine = *called;
-    if (!routine || routine->returns == "trigger") continue;
-    const bool columns = depends(i + 2, close);
-    const bool expression = inlines(*routine) && (columns || routine->language == "sql");
-    if (expression && (!routine->rows || is_source(begin))) continue;
-    auto given = given_to(*routine, said);
-    if (!given) return std::unexpected(given.error());
-    RoutineCall call{.routine = *std::move(routine), .arguments = *std::move(given)};
-    const std::string whole = sql::unquote(at(i));
-    const std::string shown{place_of(*schema_, whole).name};
-    size_t end = close + 1;
-    if (is_source(begin)) {
-      for (size_t one = 0; one < last(); ++one) call.fields = call.fields || (symbol(one, ")") && symbol(one + 1, "."));
-      if (columns)
-        return refuse("0A000", "function " + shown + " runs statements, and takes columns of other tables here",
-                      "call it in a loop of PL/pgSQL");
-      call.place = RoutineCall::Place::source;
-      const size_t alias = alias_of(close);
-      const bool defines = call.routine.returns == "record" && call.routine.columns.empty() && symbol(alias + 1, "(");
-      call.name = alias > close ? sql::unquote(at(alias)) : shown;
-      if (defines && match(alias + 1) != last()) {
-        for (const auto& [column, behind] : comma_parts(alias + 2, match(alias + 1)))
-          call.columns.push_back({sql::unquote(at(column)), words(column + 1, behind)});
-        end = match(alias + 1) + 1;
-      } else if (alias == close) {
-        call.name = shown;
-      } else {
-        end = alias + 1;
-      }
+/// What each of its arguments is, of those that a call says: f(1, b => 2), and DEFAULTs. 42883: they are not its own.
+SqlResult<std::vector<std::string>> given_to(const Routine& routine, const Node& call, const std::vector<std::string>& said) {
+  const size_t count = routine.arguments.size();
+  std::vector<std::string> out(count);
+  const auto unknown = [&]() { return refuse("42883", "function " + routine.name + " has no such arguments"); };
+  for (size_t i = 0; i < said.size(); ++i) {
+    const Node& argument = call["args"].at(i);
+    if (argument.is("NamedArgExpr")) {
+      const auto is_it = [&](const Routine::Column& one) { return sql::same_name(one.name, argument["name"].text()); };
+      const auto named = std::ranges::find_if(routine.arguments, is_it);
+      if (named == routine.arguments.end()) return unknown();
+      out[static_cast<size_t>(named - routine.arguments.begin())] = said[i].substr(token_behind(said[i], 0) + 2);  // => or :=
+    } else if (routine.variadic && i + 1 >= count) {
+      std::string& all = out.back();
+      if (call["func_variadic"]) all = said[i].substr(token_behind(said[i], 0));
+      else if (all.empty()) all = "ARRAY[" + said[i] + "]";
+      else all.insert(all.size() - 1, ", " + said[i]);
     } else {
-      const bool alone = begin > 0 && (symbol(begin - 1, ",") || is(begin - 1, "SELECT")) &&
-                         (end >= last() || symbol(end, ",") || symbol(end, ")") || is(end, "FROM") || is(end, "AS"));
-      const bool query = begin == 1 && is(0, "SELECT") && (end >= last() || is(end, "AS"));
-      call.place = call.routine.rows && query ? RoutineCall::Place::rows
-                   : alone                    ? RoutineCall::Place::column
-                                              : RoutineCall::Place::value;
-      call.name = is(end, "AS") && end + 1 < last() ? sql::unquote(at(end + 1)) : shown;
-      size_t from = end;  // of the query that it belongs to
-      while (from < last() && !symbol(from, ")") && !is(from, "FROM") && !is(from, "UNION")) from = next_outside(from);
-      const bool each_row = is(from, "FROM") || is(0, "UPDATE") || is(0, "DELETE");
-      if (call.routine.rows && call.place != RoutineCall::Place::rows)
-        return refuse("0A000", "function " + shown + " returns rows, and is used in an expression", "call it in FROM");
-      if (each_row && has_effects(call.routine))
-        return refuse("0A000", "function " + shown + " changes rows, and would run for each row of a query",
-                      "call it in a loop of PL/pgSQL: FOR r IN SELECT ... LOOP PERFORM " + shown + "(...)");
-      if (columns && (call.place != RoutineCall::Place::column || !is(0, "SELECT")))
-        return refuse("0A000", "function " + shown + " runs statements, and takes columns here",
-                      "make its call a result column of its own, of a SELECT");
-      call.each_row = columns;
-      if (columns && sorts_by(end, call.name))
-        return refuse("0A000", "function " + shown + " runs statements, and the rows are sorted or counted by it",
-                      "do so in a query around this one");
-      if (call.place != RoutineCall::Place::value && is(end, "AS")) end += 2;
+      out.at(i) = said[i];
     }
-    call.offset = tokens_[begin].offset;
-    call.size = tokens_[end - 1].end() - call.offset;
-    out.push_back(std::move(call));
-    i = end - 1;
+  }
+  for (size_t i = 0; i < count; ++i) {
+    if (!out[i].empty()) continue;
+    const bool none = routine.variadic && i + 1 == count;
+    if (routine.arguments[i].fallback.empty() && !none) return unknown();
+    out[i] = none ? "'{}'" : routine.arguments[i].fallback;
   }
   return out;
 }
 
-sql::Edits Translator::rows_in_from() const {
-  sql::Edits edits{text_};
-  for (size_t i = 1; i < last(); ++i) {
-    const bool qualified = symbol(i + 1, ".");
-    const size_t name = qualified ? i + 2 : i;
-    if (!is(i - 1, "SELECT") || !is_name(name) || !symbol(name + 1, "(") || match(name + 1) == last()) continue;
-    const size_t close = match(name + 1);
-    const size_t end = is(close + 1, "AS") ? close + 3 : close + 1;
-    if (end < last() && !symbol(end, ")")) continue;
-    const bool elsewhere = qualified && !named(i, "public");
+/// Finds the calls in one statement.
+class CallFinder {
+ public:
+  CallFinder(const Node& root, const Reading& reading) : root_{root}, reading_{reading}, edits_{reading.text} {}
+
+  SqlResult<std::vector<RoutineCall>> programs() {
+    if (auto walked = walk(root_, {}); !walked) return std::unexpected(walked.error());
+    std::ranges::sort(programs_, {}, &RoutineCall::offset);
+    return std::move(programs_);
+  }
+  SqlResult<std::optional<sql::Edits>> expansion() {
+    expands_ = true;
+    if (auto walked = walk(root_, {}); !walked) return std::unexpected(walked.error());
+    return edits_.empty() ? std::nullopt : std::optional{std::move(edits_)};
+  }
+
+ private:
+  /// What a node stands in.
+  struct Around {
+    const Node* query = nullptr;   // the nearest SELECT
+    const Node* target = nullptr;  // the result column that it is
+    const Node* source = nullptr;  // the item of FROM that it is
+  };
+  struct Site : Around {
+    const Node& call;
+    Routine routine;
+    std::vector<std::string> arguments;
+    std::string name;  // without its schema
+    size_t end;        // behind its parenthesis
+  };
+
+  const DefinitionSource& source() { return source_ ? *source_ : source_.emplace(reading_.text, reading_.schema, reading_.path); }
+
+  SqlResult<void> walk(const Node& node, Around around) {
+    if (node.is("FuncCall") || node.is("TypeCast")) {
+      const auto taken = node.is("FuncCall") ? call(node, around) : expands_ && cast(node);
+      if (!taken) return std::unexpected(taken.error());
+      if (*taken) return {};
+    }
+    if (node["limitOption"]) around.query = &node;  // the sides of a UNION have no type
+    around.target = node.is("ResTarget") && node.offset() == node["val"].offset() ? &node : nullptr;
+    around.source = node.is("RangeFunction") ? &node : node.is("List") ? around.source : nullptr;
+    if (node.is("MultiAssignRef") && node["colno"].number() > 1) return {};  // each has the whole row
+    for (const Node& child : node)
+      if (auto walked = walk(child, around); !walked) return walked;
+    return {};
+  }
+
+  /// True: it is dealt with, and so is what stands within it.
+  SqlResult<bool> call(const Node& node, const Around& around) {
+    if (node["funcformat"].text() != "COERCE_EXPLICIT_CALL" || node["funcname"].at(0).text() == "pg_catalog" ||
+        node["agg_star"] || node["over"])
+      return false;
+    const std::string name = routine_name(node["funcname"], reading_.schema, reading_.path);
+    std::vector<Routine> all = Routine::all(reading_.schema, name, node["args"].size());
+    if (all.empty() && name.starts_with("pg_temp.")) return refuse("42883", "function " + name + "() does not exist");
+    if (all.empty()) return false;
     std::vector<std::string> said;
-    for (const auto& [first, behind] : comma_parts(name + 2, close)) said.push_back(words(first, behind));
-    const auto called =
-        routine_called((elsewhere ? sql::to_lower(sql::unquote(at(i))) + "." : "") + sql::unquote(at(name)), said);
-    const std::optional<Routine> routine = called ? *called : std::nullopt;
-    if (!routine || !routine->rows || !inlines(*routine) || routine->columns.size() > 1) continue;
-    if (routine->columns.empty() && type_of_cast(routine->returns) == oid::unknown) continue;  // of a table
-    const std::string own = sql::quote_name(sql::unquote(at(name)));
-    const std::string column = routine->columns.empty() ? own : sql::quote_name(routine->columns.front().name);
-    const std::string shown = end > close + 1 ? std::string{at(close + 2)} : own;
-    edits.replace(tokens_[i].offset, tokens_[end - 1].end(), fmt::format("{} AS {} FROM {}", column, shown, words(i, close + 1)));
-    i = close;
+    for (const DefinitionSource::Part part : source().list_at(node.offset())) said.push_back(source().text(part));
+    if (said.size() != node["args"].size()) return false;  // ORDER BY a, b
+    auto routine = all.size() == 1 ? std::optional{std::move(all.front())} : chosen_routine(std::move(all), types_of(node, said));
+    if (!routine) return std::unexpected(routine.error());
+    if (!*routine) return false;
+    auto given = given_to(**routine, node, said);
+    if (!given) return std::unexpected(given.error());
+    const Site site{around,
+                    node,
+                    **std::move(routine),
+                    *std::move(given),
+                    name.substr(name.find('.') + 1),
+                    source().behind_list(node.offset())};
+    if (site.source != nullptr && ((*site.source)["ordinality"] || (*site.source)["is_rowsfrom"]))
+      return refuse("0A000", "WITH ORDINALITY and ROWS FROM are not supported for function " + site.name, "use row_number()");
+    if (expands_) return expand(site);
+    if (!runs_before(site)) return false;
+    auto program = site.source != nullptr ? program_in_from(site) : program_in_expression(site);
+    if (!program) return std::unexpected(program.error());
+    programs_.push_back(*std::move(program));
+    return true;
   }
-  return edits;
-}
 
-std::string with_rows_in_from(const std::string& statement, const sql::Schema& schema) {
-  const auto is_routine = [](const auto& entry) { return entry.second.name.ends_with(')'); };
-  if (std::ranges::none_of(schema.views, is_routine)) return statement;
-  sql::Edits edits = Translator{statement, &schema}.rows_in_from();
-  return edits.empty() ? statement : edits.apply();
-}
-
-SqlResult<std::vector<RoutineCall>> routine_calls(std::string_view statement, const sql::Schema& schema) {
-  if (std::ranges::none_of(schema.views, is_routine)) return std::vector<RoutineCall>{};
-  return Translator{statement, &schema}.routine_calls();
-}
-
-namespace {
-
-/// As a function that returns such rows has them.
-std::vector<Routine::Column> columns_of(const sql::Table& table, const sql::Schema& schema) {
-  std::vector<Routine::Column> out;
-  for (const sql::Column& column : table.columns) {
-    const DeclaredType type = declared_type(declaration_of(table, column));
-    const auto made = made_type(schema, type.oid);
-    out.push_back({column.name, made                       ? made->name
-                                : type.oid == oid::unknown ? std::string{"text"}
-                                                           : type_words(type.oid, type.modifier)});
+  /// A literal in quotes may be of any.
+  std::vector<uint32_t> types_of(const Node& call, const std::vector<std::string>& said) const {
+    std::vector<uint32_t> out;
+    for (const std::string& one : said) {
+      const bool literal = static_cast<bool>(call["args"].at(out.size())["sval"]);
+      const auto alone = Translation::of("SELECT " + one, &reading_.schema);
+      out.push_back(!literal && alone && alone->columns().size() == 1 ? alone->columns().front().kind.type : oid::unknown);
+    }
+    return out;
   }
-  return out;
+
+  /// It is all that a query has.
+  static bool is_whole_query(const Site& site) {
+    if (site.target == nullptr || site.query == nullptr || (*site.query)["targetList"].size() != 1) return false;
+    return std::ranges::all_of(*site.query, [](const Node& clause) {
+      return clause.member() == "targetList" || clause.member() == "limitOption" || clause.member() == "op";
+    });
+  }
+  /// SELECT f(1) is SELECT * FROM f(1).
+  static bool moves_to_from(const Site& site) {
+    const Routine& routine = site.routine;
+    const bool one = routine.columns.empty() ? type_of_cast(routine.returns) != oid::unknown : routine.columns.size() == 1;
+    return routine.rows && one && is_whole_query(site) && inlines(routine);
+  }
+  static bool runs_before(const Site& site) {
+    const Routine& routine = site.routine;
+    if (routine.returns == "trigger" || moves_to_from(site)) return false;
+    const bool expression = inlines(routine) && (routine.language == "sql" || names_column(site.call["args"]));
+    return !expression || (routine.rows && site.source == nullptr);
+  }
+
+  /// Of its result column, or in FROM.
+  static std::string alias_of(const Site& site) {
+    const Node* const named = site.source != nullptr   ? &(*site.source)["alias"]["aliasname"]
+                              : site.target != nullptr ? &(*site.target)["name"]
+                                                       : nullptr;
+    return named != nullptr && *named ? std::string{named->text()} : site.name;
+  }
+  /// With the names of columns that follow it.
+  size_t behind_alias(const Site& site) {
+    if (site.source != nullptr && ((*site.source)["coldeflist"] || (*site.source)["alias"]["colnames"]))
+      return source().behind_list(site.end);
+    const bool named =
+        site.source != nullptr ? static_cast<bool>((*site.source)["alias"]) : site.target != nullptr && (*site.target)["name"];
+    if (!named) return site.end;
+    const size_t next = token_behind(reading_.text, site.end, 0);
+    return source().behind_name(source().find(next, "AS") == next ? token_behind(reading_.text, next) : next);
+  }
+
+  static RoutineCall program_of(const Site& site, RoutineCall::Place place, size_t end) {
+    const size_t begin = site.call.offset();
+    return {.routine = site.routine,
+            .arguments = site.arguments,
+            .place = place,
+            .name = alias_of(site),
+            .offset = begin,
+            .size = end - begin};
+  }
+
+  SqlResult<RoutineCall> program_in_from(const Site& site) {
+    if (names_column(site.call["args"]))
+      return refuse("0A000", "function " + site.name + " runs statements, and takes columns of other tables here",
+                    "call it in a loop of PL/pgSQL");
+    RoutineCall out = program_of(site, RoutineCall::Place::source, behind_alias(site));
+    for (const Node& column : (*site.source)["coldeflist"]) {
+      const Node& type = column["typeName"];
+      out.columns.push_back(
+          {std::string{column["colname"].text()}, source().text({type.offset(), behind_type(reading_.text, type)})});
+    }
+    const Node& names = (*site.source)["alias"]["colnames"];
+    if (names) out.columns = columns_of(out, reading_.schema);
+    for (size_t i = 0; i < std::min(names.size(), out.columns.size()); ++i) out.columns[i].name = names.at(i).text();
+    return out;
+  }
+
+  SqlResult<RoutineCall> program_in_expression(const Site& site) {
+    using Place = RoutineCall::Place;
+    const std::string function = "function " + site.name;
+    const bool outermost = site.query == &root_, columns = names_column(site.call["args"]);
+    if (site.routine.rows && !(outermost && is_whole_query(site)))
+      return refuse("0A000", function + " returns rows, and is used in an expression", "call it in FROM");
+    const bool each_row =
+        (site.query != nullptr && (*site.query)["fromClause"]) || root_.is("UpdateStmt") || root_.is("DeleteStmt");
+    if (each_row && has_effects(site.routine))
+      return refuse("0A000", function + " changes rows, and would run for each row of a query",
+                    "call it in a loop of PL/pgSQL: FOR r IN SELECT ... LOOP PERFORM " + site.name + "(...)");
+    if (columns && (site.target == nullptr || !outermost))
+      return refuse("0A000", function + " runs statements, and takes columns here",
+                    "make its call a result column of its own, of a SELECT");
+    const auto is_key = [&](const Node& key) {
+      return key["node"].is("A_Const") || key["node"]["fields"].at(0).text() == alias_of(site);
+    };
+    if (columns && (root_["distinctClause"] || root_["groupClause"] || std::ranges::any_of(root_["sortClause"], is_key)))
+      return refuse("0A000", function + " runs statements, and the rows are sorted or counted by it",
+                    "do so in a query around this one");
+    RoutineCall out = program_of(site,
+                                 site.routine.rows        ? Place::rows
+                                 : site.target != nullptr ? Place::column
+                                                          : Place::value,
+                                 behind_alias(site));
+    out.each_row = columns;
+    return out;
+  }
+
+  /// In parentheses, if it is a query.
+  SqlResult<std::string> value_of(const Site& site) const {
+    const Routine& routine = site.routine;
+    const bool bound = names_column(site.call["args"]) && means_another_in(routine, site.call["args"], reading_.schema);
+    if (bound && site.source != nullptr)
+      return refuse("0A000", "function " + routine.name + " has columns of the names that it is given here",
+                    "name them with their table's alias");
+    std::vector<std::string> arguments = site.arguments;
+    std::string given;  // (SELECT a AS "f$1"): a is the caller's there, whatever the body reads
+    for (size_t i = 0; bound && i < arguments.size(); ++i) {
+      const std::string parameter = sql::quote_name(routine.name + "$" + std::to_string(i + 1));
+      given += (i == 0 ? "" : ", ") + std::exchange(arguments[i], parameter) + " AS " + parameter;
+    }
+    auto value = routine_value(routine, arguments);
+    if (!value) return value;
+    if (auto fits = returns_its_type(routine, reading_.schema); !fits) return std::unexpected(fits.error());
+    if (bound) value = fmt::format("(SELECT {} FROM (SELECT {}) AS {})", *value, given, sql::quote_name(routine.name + "$"));
+    const std::string query = "SELECT " + *value;
+    auto qualified =
+        qualified_names(query, reading_.schema, {std::string{place_of(reading_.schema, routine.name).schema}, "public"});
+    return qualified ? qualified->apply(query.size() - value->size(), query.size()) : value;
+  }
+
+  SqlResult<bool> expand(const Site& site) {
+    const Routine& routine = site.routine;
+    const size_t begin = site.call.offset();
+    const std::string alias = sql::quote_name(alias_of(site));
+    if (moves_to_from(site)) {
+      const std::string column = sql::quote_name(routine.columns.empty() ? site.name : routine.columns.front().name);
+      edits_.replace(begin, behind_alias(site), fmt::format("{} AS {} FROM {}", column, alias, source().text({begin, site.end})));
+      return true;
+    }
+    auto value = value_of(site);
+    if (!value) return std::unexpected(value.error());
+    const bool scalar = !routine.returns.empty() && routine.returns != "record";
+    if (site.source == nullptr) {
+      if (scalar && routine.returns != "void" && !routine.rows) value = "(" + *value + ")::" + routine.returns;
+      edits_.replace(begin, behind_alias(site), site.target == nullptr ? *value : *value + " AS " + alias);
+      return true;
+    }
+    std::vector<std::string> columns;
+    for (const Routine::Column& column : routine.columns) columns.push_back(sql::quote_name(column.name));
+    if (columns.empty() && scalar && reading_.schema.find_table(sql::unquote(routine.returns)) == nullptr) columns = {alias};
+    const Node& given = (*site.source)["coldeflist"] ? (*site.source)["coldeflist"] : (*site.source)["alias"]["colnames"];
+    columns.resize(std::max(columns.size(), given.size()));
+    for (size_t i = 0; i < given.size(); ++i)
+      columns[i] = sql::quote_name(given.at(i).is("ColumnDef") ? given.at(i)["colname"].text() : given.at(i).text());
+    edits_.replace(
+        begin, behind_alias(site),
+        fmt::format("{}{} AS {}{}", (*site.source)["lateral"] || site.arguments.empty() ? "" : "LATERAL ",
+                    routine.language == "sql" ? *value : "(SELECT " + *value + " AS " + sql::quote_name(site.name) + ")", alias,
+                    columns.empty() ? "" : fmt::format("({})", fmt::join(columns, ", "))));
+    return true;
+  }
+
+  /// x::posint and CAST(x AS posint).
+  bool cast(const Node& node) {
+    const Node &type = node["typeName"], &names = type["names"];
+    const size_t at = node.offset();
+    if (type["arrayBounds"] || at == std::string_view::npos || names.at(0).text() == "pg_catalog") return false;
+    const std::string name =
+        DefinitionSource{"", reading_.schema, reading_.path}.existing(names.at(names.size() - 2).text(), names.back().text());
+    const auto domain = Domain::find(reading_.schema, name);
+    if (!domain) return false;
+    if (reading_.text[at] != ':') {
+      const size_t inside = token_behind(reading_.text, at, 2);
+      edits_.replace(at, source().behind_list(at), domain->cast(source().text({inside, source().find(inside, "AS")})));
+      return true;
+    }
+    const size_t begin = with_parentheses(first_offset(node["arg"]), at);
+    edits_.replace(begin, behind_type(reading_.text, type), domain->cast(source().text({begin, at})));
+    return true;
+  }
+  /// Where an operand begins whose first node is at `first`: parentheses have no nodes.
+  size_t with_parentheses(size_t first, size_t end) {
+    const Tokens& tokens = tokens_ ? *tokens_ : tokens_.emplace(scan(reading_.text));
+    auto token = std::ranges::lower_bound(tokens, end, {}, &Token::offset);
+    for (int depth = 0; token != tokens.begin() && (token->offset > first || depth > 0);) {
+      const char c = reading_.text[(--token)->offset];
+      depth += c == ')' ? 1 : c == '(' ? -1 : 0;
+    }
+    return token->offset;
+  }
+
+  const Node& root_;
+  const Reading& reading_;
+  std::optional<DefinitionSource> source_;  // most statements need neither
+  std::optional<Tokens> tokens_;
+  bool expands_ = false;
+  std::vector<RoutineCall> programs_;
+  sql::Edits edits_;
+};
+
+bool has_expansions(const sql::Schema& schema) {
+  return std::ranges::any_of(schema.views, [](const auto& entry) { return is_routine(entry) || Domain::of(entry.second); });
 }
 
 }  // namespace
 
+SqlResult<std::vector<RoutineCall>> routine_calls(const Node& root, const Reading& reading) {
+  const bool runs = root.is("SelectStmt") || root.is("InsertStmt") || root.is("UpdateStmt") || root.is("DeleteStmt");
+  if (!runs || std::ranges::none_of(reading.schema.views, is_routine)) return {};
+  return CallFinder{root, reading}.programs();
+}
+
+SqlResult<std::vector<RoutineCall>> routine_calls(std::string_view statement, const sql::Schema& schema,
+                                                  const std::optional<std::vector<std::string>>& path) {
+  if (std::ranges::none_of(schema.views, is_routine)) return {};
+  const auto tree = Tree::of(statement);
+  if (!tree) return {};
+  return routine_calls(tree->root(), {.text = statement, .schema = schema, .path = path});
+}
+
+SqlResult<std::optional<sql::Edits>> expanded(const Node& root, const Reading& reading) {
+  if (!has_expansions(reading.schema)) return std::nullopt;
+  return CallFinder{root, reading}.expansion();
+}
+
+SqlResult<std::optional<sql::Edits>> expanded(std::string_view statement, const sql::Schema& schema,
+                                              const std::optional<std::vector<std::string>>& path) {
+  if (!has_expansions(schema)) return std::nullopt;
+  const auto tree = Tree::of(statement);
+  if (!tree) return std::nullopt;
+  return expanded(tree->root(), {.text = statement, .schema = schema, .path = path});
+}
+
 std::vector<Routine::Column> columns_of(const RoutineCall& call, const sql::Schema& schema) {
   const Routine& routine = call.routine;
   if (!call.columns.empty()) return call.columns;
-  std::vector<Routine::Column> out;
-  std::vector<Routine::Column> inner;
-  for (const Routine::Column& column : routine.columns) {
-    const sql::Table* const row = schema.find_table(sql::unquote(column.type));
-    out.push_back({column.name, row == nullptr ? column.type : "text"});
-    for (const Routine::Column& field :
-         row == nullptr || !call.fields ? std::vector<Routine::Column>{} : columns_of(*row, schema))
-      inner.push_back({column.name + "." + field.name, field.type});
-  }
-  std::ranges::move(inner, std::back_inserter(out));
-  if (!out.empty()) return out;
+  if (!routine.columns.empty()) return routine.columns;
   const sql::Table* const table = schema.find_table(sql::unquote(routine.returns));
-  if (table != nullptr) return columns_of(*table, schema);
-  return {{call.name, routine.returns == "void" ? "text" : routine.returns}};
+  if (table == nullptr) return {{call.name, routine.returns == "void" ? "text" : routine.returns}};
+  std::vector<Routine::Column> out;
+  for (const sql::Column& column : table->columns) {
+    const DeclaredType type = declared_type(declaration_of(*table, column));
+    const auto made = made_type(schema, type.oid);
+    out.push_back({column.name, made                       ? made->name + (made->array ? "[]" : "")
+                                : type.oid == oid::unknown ? std::string{"text"}
+                                                           : type_words(type.oid, type.modifier)});
+  }
+  return out;
 }
 
 std::string stands_for(const RoutineCall& call, const std::vector<Routine::Column>& columns, size_t number) {

@@ -1,14 +1,18 @@
-// Calls of functions that no expression says (plpgsql.hpp): they run before the statement, and their results stand in it.
+// Calls of the functions that clients define, and casts to domains. What an expression can say (plpgsql.hpp) is expanded in the statement. Other
+// functions run before it, and their results stand in it:
 //
 //   SELECT next_number('order'), * FROM lines_of(5)   -->   SELECT ($1::int) AS next_number, * FROM (SELECT ... $2 ...) AS lines_of
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "pg/translate/reading.hpp"
 #include "pg/translate/routine.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
@@ -26,7 +30,6 @@ struct RoutineCall {
   std::string name = {};                      // of the column, or of the source
   std::vector<Routine::Column> columns = {};  // of a record, as the statement says them: AS x(a int)
   bool each_row = false;                      // it takes columns of the query
-  bool fields = false;                        // the statement asks for what is within a row that is a column: (f.a).b
   size_t offset = 0;                          // in the statement: what gives way
   size_t size = 0;
 };
@@ -37,11 +40,18 @@ struct CallsCommand {
   bool procedure = false;  // CALL
 };
 
-/// In the order in which they stand; none: there are no such functions in the statement. 0A000: one would have to run for each row.
-SqlResult<std::vector<RoutineCall>> routine_calls(std::string_view statement, const sql::Schema& schema);
+/// Those that run before a query or a change, in the order in which they stand. 0A000: one would have to run for each row; 42725, 42883.
+SqlResult<std::vector<RoutineCall>> routine_calls(const Node& root, const Reading& reading);
+/// None if the grammar refuses the text.
+SqlResult<std::vector<RoutineCall>> routine_calls(std::string_view statement, const sql::Schema& schema,
+                                                  const std::optional<std::vector<std::string>>& path = {});
 
-/// The statement with functions that return rows, where one is all that a query without FROM has, in FROM: SELECT f(1) as SELECT * FROM f(1).
-std::string with_rows_in_from(const std::string& statement, const sql::Schema& schema);
+/// Edits of the text that put expressions in place of the outermost calls and casts; others may be within these. nullopt: there is none.
+/// 0A000: no expression says what a function does; 42725, 42883, 42P13.
+SqlResult<std::optional<sql::Edits>> expanded(const Node& root, const Reading& reading);
+/// nullopt also if the grammar refuses the text.
+SqlResult<std::optional<sql::Edits>> expanded(std::string_view statement, const sql::Schema& schema,
+                                              const std::optional<std::vector<std::string>>& path = {});
 
 /// What a function returns: its columns' names, and their types in PostgreSQL's words.
 std::vector<Routine::Column> columns_of(const RoutineCall& call, const sql::Schema& schema);

@@ -11,6 +11,7 @@
 #include "pg/translate/block.hpp"
 #include "pg/translate/calling.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/lock_mode.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/type_command.hpp"
@@ -49,6 +50,7 @@ struct ShowCommand {
 struct ResetCommand {
   std::string name;  // "all"
 };
+/// DISCARD TEMP, or ALL.
 struct DiscardCommand {
   bool all = false;
 };
@@ -58,6 +60,7 @@ struct DefaultsCommand {
   std::string database;  // empty: any
   std::string role;      // empty: any
   std::variant<SetCommand, ShowCommand, ResetCommand> setting;  // ShowCommand: as it is in the session
+  bool own_role = false;                                        // CURRENT_USER, in place of `role`
 };
 /// Several statements for one.
 struct ScriptCommand {
@@ -109,11 +112,10 @@ struct RenameIndexCommand {
   std::string name;  // the new one
   bool if_exists = false;
 };
-/// LOCK TABLE: what is read from now on stays as it is.
 /// LOCK TABLE a, b IN SHARE MODE NOWAIT
 struct LockCommand {
   std::vector<std::string> tables;  // or views
-  std::string mode = "access exclusive";
+  LockMode mode = LockMode::access_exclusive;
   bool waits = true;
 };
 /// CREATE or DROP DATABASE.
@@ -132,8 +134,6 @@ struct SchemaCommand {
   bool cascades = false;     // to all that is in them
   std::vector<std::string> elements = {};  // statements that make what it begins with
 };
-/// CREATE SCHEMA name CREATE TABLE t (...) CREATE VIEW ...; nullopt: the statement is another, or says nothing of that.
-std::optional<SchemaCommand> schema_with_elements(std::string_view statement);
 /// LISTEN and UNLISTEN.
 struct ListenCommand {
   std::string channel;  // empty: all
@@ -143,9 +143,14 @@ struct NotifyCommand {
   std::string channel;
   std::string payload;
 };
-/// Roles and rights: as the client has written it, an SQL session understands it.
+/// Roles and rights, which an SQL session understands.
 struct AccessCommand {
-  std::string owner;  // of ALTER ... OWNER TO; else empty
+  std::string sql;                        // with the stored names of relations
+  std::string tag = {};
+  std::string owner = {};                 // of ALTER ... OWNER TO
+  std::string renamed = {};               // a role
+  std::vector<std::string> dropped = {};  // roles
+  bool hashed = false;                    // it sets a password that is an MD5 verifier
 };
 /// REINDEX of a table, of the table of an index, or, if both are empty, of all tables.
 struct ReindexCommand {
@@ -164,7 +169,7 @@ struct CopyCommand {
   bool from = true;             // the client
   std::string table;            // empty: query
   std::vector<std::string> columns;
-  std::string query;            // of COPY (query) TO
+  std::string query;            // of COPY (query) TO; PostgreSQL's
   bool csv = false;
   bool binary = false;
   bool header = false;
@@ -177,7 +182,7 @@ struct CopyCommand {
 };
 struct DeclareCommand {
   std::string cursor;
-  std::string query;
+  std::string query;  // PostgreSQL's
   bool hold = false;  // it outlives its transaction
   bool scrolls = false;
 };
@@ -219,9 +224,6 @@ struct DefineCommand {
 using Command = std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
                              DiscardCommand, ScriptCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
                              DeallocateCommand, DatabaseCommand, SchemaCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
-
-/// PREPARE and EXECUTE, before they are translated. nullopt: it is neither. 42601, 42704.
-SqlResult<std::optional<Command>> prepared_command(std::string_view statement);
 
 /// `sql` is a translation's. 42601, 0A000: it begins as one of these and goes on as none.
 SqlResult<Command> command_of(std::string_view sql);

@@ -4,7 +4,6 @@
 #include <array>
 
 #include "pg/translate/scan.hpp"
-#include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -92,34 +91,6 @@ std::string Domain::cast(const std::string& value) const {
   const std::string out =
       "pg_domain(" + one + ", " + (holds.empty() ? "true" : holds) + ", " + sql::quote_text(name) + (filled ? ", 1)" : ")");
   return once ? "(WITH one AS MATERIALIZED (SELECT " + typed + " AS given) SELECT " + out + " FROM one)" : out;
-}
-
-SqlResult<std::optional<DomainCommand>> domain_command(std::string_view statement) {
-  const Tokens tokens = scan(statement);
-  const auto at = [&](size_t i) {
-    return i < tokens.size() ? statement.substr(tokens[i].offset, tokens[i].size) : std::string_view{};
-  };
-  const auto is = [&](size_t i, std::string_view word) { return sql::equal_nocase(at(i), word); };
-  DomainCommand out{.domains = {}, .creates = is(0, "CREATE")};
-  if ((!out.creates && !is(0, "DROP")) || !is(1, "DOMAIN")) return std::nullopt;
-  size_t i = 2;
-  out.if_exists = is(i, "IF");
-  if (out.if_exists) i += 2;
-  const auto name = [&] {
-    std::string all = sql::unquote(at(i++));
-    for (; at(i) == "."; i += 2) all = stored_name(all, sql::unquote(at(i + 1)));
-    return all;
-  };
-  if (out.creates) {
-    Domain& made = out.domains.emplace_back(Domain{name(), {}});
-    if (is(i, "AS")) ++i;
-    if (i + 1 >= tokens.size()) return refuse("42601", "syntax error at end of input");
-    made.definition = statement.substr(tokens[i].offset, tokens[tokens.size() - 2].end() - tokens[i].offset);
-    return out;
-  }
-  do out.domains.push_back({name(), {}});
-  while (at(i) == "," && ++i > 0);
-  return out;
 }
 
 }  // namespace ddb::pg

@@ -33,7 +33,5 @@ struct DomainCommand {
   bool creates = false;
   bool if_exists = false;
 };
-/// nullopt: the statement is neither.
-SqlResult<std::optional<DomainCommand>> domain_command(std::string_view statement);
 
 }  // namespace ddb::pg

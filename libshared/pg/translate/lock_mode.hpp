@@ -2,8 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <string_view>
 
 namespace ddb::pg {
 
@@ -19,8 +17,6 @@ enum class LockMode : uint8_t {
   access_exclusive = 7,
 };
 
-/// "SHARE ROW EXCLUSIVE", in whichever case; nullopt: there is none.
-std::optional<LockMode> lock_mode(std::string_view words);
 /// Two sessions cannot have them of one table at once.
 bool exclude(LockMode one, LockMode other);
 

@@ -7,6 +7,8 @@
 #include "pg/translate/block.hpp"
 #include "pg/translate/column_names.hpp"
 #include "pg/translate/scan.hpp"
+#include "pg/translate/source.hpp"
+#include "pg/translate/spelling.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -20,314 +22,93 @@ using sql::TokenKind;
 
 constexpr std::string_view text_column = "function_text";
 
-class RoutineParser {
- public:
-  explicit RoutineParser(std::string_view text) : text_{text}, tokens_{scan(text)} {}
+/// A stored text with its tree. It holds names as they are stored, so it needs no schema.
+struct StoredText {
+  std::string text;
+  Tree tree;
 
-  SqlResult<std::optional<RoutineCommand>> parse() {
-    const bool creates = accept("CREATE");
-    const bool replaces = creates && accept("OR") && accept("REPLACE");
-    if (creates && (is("FUNCTION") || is("PROCEDURE"))) {
-      FunctionCommand command{.routine = {}, .replaces = replaces};
-      command.routine.procedure = accept("PROCEDURE") || !accept("FUNCTION");
-      if (auto read = function(command.routine); !read) return std::unexpected(read.error());
-      return RoutineCommand{std::move(command)};
-    }
-    if (creates && accept("RULE")) return rule(replaces);
-    if (creates) accept("CONSTRAINT");
-    if (creates && accept("TRIGGER") && calls_function()) return trigger(replaces);
-    if (!creates && accept("DROP")) {
-      if (accept("PROCEDURE")) return drop_functions(true);
-      if (accept("FUNCTION") || accept("ROUTINE")) return drop_functions(false);
-      if (accept("TRIGGER")) return drop_trigger();
-      if (accept("RULE")) return drop_rule();
-    }
-    return std::nullopt;
+  static SqlResult<StoredText> of(std::string text, std::string_view node);
+  DefinitionSource source() const {
+    static const sql::Schema none;
+    static const std::optional<std::vector<std::string>> nowhere;
+    return {text, none, nowhere};
   }
-
-  /// Behind CREATE FUNCTION.
-  SqlResult<void> function(Routine& out) {
-    out.definition = text_;
-    out.name = name();
-    if (!accept_symbol("(")) return error();
-    for (bool more = !symbol(")"); more; more = accept_symbol(",")) {
-      const bool gives = accept("OUT");
-      const bool both = !gives && (accept("INOUT") || (is("IN") && sql::equal_nocase(at(at_ + 1), "OUT") && (at_ += 2) > 0));
-      out.variadic = !gives && !both && accept("VARIADIC");
-      if (!gives && !both) accept("IN");
-      Routine::Column one = column();
-      if (accept("DEFAULT") || accept_symbol("=")) one.fallback = value();
-      const bool literal = one.fallback.size() > 1 && one.fallback.starts_with('\'') && one.fallback.ends_with('\'');
-      out.shown +=
-          (out.shown.empty() ? "" : ", ") +
-          std::string{gives           ? "OUT "
-                      : both          ? "INOUT "
-                      : out.variadic  ? "VARIADIC "
-                      : out.procedure ? "IN "
-                                      : ""} +
-          shown_columns({{one.name, one.type}}) +
-          (one.fallback.empty() ? "" : " DEFAULT " + one.fallback + (literal ? "::" + shown_columns({{"", one.type}}) : ""));
-      out.declared.push_back(one);
-      out.modes += gives ? 'o' : both ? 'b' : out.variadic ? 'v' : 'i';
-      if (gives || both) out.columns.push_back(one);
-      if (!gives || out.procedure) out.arguments.push_back(std::move(one));  // a procedure is given all
-    }
-    if (!accept_symbol(")")) return error();
-    if (!out.columns.empty()) out.returns = out.columns.size() == 1 ? out.columns.front().type : "record";
-    while (more()) {
-      if (accept("RETURNS")) {
-        if (accept("NULL")) {  // ON NULL INPUT
-          at_ += 3;
-          out.strict = true;
-          continue;
-        }
-        out.rows = accept("SETOF");
-        if (!accept("TABLE")) {
-          out.returns = type();
-          continue;
-        }
-        out.rows = out.table = true;
-        if (!accept_symbol("(")) return error();
-        do {
-          out.declared.push_back(out.columns.emplace_back(column()));
-          out.modes += 't';
-        } while (accept_symbol(","));
-        if (!accept_symbol(")")) return error();
-      } else if (accept("LANGUAGE")) {
-        out.language = sql::to_lower(more() && tokens_[at_].kind == TokenKind::string ? literal(text_, tokens_[at_++]) : name());
-      } else if (accept("AS")) {
-        if (!more() || tokens_[at_].kind != TokenKind::string) return error();
-        out.body = literal(text_, tokens_[at_++]);
-      } else if (accept("STRICT")) {
-        out.strict = true;
-      } else if (is("SET")) {
-        out.settings.push_back(setting());
-      } else if (is("RETURN") || is("BEGIN")) {
-        return refuse("0A000", "a function's body without quotes is not supported", "write AS $$ ... $$");
-      } else {
-        ++at_;  // IMMUTABLE, COST 100, SECURITY DEFINER, SET search_path ...
-      }
-    }
-    if (out.procedure && out.columns.empty()) out.returns = "void";
-    if (out.name.empty() || out.body.empty() || out.language.empty()) return error();
-    if (out.language != "sql" && out.language != "plpgsql")
-      return refuse("0A000", "functions in " + out.language + " are not supported", "write it in sql or plpgsql");
-    return {};
-  }
-
- private:
-  static std::unexpected<SqlError> error() {
-    return refuse("42601", "syntax error in the definition of a function or a trigger");
-  }
-
-  bool more() const { return tokens_[at_].kind != TokenKind::end && tokens_[at_].kind != TokenKind::semicolon; }
-  std::string_view at(size_t i) const { return text_.substr(tokens_[i].offset, tokens_[i].size); }
-  bool is(std::string_view word) const { return tokens_[at_].kind == TokenKind::word && sql::equal_nocase(at(at_), word); }
-  bool symbol(std::string_view text) const { return tokens_[at_].kind == TokenKind::symbol && at(at_) == text; }
-  bool accept(std::string_view word) { return is(word) && ++at_ > 0; }
-  bool accept_symbol(std::string_view text) { return symbol(text) && ++at_ > 0; }
-  bool at_name() const { return tokens_[at_].kind == TokenKind::word || tokens_[at_].kind == TokenKind::quoted; }
-  std::string name() {
-    std::string out = at_name() ? sql::unquote(at(at_++)) : std::string{};
-    while (accept_symbol(".")) {
-      std::string last = at_name() ? sql::unquote(at(at_++)) : std::string{};
-      if (out == "public" || out == "pg_catalog") out = std::move(last);
-      else out.append(".").append(last);
-    }
-    return out;
-  }
-  bool calls_function() const {
-    for (size_t i = at_; i < tokens_.size(); ++i)
-      if (tokens_[i].kind == TokenKind::word && sql::equal_nocase(at(i), "EXECUTE")) return true;
-    return false;
-  }
-
-  /// Up to a comma, a parenthesis that closes, or a word that no type has in it.
-  std::string type() {
-    static constexpr std::array<std::string_view, 20> ends{
-        "LANGUAGE", "AS",  "IMMUTABLE", "STABLE",  "VOLATILE", "STRICT", "CALLED", "SECURITY", "COST", "ROWS",
-        "PARALLEL", "SET", "LEAKPROOF", "DEFAULT", "RETURNS",  "WINDOW", "RETURN", "BEGIN",    "NOT",  "EXTERNAL"};
-    const size_t first = at_;
-    while (more() && !symbol(",") && !symbol(")") && at(at_) != "=" &&
-           std::ranges::none_of(ends, [&](auto word) { return is(word); }))
-      if (accept_symbol("(")) {
-        while (more() && !accept_symbol(")")) ++at_;
-      } else {
-        ++at_;
-      }
-    return first == at_ ? std::string{}
-                        : sql::to_lower(text_.substr(tokens_[first].offset, tokens_[at_ - 1].end() - tokens_[first].offset));
-  }
-  /// An expression, up to a comma or a parenthesis that closes.
-  std::string value() {
-    const size_t first = at_;
-    for (size_t depth = 0; more() && (depth > 0 || (!symbol(",") && !symbol(")"))); ++at_)
-      depth += symbol("(") || symbol("[") ? 1 : symbol(")") || symbol("]") ? SIZE_MAX : 0;
-    return first == at_ ? std::string{}
-                        : std::string{text_.substr(tokens_[first].offset, tokens_[at_ - 1].end() - tokens_[first].offset)};
-  }
-
-  /// SET name TO value, ... or SET TIME ZONE value, without the SET.
-  std::string setting() {
-    const size_t first = ++at_;
-    if (!accept("TIME") || !accept("ZONE")) {
-      (void)name();
-      if (!accept("TO") && !accept_symbol("=")) accept("FROM");  // CURRENT
-    }
-    do {
-      accept_symbol("-");
-      if (more()) ++at_;
-    } while (accept_symbol(","));
-    return std::string{text_.substr(tokens_[first].offset, tokens_[at_ - 1].end() - tokens_[first].offset)};
-  }
-
-  /// [name] type
-  Routine::Column column() {
-    const size_t first = at_;
-    std::string all = type();
-    const bool sole =
-        at_ <= first + 1 || all == "double precision" || all.starts_with("character varying") || all.starts_with("timestamp w") ||
-        all.starts_with("time w") ||
-        (at_ > first + 1 && !(tokens_[first + 1].kind == TokenKind::word || tokens_[first + 1].kind == TokenKind::quoted));
-    if (sole) return {"", std::move(all)};
-    return {sql::unquote(at(first)),
-            sql::to_lower(text_.substr(tokens_[first + 1].offset, tokens_[at_ - 1].end() - tokens_[first + 1].offset))};
-  }
-
-  SqlResult<std::optional<RoutineCommand>> trigger(bool replaces) {
-    TriggerCommand out{.name = name(),
-                       .table = {},
-                       .timing = {},
-                       .events = {},
-                       .condition = {},
-                       .function = {},
-                       .arguments = {},
-                       .definition = std::string{text_},
-                       .replaces = replaces};
-    if (accept("BEFORE")) out.timing = "BEFORE";
-    else if (accept("AFTER")) out.timing = "AFTER";
-    else if (accept("INSTEAD") && accept("OF")) out.timing = "INSTEAD OF";
-    else return error();
-    do {
-      const size_t first = at_;
-      if (accept("TRUNCATE")) return refuse("0A000", "triggers on TRUNCATE are not supported");
-      while (more() && !is("OR") && !is("ON")) ++at_;
-      std::string event{text_.substr(tokens_[first].offset, tokens_[at_ - 1].end() - tokens_[first].offset)};
-      for (size_t c = 0; c < tokens_[first].size; ++c) event[c] = static_cast<char>(event[c] & ~32);
-      out.events.push_back(std::move(event));
-    } while (accept("OR"));
-    if (!accept("ON")) return error();
-    out.table = name();
-    out.each_row = false;
-    while (more() && !is("EXECUTE")) {
-      if (accept("REFERENCING")) return refuse("0A000", "REFERENCING is not supported in triggers");
-      if (accept("ROW")) out.each_row = true;
-      else if (accept("WHEN") && symbol("(")) out.condition = parenthesis();
-      else ++at_;
-    }
-    if (!out.each_row && !out.condition.empty())
-      return refuse("0A000", "WHEN is not supported in triggers FOR EACH STATEMENT", "let the function look with IF");
-    if (!out.each_row && out.timing == "INSTEAD OF") return refuse("0A000", "INSTEAD OF triggers must be FOR EACH ROW");
-    ++at_;
-    if (!accept("FUNCTION") && !accept("PROCEDURE")) return error();
-    out.function = name();
-    if (!accept_symbol("(")) return error();
-    for (; more() && !symbol(")"); accept_symbol(","))
-      if (tokens_[at_].kind == TokenKind::string) out.arguments.push_back(literal(text_, tokens_[at_++]));
-      else out.arguments.emplace_back(at(at_++));
-    return RoutineCommand{std::move(out)};
-  }
-
-  /// What is inside the one at hand.
-  std::string parenthesis() {
-    const size_t first = ++at_;
-    for (int depth = 1; more(); ++at_) {
-      depth += symbol("(") ? 1 : symbol(")") ? -1 : 0;
-      if (depth == 0) break;
-    }
-    const std::string out{text_.substr(tokens_[first].offset, tokens_[at_ - 1].end() - tokens_[first].offset)};
-    accept_symbol(")");
-    return out;
-  }
-
-  bool if_exists() { return accept("IF") && accept("EXISTS"); }
-
-  SqlResult<std::optional<RoutineCommand>> drop_functions(bool procedures) {
-    DropFunctionCommand out{.names = {}, .if_exists = if_exists()};
-    do {
-      DropFunctionCommand::Name one{name(), std::nullopt};
-      if (accept_symbol("(")) {
-        Routine named;
-        for (bool more = !symbol(")"); more; more = accept_symbol(",")) {
-          const bool gives = accept("OUT");
-          if (!accept("INOUT") && !accept("VARIADIC")) accept("IN");
-          const Routine::Column argument = column();
-          if (!gives || procedures) named.arguments.push_back(argument);
-        }
-        one.types = named.signature();
-        if (!accept_symbol(")")) return error();
-      }
-      out.names.push_back(std::move(one));
-    } while (accept_symbol(","));
-    out.cascades = accept("CASCADE");
-    return RoutineCommand{std::move(out)};
-  }
-
-  /// name AS ON event TO table [WHERE condition] DO [ALSO | INSTEAD] { NOTHING | statement | (statement; ...) }
-  SqlResult<std::optional<RoutineCommand>> rule(bool replaces) {
-    RuleCommand out{.name = name(), .table = {}, .event = {}, .condition = {}, .statements = {}, .replaces = replaces};
-    if (!accept("AS") || !accept("ON")) return error();
-    if (is("SELECT")) return refuse("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
-    out.event = is("INSERT") ? "INSERT" : is("UPDATE") ? "UPDATE" : is("DELETE") ? "DELETE" : "";
-    if (out.event.empty() || !(++at_, accept("TO"))) return error();
-    out.table = name();
-    const auto text = [&](size_t first, size_t end) {
-      return first >= end ? std::string{}
-                          : std::string{text_.substr(tokens_[first].offset, tokens_[end - 1].end() - tokens_[first].offset)};
-    };
-    if (accept("WHERE")) {
-      const size_t first = at_;
-      while (more() && !is("DO")) ++at_;
-      out.condition = text(first, at_);
-    }
-    if (!accept("DO")) return error();
-    out.instead = accept("INSTEAD");
-    if (!out.instead) accept("ALSO");
-    if (accept("NOTHING")) return RoutineCommand{std::move(out)};
-    const bool several = accept_symbol("(");
-    size_t first = at_;
-    for (size_t depth = 0; tokens_[at_].kind != TokenKind::end; ++at_) {
-      const bool closes = several && depth == 0 && symbol(")");
-      depth += symbol("(") ? 1 : symbol(")") && !closes ? SIZE_MAX : 0;
-      if (!closes && (depth > 0 || tokens_[at_].kind != TokenKind::semicolon)) continue;
-      if (at_ > first) out.statements.push_back(text(first, at_));
-      first = at_ + 1;
-      if (closes) return RoutineCommand{std::move(out)};
-    }
-    if (at_ > first) out.statements.push_back(text(first, at_));
-    return out.statements.empty() ? error() : SqlResult<std::optional<RoutineCommand>>{RoutineCommand{std::move(out)}};
-  }
-
-  SqlResult<std::optional<RoutineCommand>> drop_rule() {
-    DropRuleCommand out{.name = {}, .table = {}, .if_exists = if_exists()};
-    out.name = name();
-    if (!accept("ON")) return error();
-    out.table = name();
-    return RoutineCommand{std::move(out)};
-  }
-
-  SqlResult<std::optional<RoutineCommand>> drop_trigger() {
-    DropTriggerCommand out{.name = {}, .table = {}, .if_exists = if_exists()};
-    out.name = name();
-    if (!accept("ON")) return std::nullopt;  // SQLite's
-    out.table = name();
-    return RoutineCommand{std::move(out)};
-  }
-
-  std::string_view text_;
-  Tokens tokens_;
-  size_t at_ = 0;
 };
+
+SqlResult<Tree> tree_in_any_spelling(std::string_view text) {
+  auto tree = Tree::of(text);
+  auto other = tree ? SqlResult<Tree>{std::unexpect} : respelled_tree(text);
+  return other ? std::move(other) : std::move(tree);
+}
+
+/// Earlier releases took keywords for names, as in f(offset int, time time): the grammar stops at such a word, or behind it.
+SqlResult<StoredText> StoredText::of(std::string text, std::string_view node) {
+  const auto reach = [](const SqlResult<Tree>& tree) {
+    return tree ? SIZE_MAX : tree.error().position.value_or(sql::Position{}).offset;
+  };
+  auto tree = tree_in_any_spelling(text);
+  for (size_t back = 0; !tree && back < 2; ++back) {
+    const Tokens tokens = scan(text);
+    const Token& word = tokens[std::ranges::lower_bound(tokens, reach(tree), {}, &Token::offset) - tokens.begin() - back];
+    if (word.kind != TokenKind::word) continue;
+    std::string quoted = std::string{text}.insert(word.end(), "\"").insert(word.offset, "\"");
+    auto again = tree_in_any_spelling(quoted);
+    if (reach(again) > reach(tree) + 2) text = std::move(quoted), tree = std::move(again), back = SIZE_MAX;
+  }
+  if (!tree) return tree.error().position.reset(), std::unexpected(tree.error());
+  if (!tree->root().is(node)) return refuse("42601", "syntax error in the definition of a function or a trigger");
+  return StoredText{std::move(text), *std::move(tree)};
+}
+
+std::string written_type(const Node& type, std::string_view text) {
+  return sql::to_lower(text.substr(type.offset(), behind_type(text, type) - type.offset()));
+}
+
+/// As pg_get_function_arguments() has it.
+std::string shown_argument(const Routine::Column& one, char mode, bool procedure) {
+  const std::string word = mode == 'o' ? "OUT " : mode == 'b' ? "INOUT " : mode == 'v' ? "VARIADIC " : procedure ? "IN " : "";
+  const bool literal = one.fallback.size() > 1 && one.fallback.starts_with('\'') && one.fallback.ends_with('\'');
+  return word + shown_columns({one}) +
+         (one.fallback.empty() ? "" : " DEFAULT " + one.fallback + (literal ? "::" + shown_columns({{"", one.type}}) : ""));
+}
+
+void read_parameters(const StoredText& stored, Routine& out) {
+  const DefinitionSource source = stored.source();
+  for (const Node& parameter : stored.tree.root()["parameters"]) {
+    const std::string_view said = parameter["mode"].text();
+    const char mode = said.ends_with("INOUT")      ? 'b'
+                      : said.ends_with("OUT")      ? 'o'
+                      : said.ends_with("VARIADIC") ? 'v'
+                      : said.ends_with("TABLE")    ? 't'
+                                                   : 'i';
+    const Node& type = parameter["argType"];
+    Routine::Column one{std::string{parameter["name"].text()}, written_type(type, stored.text)};
+    if (parameter["defexpr"])
+      one.fallback = source.text(source.items(token_behind(stored.text, behind_type(stored.text, type))).at(0));
+    out.modes += mode;
+    out.declared.push_back(one);
+    out.table = mode == 't';
+    out.variadic = out.variadic || mode == 'v';
+    if (mode != 'i' && mode != 'v') out.columns.push_back(one);
+    if (out.table) continue;
+    out.shown += (out.shown.empty() ? "" : ", ") + shown_argument(one, mode, out.procedure);
+    if (mode != 'o' || out.procedure) out.arguments.push_back(std::move(one));  // a procedure is given all
+  }
+}
+
+/// Those that only tell PostgreSQL's planner something, such as IMMUTABLE and COST, mean nothing here.
+void read_options(const Node& options, Routine& out) {
+  for (const Node& option : options) {
+    const std::string_view name = option["defname"].text();
+    const Node& value = option["arg"];
+    if (name == "as") out.body = value.at(0).text();
+    else if (name == "language") out.language = sql::to_lower(value.text());
+    else if (name == "strict") out.strict = value.text() == "true";
+    else if (name == "security") out.definer = value.text() == "true";
+    else if (name == "set" && value["kind"].text() == "VAR_SET_VALUE")
+      out.settings.emplace_back(value["name"].text() == "timezone" ? "TimeZone" : value["name"].text(), setting_value(value));
+  }
+}
 
 /// In a function in SQL a column hides an argument of its name, and the function's name before it says that it is the argument.
 void number_arguments(Routine& routine, const sql::Schema& schema) {
@@ -355,6 +136,69 @@ void number_arguments(Routine& routine, const sql::Schema& schema) {
 
 }  // namespace
 
+SqlResult<Routine> Routine::read(std::string definition) {
+  const auto stored = StoredText::of(definition, "CreateFunctionStmt");
+  if (!stored) return std::unexpected(stored.error());
+  const Node& node = stored->tree.root();
+  Routine out{.name = spelled_name(node["funcname"]),
+              .procedure = static_cast<bool>(node["is_procedure"]),
+              .definition = std::move(definition)};
+  read_parameters(*stored, out);
+  read_options(node["options"], out);
+  out.rows = static_cast<bool>(node["returnType"]["setof"]);
+  if (node["returnType"]) out.returns = out.table ? "" : written_type(node["returnType"], stored->text);
+  else if (!out.columns.empty()) out.returns = out.columns.size() == 1 ? out.columns.front().type : "record";
+  else if (out.procedure) out.returns = "void";
+  if (node["sql_body"]) return refuse("0A000", "a function's body without quotes is not supported", "write AS $$ ... $$");
+  if (out.language.empty()) return refuse("42P13", "no language specified");
+  if (out.body.empty()) return refuse("42P13", "no function body specified");
+  if (out.language != "sql" && out.language != "plpgsql")
+    return refuse("0A000", "functions in " + out.language + " are not supported", "write it in sql or plpgsql");
+  return out;
+}
+
+SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
+  constexpr int64_t before = 2, inserts = 4, deletes = 8, updates = 16, truncates = 32, instead = 64;  // pg_trigger.h
+  const auto stored = StoredText::of(definition, "CreateTrigStmt");
+  if (!stored) return std::unexpected(stored.error());
+  const Node &node = stored->tree.root(), &table = node["relation"];
+  const int64_t timing = node["timing"].number(), events = node["events"].number();
+  TriggerCommand out{.name = std::string{node["trigname"].text()},
+                     .table = std::string{table["relname"].text()},
+                     .timing = timing == before    ? "BEFORE"
+                               : timing == instead ? "INSTEAD OF"
+                                                   : "AFTER",
+                     .function = spelled_name(node["funcname"]),
+                     .definition = std::move(definition),
+                     .replaces = static_cast<bool>(node["replace"]),
+                     .each_row = static_cast<bool>(node["row"])};
+  if (table["schemaname"] && table["schemaname"].text() != "pg_temp")
+    out.table = pg::stored_name(table["schemaname"].text(), table["relname"].text());
+  if ((events & truncates) != 0) return refuse("0A000", "triggers on TRUNCATE are not supported");
+  if (node["transitionRels"]) return refuse("0A000", "REFERENCING is not supported in triggers");
+  if (!out.each_row && node["whenClause"])
+    return refuse("0A000", "WHEN is not supported in triggers FOR EACH STATEMENT", "let the function look with IF");
+  if (!out.each_row && timing == instead) return refuse("0A000", "INSTEAD OF triggers must be FOR EACH ROW");
+  std::string columns;
+  for (const Node& column : node["columns"]) columns += (columns.empty() ? " OF " : ", ") + shown_identifier(column.text());
+  if ((events & inserts) != 0) out.events.emplace_back("INSERT");
+  if ((events & deletes) != 0) out.events.emplace_back("DELETE");
+  if ((events & updates) != 0) out.events.push_back("UPDATE" + columns);
+  for (const Node& argument : node["args"]) out.arguments.emplace_back(argument.text());
+  const DefinitionSource source = stored->source();
+  if (node["whenClause"]) out.condition = source.text(source.list_at(source.find(table.offset(), "WHEN")).at(0));
+  return out;
+}
+
+std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path) {
+  if (names.size() > 1 || !path) return spelled_name(names);
+  for (const std::string& space : *path) {
+    const std::string stored = stored_name(space, names.back().text()), begin = stored + "(";
+    if (std::ranges::any_of(schema.views, [&](const auto& entry) { return entry.second.name.starts_with(begin); })) return stored;
+  }
+  return spelled_name(names);
+}
+
 std::string Routine::signature() const {
   std::vector<Column> types;
   for (const Column& argument : arguments) {
@@ -376,17 +220,15 @@ std::string Routine::create_text() const {
 }
 
 bool Routine::minds_settings() const {
-  static constexpr std::array<std::string_view, 4> read{"timezone", "time", "bytea_output", "session_replication_role"};
+  static constexpr std::array<std::string_view, 3> known{"timezone", "bytea_output", "session_replication_role"};
   // What is in these is found anyway.
-  static constexpr std::array<std::string_view, 7> usual{"to", "=", ",", "", "public", "pg_catalog", "pg_temp"};
-  return std::ranges::any_of(settings, [&](const std::string& one) {
-    const Tokens tokens = scan(one);
-    const auto at = [&](size_t i) {
-      return sql::to_lower(sql::unquote(std::string_view{one}.substr(tokens[i].offset, tokens[i].size)));
-    };
-    if (at(0) != "search_path") return std::ranges::count(read, at(0)) > 0 || sql::to_lower(body).contains("current_setting");
-    for (size_t i = 1; i + 1 < tokens.size(); ++i)
-      if (std::ranges::count(usual, at(i)) == 0) return true;
+  static constexpr std::array<std::string_view, 5> usual{",", "", "public", "pg_catalog", "pg_temp"};
+  return std::ranges::any_of(settings, [&](const auto& setting) {
+    const std::string what = sql::to_lower(setting.first);
+    if (what != "search_path") return std::ranges::count(known, what) > 0 || sql::to_lower(body).contains("current_setting");
+    const sql::ParsedStatement s = sql::parse_statement(setting.second);
+    for (size_t i = 0; i < s.tokens.size(); ++i)
+      if (std::ranges::count(usual, sql::to_lower(sql::unquote(s.at(i)))) == 0) return true;
     return false;
   });
 }
@@ -395,10 +237,8 @@ std::optional<Routine> Routine::of(const sql::View& view) {
   if (!view.name.ends_with(')') || !view.sql.contains(text_column)) return std::nullopt;
   const sql::ParsedStatement s = sql::parse_statement(view.sql);
   if (s.tokens.empty() || s.tokens.back().kind != TokenKind::string) return std::nullopt;
-  const std::string text = s.name(s.tokens.size() - 1);
-  const auto command = routine_command(text);
-  if (!command || !*command || !std::holds_alternative<FunctionCommand>(**command)) return std::nullopt;
-  return std::get<FunctionCommand>(**command).routine;
+  auto routine = read(s.name(s.tokens.size() - 1));
+  return routine ? std::optional{*std::move(routine)} : std::nullopt;
 }
 
 std::vector<Routine> Routine::all(const sql::Schema& schema, std::string_view name, size_t arguments) {
@@ -417,40 +257,6 @@ std::vector<Routine> Routine::all(const sql::Schema& schema, std::string_view na
 std::optional<Routine> Routine::find(const sql::Schema& schema, std::string_view name, size_t arguments) {
   std::vector<Routine> found = all(schema, name, arguments);
   return found.empty() ? std::nullopt : std::optional{std::move(found.front())};
-}
-
-SqlResult<std::vector<std::string>> given_to(const Routine& routine, const std::vector<std::string>& said) {
-  const size_t count = routine.arguments.size();
-  std::vector<std::string> out(count);
-  const auto unknown = [&]() { return refuse("42883", "function " + routine.name + " has no such arguments"); };
-  for (size_t i = 0; i < said.size(); ++i) {
-    const Tokens tokens = scan(said[i]);
-    const auto at = [&](size_t token) { return std::string_view{said[i]}.substr(tokens[token].offset, tokens[token].size); };
-    // name => value: one token or two
-    const bool whole = tokens.size() > 3 && (at(1) == "=>" || at(1) == ":=");
-    const std::string halves = tokens.size() > 4 ? std::string{at(1)} + std::string{at(2)} : std::string{};
-    const size_t value = whole ? 2 : halves == "=>" || halves == ":=" ? 3 : 0;
-    const std::string text = said[i].substr(tokens[value].offset);
-    if (routine.variadic && i + 1 >= count && value == 0) {
-      std::string& all = out[count - 1];
-      if (sql::equal_nocase(at(0), "VARIADIC")) all = said[i].substr(tokens[1].offset);
-      else if (all.empty()) all = "ARRAY[" + text + "]";
-      else all.insert(all.size() - 1, ", " + text);
-      continue;
-    }
-    const auto named = std::ranges::find_if(
-        routine.arguments, [&](const Routine::Column& one) { return sql::same_name(one.name, sql::unquote(at(0))); });
-    const size_t place = value == 0 ? i : static_cast<size_t>(named - routine.arguments.begin());
-    if (place >= count) return unknown();
-    out[place] = text;
-  }
-  for (size_t i = 0; i < count; ++i) {
-    if (!out[i].empty()) continue;
-    const bool none = routine.variadic && i + 1 == count;
-    if (routine.arguments[i].fallback.empty() && !none) return unknown();
-    out[i] = none ? "'{}'" : routine.arguments[i].fallback;
-  }
-  return out;
 }
 
 bool has_effects(const Routine& routine) {
@@ -479,11 +285,8 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   const size_t begin = trigger.sql.find("BEGIN /* ");
   const size_t end = begin == std::string::npos ? begin : trigger.sql.find(" */", begin);
   if (end == std::string::npos) return std::nullopt;
-  const auto command = routine_command(std::string_view{trigger.sql}.substr(begin + 9, end - begin - 9));
-  if (!command || !*command || !std::holds_alternative<TriggerCommand>(**command)) return std::nullopt;
-  return std::get<TriggerCommand>(**command);
+  auto command = TriggerCommand::read(trigger.sql.substr(begin + 9, end - begin - 9));
+  return command ? std::optional{*std::move(command)} : std::nullopt;
 }
-
-SqlResult<std::optional<RoutineCommand>> routine_command(std::string_view statement) { return RoutineParser{statement}.parse(); }
 
 }  // namespace ddb::pg

@@ -4,9 +4,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
+#include "pg/parse/tree.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -19,23 +21,27 @@ struct Routine {
     std::string fallback = {};  // of DEFAULT; empty: it has to be given
   };
 
-  std::string name;
-  std::vector<Column> arguments;  // that are given: IN, INOUT, VARIADIC
-  std::vector<Column> columns;    // RETURNS TABLE (...), OUT, INOUT
-  std::string shown = {};         // all arguments as PostgreSQL shows them: a integer, OUT c integer
-  bool table = false;             // RETURNS TABLE
-  std::string returns;            // "trigger", "integer"
-  bool rows = false;              // SETOF, or TABLE
+  std::string name = {};
+  std::vector<Column> arguments = {};  // that are given: IN, INOUT, VARIADIC
+  std::vector<Column> columns = {};    // RETURNS TABLE (...), OUT, INOUT
+  std::string shown = {};              // all arguments as PostgreSQL shows them: a integer, OUT c integer
+  bool table = false;                  // RETURNS TABLE
+  std::string returns = {};            // "trigger", "integer"
+  bool rows = false;                   // SETOF, or TABLE
   bool procedure = false;
-  bool variadic = false;  // the last argument takes all that follow, as an array
-  std::string language;   // sql, plpgsql
-  std::string body;
-  std::string definition;                  // the whole CREATE FUNCTION
-  std::vector<std::string> settings = {};  // that its calls run with, of SET clauses: "search_path TO app, public"
-  bool strict = false;                     // it returns NULL, or no rows, if an argument is NULL
-  std::vector<Column> declared = {};       // all arguments and result columns
-  std::string modes = {};                  // a letter for each of these, as pg_proc.proargmodes has it: i, o, b, v, t
-  bool numbered = false;                   // `body` refers to arguments only as $1, $2...
+  bool variadic = false;      // the last argument takes all that follow, as an array
+  std::string language = {};  // sql, plpgsql
+  std::string body = {};
+  std::string definition = {};                                     // the whole CREATE FUNCTION
+  std::vector<std::pair<std::string, std::string>> settings = {};  // that its calls run with, of SET clauses: name and value
+  bool strict = false;                                             // it returns NULL, or no rows, if an argument is NULL
+  bool definer = false;                                            // SECURITY DEFINER
+  std::vector<Column> declared = {};                               // all arguments and result columns
+  std::string modes = {};  // a letter for each of these, as pg_proc.proargmodes has it: i, o, b, v, t
+  bool numbered = false;   // `body` refers to arguments only as $1, $2...
+
+  /// Of CREATE FUNCTION or PROCEDURE, whose names are the stored ones. 42601, 42P13, 0A000.
+  static SqlResult<Routine> read(std::string definition);
 
   /// "trim_title(text)"
   std::string stored_name() const;
@@ -52,8 +58,8 @@ struct Routine {
   static std::optional<Routine> find(const sql::Schema& schema, std::string_view name, size_t arguments);
 };
 
-/// What each of its arguments is, of those that a call says: f(1, b => 2), and DEFAULTs. 42883: they are not its own.
-SqlResult<std::vector<std::string>> given_to(const Routine& routine, const std::vector<std::string>& said);
+/// The stored name of the function that a list of names means, whether there is one or not. `path`: as Reading has it.
+std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path);
 /// It changes rows, or does something else that must happen as often as it is called.
 bool has_effects(const Routine& routine);
 
@@ -71,6 +77,7 @@ struct DropFunctionCommand {
     std::string name;
     std::optional<std::string> types;  // as Routine::signature(); nullopt: the only one of that name
   };
+  std::string tag;  // DROP FUNCTION, PROCEDURE or ROUTINE
   std::vector<Name> names;
   bool if_exists = false;
   bool cascades = false;
@@ -79,14 +86,17 @@ struct DropFunctionCommand {
 struct TriggerCommand {
   std::string name;
   std::string table;
-  std::string timing;               // BEFORE, AFTER, INSTEAD OF
-  std::vector<std::string> events;  // "INSERT", "UPDATE OF a, b", "DELETE"
-  std::string condition;            // of WHEN; empty: none
+  std::string timing;                    // BEFORE, AFTER, INSTEAD OF
+  std::vector<std::string> events = {};  // of "INSERT", "DELETE" and "UPDATE OF a, b", in this order
+  std::string condition = {};            // of WHEN; empty: none
   std::string function;
-  std::vector<std::string> arguments;  // TG_ARGV
+  std::vector<std::string> arguments = {};  // TG_ARGV
   std::string definition;
   bool replaces = false;
   bool each_row = true;  // false: FOR EACH STATEMENT
+
+  /// As Routine::read().
+  static SqlResult<TriggerCommand> read(std::string definition);
 };
 /// DROP TRIGGER [IF EXISTS] name ON table
 struct DropTriggerCommand {
@@ -117,8 +127,5 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger);
 
 using RoutineCommand =
     std::variant<FunctionCommand, DropFunctionCommand, TriggerCommand, DropTriggerCommand, RuleCommand, DropRuleCommand>;
-
-/// nullopt: the statement is none of these. 42601, 0A000.
-SqlResult<std::optional<RoutineCommand>> routine_command(std::string_view statement);
 
 }  // namespace ddb::pg

@@ -272,23 +272,6 @@ SqlResult<bool> Translator::simplify_star(size_t i, size_t& work) {
   return replace(query, end, "SELECT " + names + " FROM (" + words(query, end) + ") AS pg_given (" + names + ")"), true;
 }
 
-/// x::posint and CAST(x AS posint), of a domain.
-bool Translator::simplify_domain(size_t i) {
-  if (schema_ == nullptr) return false;
-  const auto domain_at = [&](size_t type) {
-    return is_name(type) ? Domain::find(*schema_, sql::unquote(at(type))) : std::nullopt;
-  };
-  if (is(i, "CAST") && symbol(i + 1, "(") && match(i + 1) != last()) {
-    const size_t as = find_inside(i + 1, "AS");
-    const auto domain = as + 2 == match(i + 1) ? domain_at(as + 1) : std::nullopt;
-    return domain ? (replace(i, as + 3, domain->cast(words(i + 2, as))), true) : false;
-  }
-  if (tokens_[i].form != Form::cast || i == 0 || !ends_operand(i - 1) || symbol(i + 2, "[")) return false;
-  const auto domain = domain_at(i + 1);
-  const size_t start = operand_start(i - 1);
-  return domain ? (replace(start, i + 2, domain->cast(words(start, i))), true) : false;
-}
-
 namespace {
 
 /// Some table's column has this name and a composite type.

@@ -81,109 +81,23 @@ std::string Translator::words(size_t first, size_t end) const {
                       : std::string{text_.substr(tokens_[first].offset, tokens_[end - 1].end() - tokens_[first].offset)};
 }
 
-/// 42P13: a text is no integer. A literal without a type may be.
-SqlResult<void> Translator::returns_its_type(const Routine& routine) const {
-  const uint32_t type = type_of_cast(routine.returns);
-  const Tokens tokens = scan(routine.body);
-  if (routine.language != "sql" || type == oid::unknown || is_text(type) || tokens.size() < 3 ||
-      tokens[1].kind == sql::TokenKind::string)
-    return {};
-  const auto body = Translation::of(routine.body, schema_);
-  if (!body || body->columns().size() != 1 || !is_text(body->columns().front().kind.type)) return {};
-  auto error = refuse("42P13", "return type mismatch in function declared to return " + std::string{type_of(type).words});
-  error.error().error.detail = "Actual return type is " + std::string{type_of(body->columns().front().kind.type).words} + ".";
-  return error;
-}
-
-/// Whether tokens [first, end), the arguments of a call, name a column that would be another one where the function's body names it.
-bool Translator::means_another_in(const Routine& routine, size_t first, size_t end) const {
-  std::vector<std::string> body;
-  for (const Token& token : scan(routine.body))
-    if (token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted)
-      body.push_back(sql::unquote(std::string_view{routine.body}.substr(token.offset, token.size)));
-  std::erase_if(body, [&](const std::string& word) {  // an argument gives way to what is given
-    return std::ranges::any_of(routine.arguments, [&](const Routine::Column& one) { return sql::same_name(one.name, word); });
-  });
-  const auto has = [&](const std::string& column) {
-    return std::ranges::any_of(body, [&](const std::string& word) {
-      const sql::Table* const table = schema_->find_table(word);
-      return sql::same_name(word, column) || schema_->find_view(word) != nullptr ||
-             (table != nullptr && table->find_column(column) != nullptr);
-    });
-  };
-  for (size_t i = first; i < end; ++i)
-    if (is_name(i) && !symbol(i + 1, "(") && !(i > first && symbol(i - 1, ".")) && has(sql::unquote(at(i)))) return true;
+/// Whether tokens [first, end) name a column of the query that they stand in.
+bool Translator::depends(size_t first, size_t end) const {
+  static constexpr std::array<std::string_view, 22> others{"NULL",    "TRUE", "FALSE", "NOT",  "AND",  "OR",   "IS",   "IN",
+                                                           "BETWEEN", "LIKE", "ILIKE", "CASE", "WHEN", "THEN", "ELSE", "END",
+                                                           "ARRAY",   "ROW",  "AT",    "TIME", "ZONE", "AS"};
+  for (size_t i = first; i < end; ++i) {
+    if (symbol(i, "(") && (is(i + 1, "SELECT") || is(i + 1, "WITH"))) {
+      i = match(i);
+    } else if (tokens_[i].form == Form::cast) {
+      i = std::max(type_name(i + 1).end, i + 1) - 1;
+    } else if (is_name(i) && !symbol(i + 1, "(") && token(i + 1).kind != sql::TokenKind::string) {
+      const bool word = std::ranges::any_of(others, [&](auto one) { return is(i, one); }) || type_of_word(at(i)) != oid::unknown;
+      const bool label = at(i + 1) == "=>" || at(i + 1) == ":=" || (at(i + 1) == "=" && at(i + 2) == ">") || at(i + 1) == ":";
+      if (!word && !label && !symbol(i + 1, ".")) return true;
+    }
+  }
   return false;
-}
-
-/// f(a, b) of a function that a client has defined.
-SqlResult<bool> Translator::simplify_routine(size_t i) {
-  if (schema_ == nullptr || !is_name(i) || !symbol(i + 1, "(") || match(i + 1) == last() ||
-      (i > 0 && (is(i - 1, "INTO") || is(i - 1, "AS"))))
-    return false;
-  const size_t begin = i > 1 && symbol(i - 1, ".") ? i - 2 : i;
-  const bool own = begin < i && named(begin, "pg_temp");  // this session's
-  if (begin < i && !own && !named(begin, "public")) return false;
-  const std::string name = (own ? "pg_temp." : "") + sql::unquote(at(i));
-  if (std::ranges::none_of(schema_->views, [&](const auto& entry) {
-        return entry.second.name.ends_with(')') && entry.second.name.starts_with(name);
-      })) {
-    const bool called = own && (is(begin - 1, "SELECT") || is(begin - 1, "FROM") || symbol(begin - 1, ","));
-    return called ? refuse("42883", "function " + name + "() does not exist") : SqlResult<bool>{false};
-  }
-  const size_t close = match(i + 1);
-  std::vector<std::string> arguments;
-  for (size_t first = i + 2, at = first; at <= close && close > i + 2; ++at) {
-    if ((symbol(at, "(") || symbol(at, "[")) && at != close) at = match(at);
-    if (at != close && !symbol(at, ",")) continue;
-    arguments.push_back(words(first, at));
-    first = at + 1;
-  }
-  const auto called = routine_called(name, arguments);
-  if (!called) return std::unexpected(called.error());
-  const std::optional<Routine>& routine = *called;
-  if (!routine) return false;
-  auto each = given_to(*routine, arguments);
-  if (!each) return std::unexpected(each.error());
-  arguments = *std::move(each);
-  const bool bound = depends(i + 2, close) && means_another_in(*routine, i + 2, close);
-  if (bound && is_source(begin))
-    return refuse("0A000", "function " + name + " has columns of the names that it is given here",
-                  "name them with their table's alias");
-  std::string given;  // (SELECT a AS "f$1"): a is the caller's there, whatever the body reads
-  for (size_t one = 0; bound && one < arguments.size(); ++one) {
-    const std::string parameter = sql::quote_name(name + "$" + std::to_string(one + 1));
-    given += (one == 0 ? "" : ", ") + arguments[one] + " AS " + parameter;
-    arguments[one] = parameter;
-  }
-  auto value = routine_value(*routine, arguments);
-  if (!value) return std::unexpected(value.error());
-  if (bound) value = "(SELECT " + *value + " FROM (SELECT " + given + ") AS " + sql::quote_name(name + "$") + ")";
-  if (auto fits = returns_its_type(*routine); !fits) return std::unexpected(fits.error());
-  if (auto qualified = qualified_names(*value, *schema_, {std::string{place_of(*schema_, name).schema}, "public"}))
-    value = qualified->apply();
-  const std::string shown = name.substr(name.find('.') == name.npos ? 0 : name.find('.') + 1);
-  if (!is_source(begin)) {
-    const bool typed = !routine->returns.empty() && routine->returns != "void" && routine->returns != "record" && !routine->rows;
-    const bool alone = (symbol(begin - 1, ",") || is(begin - 1, "SELECT")) &&
-                       (close + 1 >= last() || symbol(close + 1, ",") || is(close + 1, "FROM"));
-    return replace(begin, close + 1,
-                   (typed ? "(" + *value + ")::" + routine->returns : *value) + (alone ? " AS " + sql::quote_name(shown) : "")),
-           true;
-  }
-  const size_t alias = alias_of(close);
-  const bool names_columns = alias > close && symbol(alias + 1, "(") && match(alias + 1) != last();
-  std::string columns;
-  if (routine->columns.empty() && !routine->returns.empty() && routine->returns != "record" &&
-      schema_->find_table(routine->returns) == nullptr)
-    columns = "(" + (alias > close ? std::string{at(alias)} : sql::quote_name(shown));
-  for (const Routine::Column& column : routine->columns) columns += (columns.empty() ? "(" : ", ") + sql::quote_name(column.name);
-  const std::string query = routine->language == "sql" ? *value : "(SELECT " + *value + " AS " + sql::quote_name(shown) + ")";
-  replace(begin, close + 1,
-          (is(begin - 1, "LATERAL") || arguments.empty() ? "" : "LATERAL ") + query +
-              (alias > close ? "" : " AS " + sql::quote_name(shown)) + (alias > close || columns.empty() ? "" : columns + ")"));
-  if (alias > close && !names_columns && !columns.empty()) insert_behind(alias, columns + ")");
-  return true;
 }
 
 /// SELECT generate_series(a.first, a.last, '1 day') FROM a: behind a.
@@ -523,17 +437,10 @@ SqlResult<bool> Translator::simplify_distinct(size_t i, size_t& work) {
   return true;
 }
 
-SqlResult<std::optional<sql::Edits>> Translator::expand() {
-  for (size_t i = 0; i < last(); ++i) {
-    const auto found = simplify_routine(i);
-    if (!found) return std::unexpected(found.error());
-    if (*found || simplify_domain(i)) return tangled_ ? std::nullopt : std::optional{std::move(edits_)};
-  }
-  return std::nullopt;
-}
-
 SqlResult<std::optional<sql::Edits>> Translator::simplify(size_t& work) {
   if (is(0, "CREATE") && is(1, "TRIGGER")) return std::nullopt;
+  if (schema_ != nullptr)
+    if (auto step = expanded(text_, *schema_); !step || *step) return step;
   if (simplify_names()) return std::optional{std::move(edits_)};
   for (size_t i = 0; i < last(); ++i) {
     auto found = simplify_distinct(i, work);
@@ -542,11 +449,9 @@ SqlResult<std::optional<sql::Edits>> Translator::simplify(size_t& work) {
     if (!found) return std::unexpected(found.error());
     if (!*found) found = simplify_star(i, work);
     if (!found) return std::unexpected(found.error());
-    if (!*found) found = simplify_routine(i);
-    if (!found) return std::unexpected(found.error());
     if (*found || simplify_ordered(i) || simplify_record(i) || simplify_composite(i) || simplify_series(i) ||
         simplify_source(i) || simplify_any(i) || simplify_call(i) || simplify_between(i) || simplify_insert(i) ||
-        simplify_rows(i) || simplify_query(i) || simplify_common(i) || simplify_intersection(i) || simplify_domain(i) ||
+        simplify_rows(i) || simplify_query(i) || simplify_common(i) || simplify_intersection(i) ||
         simplify_returning(i) || simplify_delete(i)) {
       if (tangled_) return refuse("42601", "syntax error");
       return std::optional{std::move(edits_)};

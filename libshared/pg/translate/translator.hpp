@@ -27,14 +27,7 @@ class Translator {
   SqlResult<sql::Edits> run();
   /// One step towards what run() knows, see translate_simple.cpp. nullopt: nothing needs it.
   SqlResult<std::optional<sql::Edits>> simplify(size_t& work);
-  /// The same for the tree: a call of a function in SQL becomes its body, or a cast to a domain its checks.
-  SqlResult<std::optional<sql::Edits>> expand();
   bool typed() const { return typed_; }
-  /// See calling.hpp.
-  SqlResult<std::vector<RoutineCall>> routine_calls() const;
-  sql::Edits rows_in_from() const;
-  /// Of those with a name the one whose arguments' types fit best. 42725: several do.
-  SqlResult<std::optional<Routine>> routine_called(std::string_view name, const std::vector<std::string>& said) const;
   /// See translate_names.cpp. nullopt: it stays as it is.
   std::optional<sql::Edits> qualify(const std::vector<std::string>& path);
   std::string name_public();
@@ -114,17 +107,12 @@ class Translator {
   // One construct of PostgreSQL's in simpler words; false: there is none at token i.
   bool is_source(size_t i) const;
   std::string words(size_t first, size_t end) const;  // the text of tokens [first, end)
-  SqlResult<bool> simplify_routine(size_t i);
-  SqlResult<void> returns_its_type(const Routine& routine) const;
   bool is_plain_name(size_t i) const;
   bool is_label(size_t i) const;
   bool depends(size_t first, size_t end) const;
-  bool means_another_in(const Routine& routine, size_t first, size_t end) const;
-  bool sorts_by(size_t i, std::string_view column) const;
   bool simplify_names();
   bool simplify_query(size_t i);
   bool simplify_common(size_t i);
-  bool simplify_domain(size_t i);
   bool simplify_intersection(size_t i);
   bool simplify_delete(size_t i);
   bool simplify_returning(size_t i);

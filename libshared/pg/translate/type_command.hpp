@@ -5,8 +5,6 @@
 #include <vector>
 
 #include "pg/type/composite.hpp"
-#include "pg/type/error.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
@@ -21,8 +19,5 @@ struct TypeCommand {
   bool before = false;
   bool conditional = false;  // IF EXISTS, IF NOT EXISTS
 };
-
-/// 0A000: of other types, or another change.
-SqlResult<TypeCommand> type_command(const sql::ParsedStatement& statement);
 
 }  // namespace ddb::pg

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "pg/dispatch.hpp"
 #include "unit/pg/wire.hpp"
 
 using namespace ddb;
@@ -38,10 +39,10 @@ std::string rows_of(const CopyCommand& command, std::string_view stream) {
 }
 
 CopyCommand command_from(std::string_view sql) {
-  const auto command = command_of(sql);
-  REQUIRE(command);
-  REQUIRE(std::holds_alternative<CopyCommand>(*command));
-  return std::get<CopyCommand>(*command);
+  const auto statement = read_statement({.text = sql, .schema = sql::Schema{}});
+  REQUIRE(statement);
+  REQUIRE(std::holds_alternative<CopyCommand>((*statement)->command));
+  return std::get<CopyCommand>((*statement)->command);
 }
 
 }  // namespace
@@ -88,6 +89,6 @@ TEST_CASE("COPY's options that cannot be") {
   for (const std::string_view sql : {"COPY t FROM STDIN (FORMAT xml)", "COPY t FROM '/etc/passwd'", "COPY t FROM PROGRAM 'x'", "COPY t STDIN",
                                      "COPY t FROM STDIN (DELIMITER 'ab')", "COPY t FROM STDIN (nonsense)", "COPY (SELECT 1) FROM STDIN",
                                      "COPY t FROM STDIN CSV DELIMITER '\"'", "ALTER TABLE t ADD CONSTRAINT c"}) {
-    CHECK(!command_of(sql));
+    CHECK(!read_statement({.text = sql, .schema = sql::Schema{}}));
   }
 }

@@ -59,9 +59,9 @@ TEST_CASE("functions return rows, several columns, and what a table has") {
   CHECK(rows(talk, "SELECT x.b, t.v FROM numbered(9) x JOIN t ON t.id = x.a ORDER BY x.a DESC LIMIT 2") == "r3|NULL r2|b");
   define(talk, "from_id(m int) RETURNS SETOF t", "BEGIN RETURN QUERY SELECT * FROM t WHERE id >= m ORDER BY id; END");
   CHECK(rows(talk, "SELECT id, v FROM from_id(2)") == "2|b 3|NULL");
-  define(talk, "both(a int, OUT s int, OUT p text)", "BEGIN s := a * 2; p := 'p' || a; END");
-  CHECK(rows(talk, "SELECT * FROM both(4)") == "8|p4");
-  CHECK(rows(talk, "SELECT both(4)") == "(8,p4)");
+  define(talk, "two(a int, OUT s int, OUT p text)", "BEGIN s := a * 2; p := 'p' || a; END");
+  CHECK(rows(talk, "SELECT * FROM two(4)") == "8|p4");
+  CHECK(rows(talk, "SELECT two(4)") == "(8,p4)");
   define(talk, "upper_of(x text) RETURNS text", "DECLARE r record; BEGIN SELECT upper(x) AS u INTO r; RETURN r.u; END");
   CHECK(rows(talk, "SELECT id, upper_of(v) FROM t ORDER BY id") == "1|A 2|B 3|NULL");
 }

@@ -22,8 +22,8 @@ TEST_CASE("sessions begin with what was said of their role in their database, of
   CHECK(does(next, "SET timezone = 'UTC'; RESET timezone"));
   CHECK(rows(next, "SHOW timezone") == "Asia/Tokyo");
   CHECK(rows(one, "SELECT setdatabase, setrole, setconfig FROM pg_db_role_setting ORDER BY setconfig[1]") ==
-        "5|0|{application_name=database} 0|10|{\"search_path=app, \\\"$user\\\", public\"} 5|10|{statement_timeout=5s} "
-        "0|0|{timezone=Asia/Tokyo,application_name=all}");
+        "0|0|{TimeZone=Asia/Tokyo,application_name=all} 5|0|{application_name=database} "
+        "0|10|{\"search_path=app, \\\"$user\\\", public\"} 5|10|{statement_timeout=5s}");
 
   REQUIRE(does(
       one, "SET timezone = 'Europe/Berlin'; ALTER ROLE ALL SET timezone FROM CURRENT; ALTER ROLE ALL RESET application_name"));

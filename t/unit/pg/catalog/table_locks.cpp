@@ -54,8 +54,6 @@ TEST_CASE("modes exclude each other as in PostgreSQL's table") {
                                                   "..XX.XXX", "..XXXXXX", ".XXXXXXX", "XXXXXXXX"};
   for (uint8_t one = 0; one < 8; ++one)
     for (uint8_t other = 0; other < 8; ++other) CHECK(exclude(LockMode{one}, LockMode{other}) == (table[one][other] == 'X'));
-  CHECK(lock_mode("Share Row exclusive") == LockMode::share_row_exclusive);
-  CHECK(!lock_mode("shared"));
 }
 
 TEST_CASE("TL1: sessions of all gateways keep each other out until they end") {

@@ -1,0 +1,148 @@
+// Databases, schemas, extensions, roles and rights.
+#include <algorithm>
+#include <array>
+
+#include "pg/define/command_readers.hpp"
+#include "pg/translate/spelling.hpp"
+#include "sql/access/password.hpp"
+#include "sql/access/statement.hpp"
+
+namespace ddb::pg::commands {
+
+namespace {
+
+/// Their functions and types are always there.
+bool is_built_in(std::string_view extension) {
+  static constexpr std::array<std::string_view, 6> all{"pgcrypto",           "uuid-ossp", "plpgsql",
+                                                       "pg_stat_statements", "pg_trgm",   "citext"};
+  return std::ranges::count(all, extension) > 0;
+}
+
+/// The SQL session has no search path.
+void name_relation(const Node& relation, const Reading& reading, sql::Edits& edits) {
+  if (!relation["relname"] || relation["schemaname"]) return;
+  const std::string stored = existing_name(relation, reading);
+  if (stored != relation["relname"].text())
+    edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
+}
+
+}  // namespace
+
+Read create_database(const Node& node, const Reading&) {
+  DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true};
+  for (const Node& option : node["options"]) {
+    const std::string_view name = option_name(option);
+    const std::string value = sql::to_lower(option["arg"].text());
+    if (name == "owner") out.owner = option["arg"].text();
+    if (value.empty()) continue;  // DEFAULT
+    if (name == "template" && value != "template0" && value != "template1")
+      return unsupported("copying a database", "load a dump into the new one");
+    if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode")
+      return unsupported("an encoding but UTF8");
+  }
+  return out;
+}
+
+Read drop_database(const Node& node, const Reading&) {
+  node["options"].skip();  // FORCE
+  return DatabaseCommand{.name = text_of(node, "dbname"), .if_exists = says(node, "missing_ok")};
+}
+
+Read defaults(const Node& node, const Reading& reading) {
+  const bool of_role = node.is("AlterRoleSetStmt");
+  DefaultsCommand out{.tag = of_role ? "ALTER ROLE" : "ALTER DATABASE",
+                      .database = text_of(node, of_role ? "database" : "dbname"),
+                      .role = role_name(node["role"]),
+                      .setting = ShowCommand{text_of(node["setstmt"], "name")}};
+  out.own_role = node["role"] && out.role.empty();
+  auto said = set(node["setstmt"], reading);
+  if (!said) return said;
+  if (auto* const value = std::get_if<SetCommand>(&*said)) out.setting = std::move(*value);
+  if (auto* const reset = std::get_if<ResetCommand>(&*said)) out.setting = std::move(*reset);
+  if (std::holds_alternative<SetTransactionCommand>(*said))
+    return unsupported(out.tag + " ... SET TRANSACTION", "set default_transaction_isolation or default_transaction_read_only");
+  return out;
+}
+
+Read create_schema(const Node& node, const Reading& reading) {
+  const std::string owner = role_name(node["authrole"]);
+  SchemaCommand out{.names = {node["schemaname"] ? text_of(node, "schemaname") : owner},
+                    .creates = true,
+                    .conditional = says(node, "if_not_exists")};
+  if (out.names.front().empty()) return unsupported("a schema that is called as the current user", "give it a name");
+  const Node& elements = node["schemaElts"];
+  elements.skip();
+  const DefinitionSource source = source_of(reading);
+  std::vector<size_t> begins;
+  for (size_t from = token_behind(reading.text, 0); const Node& element : elements) {
+    begins.push_back(source.find(from, element.is("GrantStmt") ? "GRANT" : "CREATE"));
+    from = source.find(begins.back(), element["grant_option"] ? "OPTION" : "TO");  // CREATE is a right, too
+    if (!element.is("GrantStmt")) from = token_behind(reading.text, begins.back());
+  }
+  begins.push_back(reading.text.size());
+  for (size_t i = 0; i < elements.size(); ++i) out.elements.push_back(source.text({begins[i], begins[i + 1]}));
+  return out;
+}
+
+Read drop_schemas(const Node& node, const Reading&) {
+  SchemaCommand out{.names = {}, .conditional = says(node, "missing_ok"), .cascades = cascades(node)};
+  for (const Node& name : node["objects"]) out.names.emplace_back(name.text());
+  return out;
+}
+
+Read create_extension(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string name = text_of(node, "extname");
+  if (!is_built_in(name)) return unsupported("CREATE EXTENSION " + name);
+  const bool language = source_of(reading).find(0, "LANGUAGE") < reading.text.size();  // which has the same tree
+  if (language && !node["if_not_exists"]) return refuse("42710", "extension \"" + name + "\" already exists");
+  return NoCommand{"CREATE EXTENSION"};
+}
+
+Read drop_extensions(const Node& node, const Reading&) {
+  node.skip();
+  for (const Node& name : node["objects"])
+    if (!is_built_in(name.text()) && !node["missing_ok"])
+      return refuse("42704", "extension \"" + std::string{name.text()} + "\" does not exist");
+  return NoCommand{"DROP EXTENSION"};
+}
+
+/// Only databases and relations have owners here.
+Read change_owner(const Node& node, const Reading&) {
+  node.skip();
+  const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
+  if (kind == "DATABASE")
+    return DatabaseCommand{.name = text_of(node, "object"), .owner = role_name(node["newowner"]), .alters = true};
+  static constexpr std::array<std::string_view, 6> kinds{"SCHEMA", "TYPE", "DOMAIN", "FUNCTION", "PROCEDURE", "ROUTINE"};
+  if (std::ranges::count(kinds, kind) == 0) return unsupported("the owner of such an object");
+  return NoCommand{"ALTER " + kind};
+}
+
+bool alters_access(const Node& node) {
+  const std::string_view kind = node["objtype"].text();
+  const Node& change = node["cmds"].at(0);
+  if (node["cmds"].size() != 1 || kind == "OBJECT_INDEX" || kind == "OBJECT_TYPE") return false;
+  return change["subtype"].text() == "AT_ChangeOwner" || change["def"].at(0)["defname"].text() == "audit";
+}
+
+/// The SQL session reads the text, as it does for its own clients.
+Read roles_or_rights(const Node& node, const Reading& reading) {
+  node.skip();
+  sql::Edits edits{reading.text};
+  if (node["objtype"].text() == "OBJECT_MATVIEW")
+    edits.replace(token_behind(reading.text, 0), token_behind(reading.text, 0, 3), "TABLE ");
+  name_relation(node["relation"], reading, edits);
+  for (const Node& object : node["objects"]) name_relation(object, reading, edits);
+  AccessCommand out{
+      .sql = edits.apply(), .owner = role_name(node["cmds"].at(0)["newowner"]), .renamed = text_of(node, "subname")};
+  const auto kind = sql::access_statement(sql::parse_statement(out.sql));
+  if (!kind) return unsupported("this change of rights");
+  out.tag = kind->tag;
+  if (node.is("DropRoleStmt"))
+    for (const Node& role : node["roles"]) out.dropped.push_back(role_name(role));
+  for (const Node& option : node["options"])
+    out.hashed = out.hashed || (option_name(option) == "password" && sql::is_md5_verifier(option["arg"].text()));
+  return out;
+}
+
+}  // namespace ddb::pg::commands

@@ -1,0 +1,123 @@
+// Functions, procedures, the triggers that call them, rules, DO and CALL. A routine and a trigger are stored as their text: this gives the
+// names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
+#include "pg/define/command_readers.hpp"
+#include "pg/translate/names.hpp"
+#include "pg/translate/scan.hpp"
+#include "pg/translate/spelling.hpp"
+
+namespace ddb::pg::commands {
+
+namespace {
+
+/// Of the name that begins at `offset`.
+void store_name(size_t offset, const std::string& stored, const Reading& reading, sql::Edits& edits) {
+  if (stored.contains('.')) edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
+}
+
+}  // namespace
+
+Read create_routine(const Node& node, const Reading& reading) {
+  node.skip();
+  const auto name = created_name(node["funcname"], reading);
+  if (!name) return std::unexpected(name.error());
+  const std::string text = folded(reading.text);
+  sql::Edits edits{text};
+  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), *name, reading, edits);
+  if (auto named = name_types(node["parameters"], reading, edits); !named) return std::unexpected(named.error());
+  const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
+  if (auto named = table ? SqlResult<void>{} : name_types(node["returnType"], reading, edits); !named)
+    return std::unexpected(named.error());
+  auto routine = Routine::read(edits.apply());
+  if (!routine) return std::unexpected(routine.error());
+  return RoutineCommand{FunctionCommand{*std::move(routine), says(node, "replace")}};
+}
+
+Read drop_routines(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = text_of(node, "removeType").substr(std::string_view{"OBJECT_"}.size());
+  DropFunctionCommand out{.tag = "DROP " + kind, .names = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
+  for (const Node& function : node["objects"]) {
+    Routine named;
+    for (const Node& argument : function["objfuncargs"]) {
+      if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
+      const Node& type = argument["argType"];
+      sql::Edits edits{reading.text};
+      if (auto known = name_types(type, reading, edits); !known) return std::unexpected(known.error());
+      named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
+    }
+    out.names.push_back({routine_name(function["objname"], reading.schema, reading.path),
+                         function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}});
+  }
+  return RoutineCommand{std::move(out)};
+}
+
+Read create_trigger(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string text = folded(reading.text);
+  sql::Edits edits{text};
+  const size_t table = node["relation"].offset();
+  store_name(table, existing_name(node["relation"], reading), reading, edits);
+  store_name(token_behind(text, source_of(reading).find(token_behind(text, table), "EXECUTE"), 2),
+             routine_name(node["funcname"], reading.schema, reading.path), reading, edits);
+  if (auto named = name_types(node["whenClause"], reading, edits); !named) return std::unexpected(named.error());
+  auto trigger = TriggerCommand::read(edits.apply());
+  if (!trigger) return std::unexpected(trigger.error());
+  return RoutineCommand{*std::move(trigger)};
+}
+
+Read create_rule(const Node& node, const Reading& reading) {
+  node.skip();
+  RuleCommand out{.name = text_of(node, "rulename"),
+                  .table = existing_name(node["relation"], reading),
+                  .event = text_of(node, "event").substr(std::string_view{"CMD_"}.size()),
+                  .condition = {},
+                  .statements = {},
+                  .instead = says(node, "instead"),
+                  .replaces = says(node, "replace")};
+  if (out.event == "SELECT") return refuse("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
+  const std::string text = folded(reading.text);
+  const DefinitionSource source{text, reading.schema, reading.path};
+  const size_t table = node["relation"].offset(), action = source.find(table, "DO");
+  if (node["whereClause"]) out.condition = source.text({token_behind(text, source.find(table, "WHERE")), action});
+  if (!node["actions"]) return RoutineCommand{std::move(out)};
+  const size_t word = token_behind(text, action);
+  const size_t first = out.instead || source.find(word, "ALSO") == word ? token_behind(text, word) : word;
+  const std::string all = text[first] == '(' ? source.text({first + 1, source.behind_list(first) - 1}) : text.substr(first);
+  for (const std::string_view statement : split(all)) out.statements.emplace_back(statement);
+  return RoutineCommand{std::move(out)};
+}
+
+Read drop_trigger_or_rule(const Node& node, const Reading& reading) {
+  node.skip();
+  const Node& names = node["objects"].at(0);  // [schema,] table, its own
+  const std::string name{names.back().text()};
+  const std::string table = existing_name(names.at(names.size() - 3).text(), names.at(names.size() - 2).text(), reading);
+  if (node["removeType"].text() == "OBJECT_RULE") return RoutineCommand{DropRuleCommand{name, table, says(node, "missing_ok")}};
+  return RoutineCommand{DropTriggerCommand{name, table, says(node, "missing_ok")}};
+}
+
+Read run_block(const Node& node, const Reading&) {
+  std::string_view body;
+  for (const Node& option : node["args"]) {
+    const std::string_view said = option["arg"].text();
+    if (option_name(option) == "as") body = said;
+    else if (!sql::equal_nocase(said, "plpgsql"))
+      return unsupported("DO in the language " + std::string{said}, "write it in plpgsql");
+  }
+  if (body.empty()) return refuse("42601", "no inline code specified");
+  auto block = block_of(body);
+  if (!block) return std::unexpected(block.error());
+  return DoCommand{*std::move(block)};
+}
+
+Read call(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string called{reading.text.substr(node["funccall"].offset())};
+  CallsCommand out{.text = "SELECT * FROM " + called, .procedure = true};
+  const auto calls = routine_calls(out.text, reading.schema, reading.path);
+  if (!calls) return std::unexpected(calls.error());
+  if (calls->empty()) return refuse("42883", "procedure " + called + " does not exist");
+  return out;
+}
+
+}  // namespace ddb::pg::commands

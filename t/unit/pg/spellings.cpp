@@ -1,0 +1,44 @@
+// Commands in words that PostgreSQL's grammar refuses, and releases have taken.
+#include <doctest/doctest.h>
+
+#include "pg/translate/routine.hpp"
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+using namespace ddb::test;
+
+TEST_CASE("commands take SQLite's spellings, and its dialect in their queries and conditions") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (a text); INSERT INTO t VALUES ('ab'), ('cd')"));
+  CHECK(talk.sql("BEGIN IMMEDIATE TRANSACTION") == "C BEGIN\nZ T\n");
+  CHECK(does(talk, "LOCK TABLE `t`; DECLARE c CURSOR FOR SELECT a FROM t WHERE a GLOB 'c*'"));
+  CHECK(rows(talk, "FETCH [c]") == "cd");
+  CHECK(talk.sql("END TRANSACTION") == "C COMMIT\nZ I\n");
+  CHECK(does(talk, "PREPARE p AS SELECT a FROM t WHERE a GLOB $1 LIMIT 0, 1"));
+  CHECK(rows(talk, "EXECUTE p('a*')") == "ab");
+  CHECK(talk.sql("COPY (SELECT a FROM t WHERE a GLOB 'a*') TO STDOUT").contains("C COPY 1\n"));
+  CHECK(does(talk, "SET statement_timeout = 5s; SET timezone TO Europe/Berlin"));
+  CHECK(rows(talk, "SELECT current_setting('statement_timeout'), current_setting('timezone')") == "5s|Europe/Berlin");
+  CHECK(does(talk, "CREATE FUNCTION up() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.a := ''X''; RETURN NEW; END'"));
+  CHECK(does(talk, "CREATE TRIGGER up BEFORE INSERT ON t FOR EACH ROW WHEN (NEW.a GLOB 'x*') EXECUTE FUNCTION up()"));
+  CHECK(does(talk, "INSERT INTO t VALUES ('xy'), ('yz'); DROP TRIGGER up ON t"));
+  CHECK(rows(talk, "SELECT a FROM t ORDER BY a") == "X ab cd yz");
+}
+
+TEST_CASE("a command that no grammar takes does not reach the SQL session") {
+  Talk talk;
+  for (const char* text : {"BEGIN TRANSACTION named", "SET ROLE a b", "CREATE FUNCTION f("}) {
+    CAPTURE(text);
+    CHECK(talk.sql(text).starts_with("E 42601 syntax error at "));
+  }
+  CHECK(talk.sql("COMMIT").contains("25P01"));
+}
+
+TEST_CASE("stored functions whose names are keywords are read as releases have read them") {
+  const auto routine = Routine::read("CREATE FUNCTION both(offset int, time date, OUT end text) LANGUAGE sql AS 'SELECT 1'");
+  REQUIRE(routine);
+  CHECK(routine->stored_name() == "both(int, date)");
+  CHECK(routine->shown == R"("offset" integer, "time" date, OUT "end" text)");
+  CHECK(!Routine::read("CREATE FUNCTION f(a int LANGUAGE sql"));
+}
