@@ -147,12 +147,26 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   const auto schema = with_temporaries();
   if (partitioned_)
     if (auto whole = reads_all_partitions(text, *schema, search_path(*schema)); !whole) return std::unexpected(whole.error());
-  return read_statement({.text = text,
-                         .schema = *schema,
-                         .zone = settings_.zone(),
-                         .path = search_path(*schema),
-                         .parameters = parameter_types,
-                         .unix_microseconds = surroundings_.unix_microseconds()});
+  std::optional<SqlError> broken;  // what went wrong with the session, and not with a statement
+  const auto describe = [&](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
+    auto ready = failed_ ? aborted() : ready_session();
+    if (ready) ready = add_functions_for(sql);
+    auto described = ready ? describe_sql(sql) : std::unexpected(ready.error());
+    if (described) return std::move(described->columns);
+    if (!failed_ && !broken && described.error().error.code != Code::failed && !described.error().sqlstate.starts_with("42"))
+      broken = described.error();
+    return std::unexpected(described.error());
+  };
+  auto read = read_statement({.text = text,
+                              .schema = *schema,
+                              .zone = settings_.zone(),
+                              .path = search_path(*schema),
+                              .parameters = parameter_types,
+                              .unix_microseconds = surroundings_.unix_microseconds(),
+                              .describe = describe});
+  if (broken) return std::unexpected(*std::move(broken));
+  if (!read && failed_ && read.error().sqlstate != "42601") return aborted();
+  return read;
 }
 
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.

@@ -202,7 +202,7 @@ class Backend::CopyRows final : public sql::RowSink {
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
     put_copy_response(backend_.out_, 'H', columns.size(), command_.binary ? Format::binary : Format::text);
     Bytes line;
-    fields_ = fields_of(statement_, columns, *backend_.with_temporaries(), {Format::binary}, {});
+    fields_ = fields_of(statement_, columns, {Format::binary}, {});
     for (const Field& field : fields_) put_copy_field(line, command_, &field == &fields_.front(), field.name);
     if (command_.binary) put_copy_data(backend_.out_, Bytes{copy_signature} + Bytes(8, '\0'));
     if (command_.header) put_copy_data(backend_.out_, encoding_.shown(line) + '\n');

@@ -100,7 +100,7 @@ SqlResult<void> Backend::describe(const Describe& message) {
     const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
     if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
     (*portal)->describe = false;
-    auto fields = (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, *with_temporaries(), (*portal)->formats, {});
+    auto fields = (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, (*portal)->formats, {});
     statement.types.clear();
     for (const Field& field : fields) statement.types.push_back(field.type);
     tell_columns(fields);
@@ -116,7 +116,7 @@ SqlResult<void> Backend::describe(const Describe& message) {
     put_plain(out_, 'n');
     return {};
   }
-  const auto fields = fields_of(**statement, *(*statement)->columns, *with_temporaries(), {}, {});
+  const auto fields = fields_of(**statement, *(*statement)->columns, {}, {});
   (*statement)->types.clear();
   for (const Field& field : fields) (*statement)->types.push_back(field.type);
   tell_columns(fields);

@@ -65,4 +65,7 @@ struct Backend::CopyIn {
   StatementTriggers triggers{};
 };
 
+/// TB3.
+std::unexpected<SqlError> aborted();
+
 }  // namespace ddb::pg

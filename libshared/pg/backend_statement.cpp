@@ -134,6 +134,10 @@ class PlanLines final : public sql::RowSink {
 
 }  // namespace
 
+std::unexpected<SqlError> aborted() {
+  return refuse("25P02", "current transaction is aborted, commands ignored until end of transaction block");
+}
+
 void reword(SqlError& error, bool& late) {
   if (error.error.message == "interrupted") error.error.message = std::string{"canceling statement due to "} + (std::exchange(late, false) ? "statement timeout" : "user request");
   if (error.error.code == Code::busy) {
@@ -169,9 +173,7 @@ SqlResult<void> Backend::add_functions_for(std::string_view sql) {
 /// TB3, and transactions that only read.
 SqlResult<void> Backend::ready_to_run(const Statement& statement) {
   const bool ends = std::holds_alternative<EndCommand>(statement.command) || statement.kind == StatementKind::rollback_to;
-  if (failed_ && !ends && !statement.text.empty()) {
-    return refuse("25P02", "current transaction is aborted, commands ignored until end of transaction block");
-  }
+  if (failed_ && !ends && !statement.text.empty()) return aborted();
   const bool plans = statement.is_sql() || std::holds_alternative<ExecuteCommand>(statement.command) || std::holds_alternative<PrepareCommand>(statement.command);
   if (statement.translation.minds_locks() && !plans) return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
   if (settings_.parsed().read_only && writes(statement)) {
@@ -271,7 +273,6 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   for (const auto& [number, type] : statement.translation.parameter_types()) {
     if (number <= statement.parameter_types.size() && statement.parameter_types[number - 1] == oid::unknown) statement.parameter_types[number - 1] = type;
   }
-  complete_parameters(statement.sql(), statement.parameter_types, *with_temporaries());
   return {};
 }
 

@@ -5,16 +5,15 @@
 #include "pg/define/plain_table.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-bool is_query(const Node& root) {
-  return (root.is("SelectStmt") && !root["intoClause"]) || root.is("InsertStmt") || root.is("UpdateStmt") ||
-         root.is("DeleteStmt");
-}
+/// Of a UNION, it has the INTO.
+const Node& first_select(const Node& root) { return root["larg"] ? first_select(root["larg"]) : root; }
 
 SqlResult<std::shared_ptr<Statement>> definition_by_tokens(const Tree* tree, const Reading& reading) {
   SqlResult<std::string> text{reading.text};
@@ -23,15 +22,17 @@ SqlResult<std::shared_ptr<Statement>> definition_by_tokens(const Tree* tree, con
   if (text && (sql::to_lower(*text).contains("like") || std::ranges::any_of(reading.schema.views, is_domain)))
     text = written_out(*text, reading);
   if (!text) return std::unexpected(text.error());
-  return Statement::make(with_present(*text, reading.unix_microseconds), reading.schema, reading.zone, reading.path);
+  return Statement::make(with_present(*text, reading.unix_microseconds), reading.schema, reading.zone, reading.path, {},
+                         reading.describe);
 }
 
 }  // namespace
 
 SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
-  const auto tree = Tree::of(reading.text);
-  if (tree && !is_query(tree->root()))
+  auto tree = Tree::of(reading.text);
+  if (is_query(reading.text) && !(tree && first_select(tree->root())["intoClause"])) return query_statement(reading, std::move(tree));
+  if (tree)
     for (const auto reader : {command_statement, definition_statement})
       if (auto read = reader(tree->root(), reading); !read || *read) return read;
   if (!tree)
@@ -41,7 +42,7 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
     return sql::equal_nocase(reading.text.substr(first.offset, first.size), word);
   };
   if (is_verb("CREATE") || is_verb("ALTER") || is_verb("DROP")) return definition_by_tokens(tree ? &*tree : nullptr, reading);
-  return Statement::make(reading.text, reading.schema, reading.zone, reading.path, reading.parameters);
+  return Statement::make(reading.text, reading.schema, reading.zone, reading.path, reading.parameters, reading.describe);
 }
 
 }  // namespace ddb::pg

@@ -83,10 +83,11 @@ SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, co
   const auto query = Translation::of(text, trusted.get(), {.alias_prefix = prefix});
   const std::string why = !query                              ? query.error().error.message
                           : !query->parameter_types().empty() ? "it has parameters"
-                                                              : query->without_tree();
+                                                              : query->by_tree()                  ? ""
+                                                              : "it is in SQLite's dialect";
   const sql::ParsedStatement s = sql::parse_statement(query ? std::string_view{query->sql()} : std::string_view{});
   const size_t where = sql::find_word(s, {0, s.tokens.size()}, "WHERE");
-  if (!why.empty() || !query->by_tree() || where == s.tokens.size() || !sql::parameter_names(s).empty())
+  if (!why.empty() || where == s.tokens.size() || !sql::parameter_names(s).empty())
     return refuse("0A000", fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, why),
                   "it can call functions of a single SELECT that belong to a superuser or to the table's owner");
   will_run_(query->sql());

@@ -20,7 +20,7 @@ Result<void> Backend::Rows::columns(std::span<const sql::ColumnInfo> columns) {
 /// Types that nothing declares are those of the first row.
 void Backend::Rows::settle(std::span<const sql::ValueView> first_row) {
   Statement& statement = *portal_.statement;
-  portal_.fields = fields_of(statement, *columns_, *backend_.environment_.whole_schema(), portal_.formats, first_row);
+  portal_.fields = fields_of(statement, *columns_, portal_.formats, first_row);
   columns_.reset();
   statement.types.clear();
   for (const Field& field : portal_.fields) statement.types.push_back(field.type);

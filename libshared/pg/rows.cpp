@@ -85,20 +85,18 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
   return {};
 }
 
-std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns, const sql::Schema& schema,
+std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns,
                              const Formats& formats, std::span<const sql::ValueView> first_row) {
   const bool told = statement.types.size() == columns.size();
   const auto& typed = statement.translation.columns();
   const bool read = typed.size() == columns.size();
-  const bool whole = read && std::ranges::none_of(typed, [](const NamedKind& column) { return column.kind.type == oid::unknown; });
-  const auto known = whole ? std::vector<StaticColumn>(columns.size()) : static_columns(statement.sql(), columns, schema);
   std::vector<Field> fields;
   fields.reserve(columns.size());
   for (size_t i = 0; i < columns.size(); ++i) {
-    Field field{.name = read ? typed[i].name : known[i].name};
+    Field field{.name = read ? typed[i].name : columns[i].name};
     const bool has_kind = read && typed[i].kind.type != oid::unknown;
     const DeclaredType declared = has_kind ? DeclaredType{typed[i].kind.type, typed[i].kind.modifier} : declared_type(columns[i].declared_type);
-    field.type = told ? statement.types[i] : has_kind ? declared.oid : known[i].type;
+    field.type = told ? statement.types[i] : declared.oid;
     if (field.type == declared.oid) field.modifier = declared.modifier;
     if (field.type == oid::unknown) field.type = i < first_row.size() ? type_of_value(first_row[i]) : oid::text;
     field.type_size = type_of(field.type).size;

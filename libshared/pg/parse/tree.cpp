@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/parse/lexer.hpp"
+#include "pg/parse/scan.hpp"
 
 static_assert(PG_VERSION_NUM / 10000 == 15, "readers of the tree know the nodes of PostgreSQL 15");
 
@@ -26,6 +26,31 @@ constexpr Node absent_node;
 /// Members that every node of a type has, whatever the statement says, and that mean nothing here.
 constexpr std::array<std::string_view, 7> idle_members{"location", "funcformat", "row_format", "relpersistence",
                                                        "typemod",  "inh",        "typmod"};
+
+constexpr size_t name_max = 63;  // bytes: the grammar cuts longer names, which ddb keeps whole
+constexpr char long_name_mark = '\x01';
+
+/// Puts a mark and a number in place of each long name, and returns these names. Offsets stay.
+std::vector<std::string> take_long_names(std::string& text) {
+  std::vector<std::string> names;
+  size_t run = 0, quoted = 0;  // bytes of a word, and those behind an open quote
+  const auto is_long = [&](char c) {
+    run = c < 0 || c == '_' || c == '$' || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') ? run + 1 : 0;
+    quoted = c == '"' ? quoted == 0 : quoted + (quoted > 0);
+    return run > name_max || quoted > name_max;
+  };
+  if (text.size() <= name_max || std::ranges::none_of(text, is_long)) return names;
+  for (const Token& token : scan(text)) {
+    const std::string_view word = std::string_view{text}.substr(token.offset, token.size);
+    if (token.size <= name_max || (token.kind != sql::TokenKind::word && (token.kind != sql::TokenKind::quoted || word[0] != '"')))
+      continue;
+    names.push_back(token.kind == sql::TokenKind::word ? sql::to_lower(word) : sql::unquote(word));
+    std::string mark = '"' + (long_name_mark + std::to_string(names.size() - 1)) + '"';
+    mark.resize(token.size, ' ');
+    text.replace(token.offset, token.size, mark);
+  }
+  return names;
+}
 
 /// An upper bound that needs no knowledge of quotes: a run of letters or digits, or any other visible character.
 size_t tokens_at_most(std::string_view text) {
@@ -78,6 +103,7 @@ struct Tree::Memory {
   ~Memory() { pg_query_free_parse_result(parsed); }
 
   PgQueryParseResult parsed{};  // names and texts are views of its JSON
+  std::vector<std::string> long_names;
   std::pmr::monotonic_buffer_resource nodes{4096};
 };
 
@@ -99,7 +125,7 @@ class TreeReader {
   Node value() {
     Node node;
     node.present_ = true;
-    if (*at_ == '"') return node.text_ = string(), node;
+    if (*at_ == '"') return node.text_ = whole(string()), node;
     if (*at_ != '{' && *at_ != '[') {
       node.text_ = {at_, std::strcspn(at_, ",]}")};
       return at_ += node.text_.size(), node;
@@ -128,7 +154,9 @@ class TreeReader {
     ++at_;
     const std::string_view type = string();
     ++at_;
+    in_constant_ = type == "A_Const";
     Node node = value();
+    in_constant_ = false;
     if (too_deep_) return node;
     ++at_;
     node.type_ = type;
@@ -158,6 +186,12 @@ class TreeReader {
     text[0] = '-';
     digits.copy(text + 1, digits.size());
     return {text, digits.size() + 1};
+  }
+
+  std::string_view whole(std::string_view name) const {
+    size_t number = SIZE_MAX;
+    if (name.starts_with(long_name_mark) && !in_constant_) std::from_chars(name.begin() + 1, name.end(), number);
+    return number < memory_.long_names.size() ? memory_.long_names[number] : name;
   }
 
   /// Escapes are resolved in place. \u is only used for ASCII.
@@ -193,6 +227,7 @@ class TreeReader {
   std::vector<Node> pending_;  // children of the nodes that are still open
   size_t depth_ = 0;
   bool too_deep_ = false;
+  bool in_constant_ = false;
 };
 
 const Node& Node::operator[](std::string_view member) const {
@@ -232,11 +267,12 @@ Tree& Tree::operator=(Tree&&) noexcept = default;
 Tree::~Tree() = default;
 
 SqlResult<Tree> Tree::of(std::string_view statement) {
-  const std::string text{statement};
+  std::string text{statement};
   const size_t tokens = tokens_at_most(text);
   if (tokens > tokens_max && tokens_scanned(text) > tokens_max)
     return too_complex("it has too many words and signs: send it in parts");
   Tree tree;
+  tree.memory_->long_names = take_long_names(text);
   tree.memory_->parsed = parse_on_own_stack(text, std::min(tokens, 2 * tokens_max));
   if (const PgQueryError* const error = tree.memory_->parsed.error) {
     if (std::string_view{error->message}.starts_with("memory exhausted")) return too_complex("it is nested too deeply");

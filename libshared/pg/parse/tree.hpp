@@ -54,7 +54,7 @@ class Node {
   mutable bool read_ = false;
 };
 
-/// One statement. Any thread may parse.
+/// One statement. Names longer than PostgreSQL's 63 bytes stay whole. Any thread may parse.
 class Tree {
  public:
   static constexpr size_t tokens_max = 1'000'000;  // a tree takes up to 500 bytes for each

@@ -70,8 +70,7 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   std::string function{resolved.signature.sql}, list;
   if (resolved.signature.role == Role::window && !node["over"])
     stop("42809", fmt::format("window function {} requires an OVER clause", name), node.offset());
-  const bool lacks_order = is_record(first.type) || is_json(first.type) || first.type == oid::boolean;
-  if ((name == "min" || name == "max") && lacks_order)
+  if ((name == "min" || name == "max") && is_record(first.type))
     stop("42883", fmt::format("function {}({}) does not exist", name, words_of(first.type)), node.offset());
   if ((name == "lag" || name == "lead") && arguments.size() == 3) {
     std::array both{arguments[0], arguments[2]};
@@ -174,10 +173,10 @@ std::string Writer::range_offset(const Value& offset, const Kind& key) {
   const Value given = conversions_.convert(offset, is_time(key.type)      ? oid::interval
                                                    : is_integer(key.type) ? oid::int8
                                                                           : key.type);
-  if (is_integer(key.type) || is_real(key.type)) return operand(checked(given));
-  // SQLite counts rightly by itself only where the key is a number.
-  if (given.form != Form::constant && key.type == oid::numeric && !key.exact)
-    not_by_tree("this offset of a RANGE", offset.offset, "write a constant");
+  if (is_integer(key.type) || is_real(key.type) || key.type == dynamic) return operand(checked(given));
+  // SQLite takes only operators and parameters there.
+  if (key.type == oid::numeric && given.form != Form::constant && !(is_integer(offset.type()) ? offset : given).sql.contains("pg_"))
+    return fmt::format("{} * {}", operand(is_integer(offset.type()) ? offset : given), range_units);
   if (given.form != Form::constant || (key.type != oid::numeric && !is_time(key.type)))
     unsupported("this offset of a RANGE", offset.offset, "write a constant");
   if (key.type == oid::numeric) return Decimal::of(given.said)->times(Decimal{range_units}).text();

@@ -21,19 +21,25 @@ std::string_view function_name(const Node& call) {
 }
 
 Value Writer::call(const Node& node, Scope& scope) {
-  const std::string_view name = function_name(node);
-  const auto known = signatures_of(name);
-  const Role role = known.empty() ? Role::scalar : known.front().role;
+  const Node& names = node["funcname"];
+  const std::string own = context_.path.empty() ? "" : context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
+  const auto made = own.contains('.') ? made_type(context_.schema, own) : std::nullopt;  // a range of another schema
+  const std::string_view name = made && is_range(made->type) ? own : function_name(node);
+  const auto known = signatures_of(name).empty() ? sqlite_signatures_of(name) : signatures_of(name);
+  const bool of_several = (name == "min" || name == "max") && node["args"].size() > 1;  // SQLite's least() and greatest()
+  const Role role = known.empty() || of_several ? Role::scalar : known.front().role;
   if (role == Role::aggregate || role == Role::window) return aggregate(node, scope);
   if (role == Role::rows) return row_function(node, scope);
   std::vector<Value> given = arguments(node, scope);
   if (auto special = special_call(name, given, node.offset())) return *std::move(special);
+  if (auto other = sqlite_call(name, given)) return *std::move(other);
   return resolve(name, std::move(given), conversions_, node.offset()).value();
 }
 
 std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
   static constexpr std::array<std::string_view, 7> units{"years", "months", "weeks", "days", "hours", "mins", "secs"};
-  const std::string_view name = function_name(call);
+  const std::string_view name = call["funcname"].back().text();
+  const bool of_sequence = name == "nextval" || name == "currval" || name == "setval";
   std::vector<Value> out;
   for (const Node& argument : call["args"]) {
     if (const auto* const unit = std::ranges::find(units, argument["name"].text());
@@ -41,8 +47,7 @@ std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
       (void)argument["argnumber"];
       out.resize(units.size(), number_constant("0", oid::int4));
       out[static_cast<size_t>(unit - units.begin())] = expression(argument["arg"], scope);
-    } else if (argument["typeName"]["names"].back().text() == "regclass" &&
-               (name == "nextval" || name == "currval" || name == "setval")) {
+    } else if (argument["typeName"]["names"].back().text() == "regclass" && of_sequence) {
       out.push_back(expression(argument["arg"], scope));  // sequences are found by their names
     } else if (&argument == &call["args"].back() && argument.is("A_ArrayExpr") && call["func_variadic"]) {
       std::ranges::move(expressions(argument["elements"], scope), std::back_inserter(out));
@@ -50,6 +55,14 @@ std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
       out.push_back(expression(argument, scope));
     }
   }
+  // SQLite's functions take for JSON only what one of them has returned. Its json_object() has keys where PostgreSQL's has arrays.
+  if (name == "json_object" && !out.empty() && out.front().form == Form::untyped && !out.front().said.starts_with('{'))
+    out.front() = text_constant(std::move(out.front().said));
+  const bool makes_json = name.starts_with("json_") && signatures_of(name).empty() && !name.contains("_build_") && !name.contains("_record");
+  for (Value& value : out)
+    if ((makes_json || name == "json_object") && is_json(value.type()) && value.form != Form::column) value = called("json", value, dynamic);
+  const bool names_relation = of_sequence || name == "to_regclass" || name == "pg_get_serial_sequence";
+  if (names_relation && !out.empty() && out.front().form == Form::untyped) out.front() = text_constant(context_.stored_text(out.front().said));
   return out;
 }
 
@@ -66,7 +79,7 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
     return as_asked(first.kind.nullable ? Value{.sql = fmt::format("nullif({}, 'null')", json.sql), .kind = {.type = oid::json}}
                                         : json);
   }
-  if (name == "pg_typeof" && given.size() == 1) {
+  if (name == "pg_typeof" && given.size() == 1 && first.type() != dynamic) {
     const bool named =
         is_object_number(first.type()) || is_bits(first.type()) || first.type() == jsonpath || first.type() == oid::unknown;
     const std::string type = named ? sql::quote_text(words_of(first.type())) : std::to_string(first.type());

@@ -123,6 +123,7 @@ bool is_preferred(uint32_t type) {
 
 std::optional<uint32_t> shared_type(uint32_t a, uint32_t b) {
   if (a == b || b == oid::unknown) return a;
+  if (a == dynamic || b == dynamic) return dynamic;
   if (a == oid::unknown || (a == oid::record && is_composite(b))) return b;
   if (is_string(a) != is_string(b) && a != regproc && b != regproc) return std::nullopt;
   if (is_implicit(b, a)) return a;
@@ -142,9 +143,8 @@ Value Conversions::parameter(size_t number) {
   if (found == parameters_.end()) return value;
   const uint32_t type = found->second;
   if (is_made(type) && !is_made_range(type)) return of_string(value, type);  // only the schema knows its values
-  if (is_read_by_cast(type) || (!is_made(type) && type_of(type).oid != type))
-    stop("0A000", fmt::format("parameters of type {} are not supported", type));
-  value.kind = {.type = type, .exact = type == oid::numeric};
+  if (is_read_by_cast(type)) return of_string(value, type);
+  value.kind = {.type = is_made(type) || type_of(type).oid == type ? type : dynamic, .exact = type == oid::numeric};
   return value;
 }
 
@@ -157,23 +157,26 @@ Value Conversions::first_use(Value value, uint32_t type) {
 }
 
 Kind Conversions::named(const Node& type) const {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 7> others{{{"regclass", regclass},
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 17> others{{{"regclass", regclass},
                                                                                 {"regnamespace", regnamespace},
                                                                                 {"regproc", regproc},
                                                                                 {"jsonpath", jsonpath},
                                                                                 {"char", oid::character},
                                                                                 {"bit", oid::bit},
-                                                                                {"varbit", oid::varbit}}};
+                                                                                {"varbit", oid::varbit},
+ {"regprocedure", oid::text}, {"regrole", oid::text},
+ // SQLite's
+ {"blob", oid::bytea}, {"clob", oid::text}, {"nvarchar", oid::varchar}, {"string", oid::text}, {"double", oid::float8}, {"tinyint", oid::int8}, {"mediumint", oid::int8}, {"unsigned", oid::int8}}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
-  const auto made = space.empty() || space == "public" ? made_type(context_.schema, name) : std::nullopt;
+  const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
   const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, uint32_t>::first);
   Kind kind = made ? Kind{.type = made->type} : other != others.end() ? Kind{.type = other->second} : kind_of(name, true);
-  if (kind.type == oid::unknown || (!space.empty() && space != "pg_catalog" && space != "public"))
+  if (kind.type == oid::unknown || (!made && !space.empty() && space != "pg_catalog" && space != "public"))
     stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
   std::string numbers;
   for (const Node& number : type["typmods"]) append(numbers, number["ival"].text(), ",");
-  if (numbers.contains('-')) not_by_tree("a negative scale", type.offset(), "call round()");
+  if (numbers.contains('-')) unsupported("a negative scale", type.offset(), "call round()");
   if (is_bits(kind.type) && !numbers.empty()) kind.modifier = static_cast<int32_t>(type["typmods"].at(0)["ival"].number());
   else if (kind.type == oid::interval && !numbers.empty())
     kind.modifier = type["typmods"].size() > 1 ? type["typmods"].at(1)["ival"].number() : -1;
@@ -225,7 +228,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (is_array(type))
     return called(is_composite_array(type) ? "pg__composite" : fmt::format("pg_{}", type_of(type).name), value, type, number);
   if (type == oid::oid) return called("pg_int8", value, type);
-  if (type == oid::record) not_by_tree("input of anonymous composite types", value.offset);
+  if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
   if (is_text(type) || type == jsonpath || type == oid::xml || type == oid::aclitem)
     return called("CAST", value, type, " AS text");
   return called(fmt::format("pg_{}", type_of(type).name), value, type);
@@ -282,8 +285,14 @@ Value Conversions::convert(Value value, uint32_t type) {
   const uint32_t from = value.type();
   if (from == type) return value;
   if (value.form == Form::null) return retyped(std::move(value), type);
+  if (type == dynamic) {
+    value = retyped(from == oid::numeric ? as_number(std::move(value)) : checked(std::move(value)), type);
+    if (value.form == Form::untyped || value.form == Form::constant) value.form = Form::computed;
+    return value.kind.collation.clear(), value;
+  }
   if (value.form == Form::untyped) return literal(std::move(value), type);
   if (from == oid::unknown) return first_use(std::move(value), type);
+  if (from == dynamic) return of_string(value, type);
   if (is_string(type)) return to_string(std::move(value), type);
   if (is_string(from)) {
     const bool lacks_zone = type == oid::date || type == oid::time || type == oid::timestamp;
@@ -312,6 +321,8 @@ Value Conversions::convert(Value value, uint32_t type) {
     return retyped(std::move(value), type);
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
+  if (is_plain(from) && type == oid::bytea) return called("CAST", value, type, " AS BLOB");
+  if (is_plain(from) && type == oid::boolean) return truth(operand(as_number(std::move(value)), Level::bits) + " <> 0", Level::equality);
   const bool related =
       (is_time(from) && is_time(type)) || (is_json(from) && is_json(type)) || (from == oid::cidr && type == oid::inet);
   if (!related || !is_assignable(from, type)) no_cast(value, type);
@@ -350,6 +361,8 @@ Value Conversions::resolved(Value value) {
 
 Value Conversions::condition(Value value) {
   if (context_.portable) return as_literal_of(std::move(value), oid::boolean);
+  if (is_plain(value.type()) && !is_implicit(value.type(), oid::boolean))  // TY3
+    return retyped(convert(std::move(value), dynamic), oid::boolean);
   if (!is_implicit(value.type(), oid::boolean))
     stop("42804", "a condition must be type boolean, not type " + words_of(value.type()), value.offset);
   return convert(std::move(value), oid::boolean);
@@ -362,7 +375,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
     return kind.exact && value.form == Form::constant && is_number(value.type()) ? as_exact(std::move(value)) : value;
   }
   if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
-  if (type == oid::unknown) return as_number(std::move(value));             // SQLite stores anything there
+  if (type == oid::unknown || from == dynamic) return as_number(std::move(value));  // SQLite stores anything there
   if (is_bits(type) && from == oid::bytea && value.form == Form::constant)  // X'1f'
     return stored(called("pg_bits", text_constant("x" + value.sql.substr(2, value.sql.size() - 3)), oid::bit), kind, column);
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;

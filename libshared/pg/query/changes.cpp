@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -14,11 +15,22 @@ namespace ddb::pg::queries {
 namespace {
 
 const sql::Column& named_column(const sql::Table& table, const Node& target) {
+  static const sql::Column rowid = [] {
+    sql::Column out;
+    return out.name = "rowid", out.type = "bigint", out;
+  }();
   const sql::Column* const column = table.find_column(target["name"].text());
+  if (column == nullptr && target["name"].text() == rowid.name) return rowid;
   if (column == nullptr)
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), table.name),
          target.offset());
   return *column;
+}
+
+/// " OR IGNORE" and its like; empty: it says none.
+std::string conflict_policy(const Node& relation) {
+  const std::string_view first = (relation["catalogname"] ? relation["catalogname"] : relation["schemaname"]).text();
+  return std::ranges::count(conflict_marks, first) > 0 ? fmt::format(" {}", first) : "";
 }
 
 Kind stored_kind(const sql::Table& table, const sql::Column& column) { return kind_of(declaration_of(table, column), true); }
@@ -93,7 +105,7 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
   const auto is_named = [](const Node& part) { return bool{part["name"]}; };
   std::string names;
   for (const Node& part : parts) append(names, is_named(part) ? sql_name(named_column(table, part).name) : "");
-  const bool is_plain = std::ranges::all_of(parts, is_named), partial = bool{target["whereClause"]};
+  const bool by_names = std::ranges::all_of(parts, is_named), partial = bool{target["whereClause"]};
   // Stored expressions are in SQLite's words and cannot be compared, so only one index may come into question.
   const auto could_be = [&](const sql::Index& index) {
     const auto is_like = [&](const sql::KeyColumn& stored, const Node& part) {
@@ -102,7 +114,7 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
     return index.unique && index.where.empty() != partial && std::ranges::equal(index.columns, parts, is_like);
   };
   const auto count = std::ranges::count_if(table.indexes, could_be);
-  if (!is_plain || (partial && count > 0)) {
+  if (!by_names || (partial && count > 0)) {
     if (count != 1) stop("42P10", "there is no single unique index that matches the ON CONFLICT specification", target.offset());
     return target.skip(), of_index(*std::ranges::find_if(table.indexes, could_be));
   }
@@ -146,7 +158,7 @@ Select Writer::change(const Node& node, Scope* outer) {
       unsupported("RETURNING of another table's column or of changed rows, where a subquery sets several columns,",
                   node["returningList"].at(0).offset());
     changes.front().second = keeping(changes.front().second);
-    out.body = fmt::format("UPDATE {} SET {}{}{}{}", name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
+    out.body = fmt::format("UPDATE{} {} SET {}{}{}{}", conflict_policy(node["relation"]), name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
   } else if (!inserts && others.empty()) {
     out.body = fmt::format("DELETE FROM {}{}", name, where);
   } else if (!inserts && has_single_key(table)) {
@@ -163,11 +175,17 @@ Select Writer::change(const Node& node, Scope* outer) {
 
 /// RETURNING knows it only by its own name, so that is its alias.
 const sql::Table& Writer::changed_table(const Node& relation, Scope& scope) {
-  const std::string_view space = relation["schemaname"].text(), name = relation["relname"].text();
-  const sql::Table* const table = space.empty() || space == "public" ? context_.schema.find_table(name) : nullptr;
-  if (table == nullptr || table->text) stop("42P01", fmt::format("relation \"{}\" does not exist", name), relation.offset());
+  const bool has_space = conflict_policy(relation).empty() || relation["catalogname"];
+  const std::string_view name = relation["relname"].text();
+  const std::string own = context_.stored_name(has_space ? relation["schemaname"].text() : "", name);
+  const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
+  const sql::Table* const table = view != nullptr && !context_.schema.find_table(own) ? &changed_view(*view) : context_.schema.find_table(own);
+  if (table == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
   (void)new_alias(table->name), (void)new_alias("excluded");
-  add_source(source_of(*table, sql_name(table->name)), relation["alias"], scope);
+  Source source = source_of(*table, sql_name(table->name));
+  if (own != name) source.name = name;
+  if (table->text) source.table = 0;
+  add_source(std::move(source), relation["alias"], scope);
   return *table;
 }
 
@@ -207,7 +225,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   }
   std::string names;
   for (const sql::Column* const column : columns) append(names, sql_name(column->name));
-  return fmt::format("INSERT INTO {} {}{}", sql_name(table.name),
+  return fmt::format("INSERT{} INTO {} {}{}", conflict_policy(node["relation"]), sql_name(table.name),
                      names.empty() ? "DEFAULT VALUES" : fmt::format("({}) {}", names, rows),
                      on_conflict(node["onConflictClause"], table, scope));
 }

@@ -98,6 +98,25 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
   if (right.form != Form::parameter || !left_stored) right = as_number(std::move(right));
 }
 
+/// TY3. False: PostgreSQL has a comparison for them, or SQLite's would be false whatever the values are.
+bool Conversions::compare_as_sqlite(Value& left, Value& right, bool equality) {
+  const auto is_month = [&](const Value& moment, const Value& literal) {  // at >= '2024-01'
+    return !equality && is_time(moment.type()) && literal.form == Form::untyped && literal.said.size() == 7 && literal.said[4] == '-';
+  };
+  const auto is_text_for = [](const Value& text, const Value& other) {
+    const bool converts = text.form != Form::computed || other.form == Form::column;  // by the affinity of a column
+    return is_string(text.type()) && (converts || (!is_number(other.type()) && other.type() != oid::boolean));
+  };
+  const auto is_truth_for = [](const Value& truth, const Value& other) { return truth.type() == oid::boolean && is_number(other.type()); };
+  const auto fits = [&](const Value& one, const Value& other) {
+    return one.type() == dynamic || is_month(one, other) ||
+           (!shared_type(one.type(), other.type()) && (is_text_for(one, other) || is_truth_for(one, other)));
+  };
+  if (!fits(left, right) && !fits(right, left)) return false;
+  left = convert(std::move(left), dynamic), right = convert(std::move(right), dynamic);
+  return true;
+}
+
 void Conversions::compare(Value& left, Value& right, bool equality) {
   if (left.form == Form::row && right.form == Form::row) {
     if (left.parts.size() != right.parts.size()) stop("42601", "unequal number of entries in row expressions", left.offset);
@@ -112,12 +131,13 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
     return;
   }
+  if (compare_as_sqlite(left, right, equality)) return;
   if (left.type() == oid::unknown) left = convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
   if (right.type() == oid::unknown) right = convert(std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
   const auto type = shared_type(left.type(), right.type());
   const bool has_order = type && !is_record(*type) && *type != oid::tsvector && *type != oid::tsquery;
-  if (!type || *type == oid::json || *type == oid::xml || (!equality && !has_order))
+  if (!type || (!equality && !has_order))
     stop("42883",
          fmt::format("operator does not exist: {} {} {}", words_of(left.type()), equality ? "=" : "<", words_of(right.type())),
          left.offset);
@@ -139,12 +159,14 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = collated(std::move(left), "BINARY");
 }
 
-Kind Conversions::common(std::span<const Value> values) const {
+Kind Conversions::common(std::span<const Value> values, bool strictly) const {
   Kind out{.nullable = false};
   const Value* first = nullptr;
   bool alike = true;
   for (const Value& value : values) {
-    const auto type = shared_type(out.type, value.type());
+    auto type = shared_type(out.type, value.type());
+    const bool mixes = is_string(out.type) || is_string(value.type()) || (is_plain(out.type) && is_plain(value.type()));
+    if (!type && mixes) type = dynamic;  // TY3
     if (!type)
       stop("42804", fmt::format("types {} and {} cannot be matched", words_of(out.type), words_of(value.type())), value.offset);
     out.type = *type;
@@ -156,6 +178,15 @@ Kind Conversions::common(std::span<const Value> values) const {
     alike = alike && value.type() == first->type() && value.kind.modifier == first->kind.modifier;
     out.exact = out.exact || value.kind.exact || is_decimal_constant(value) || value.type() == oid::unknown;
   }
+  const auto is_misfit = [&](const Value& value) {  // ifnull(n, 'none')
+    try {
+      return value.form == Form::untyped && (literal(value, out.type), false);
+    } catch (const Refusal&) {
+      return true;
+    }
+  };
+  const bool has_values = is_number(out.type) || is_time(out.type) || out.type == oid::boolean;
+  if (has_values && !strictly && std::ranges::any_of(values, is_misfit)) out.type = dynamic;
   if (out.type == oid::unknown) out.type = oid::text;
   if (alike && first != nullptr && first->type() == out.type) out.modifier = first->kind.modifier;
   out.exact = out.type == oid::numeric && (out.exact || !alike);
@@ -171,14 +202,14 @@ Value Conversions::conform(Value value, const Kind& common) {
   return value;
 }
 
-Kind Conversions::unify(std::span<Value> values) {
+Kind Conversions::unify(std::span<Value> values, bool strictly) {
   if (context_.portable) {
     const auto typed = std::ranges::find_if(values, [](const Value& value) { return value.type() != oid::unknown; });
     const uint32_t type = typed == values.end() ? oid::text : typed->type();
     for (Value& value : values) value = as_literal_of(checked(std::move(value)), type);
     return {.type = type};
   }
-  Kind kind = common(values);
+  Kind kind = common(values, strictly);
   for (Value& value : values) value = conform(std::move(value), kind);
   return kind;
 }

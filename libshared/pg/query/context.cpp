@@ -1,16 +1,48 @@
 #include "pg/query/context.hpp"
 
+#include <algorithm>
+
+#include "pg/query/value.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg::queries {
 
 std::string Context::stored_name(std::string_view space, std::string_view name) const {
-  if (!space.empty()) return pg::stored_name(space, name);
+  const auto is_temporary = [&] { return place_of(schema, name).schema == temporary_schema; };
+  if (space.empty() && (path.empty() || is_temporary())) return std::string{name};
+  if (!space.empty()) {
+    const bool own = space == "temp" || space.starts_with("pg_temp") ? is_temporary() : space == "main" && !is_temporary();
+    return own && find_namespace(schema, space) == nullptr ? std::string{name} : pg::stored_name(space, name);
+  }
   for (const std::string& one : path) {
     std::string stored = pg::stored_name(one, name);
-    if (schema.find_table(stored) != nullptr || schema.find_view(stored) != nullptr) return stored;
+    if (schema.find_table(stored) != nullptr || schema.find_view(stored) != nullptr ||
+        schema.find_table_of_index(stored) != nullptr || sql::find_sequence(schema, sql::quote_name(stored)))
+      return stored;
   }
   return std::string{name};
+}
+
+std::string Context::stored_text(std::string_view text) const {
+  if (path.empty() && !text.contains('.')) return std::string{text};
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const bool qualified = s.tokens.size() == 3 && s.symbol(1, ".");
+  if (!qualified && s.tokens.size() != 1) return std::string{text};
+  const std::string stored = stored_name(qualified ? s.name(0) : "", s.name(s.tokens.size() - 1));
+  const std::string_view space = place_of(schema, stored).schema;
+  return space == "public" || space == temporary_schema ? std::string{text} : sql::quote_name(stored);
+}
+
+std::vector<NamedKind> Context::described(const std::string& query) const {
+  std::vector<NamedKind> out;
+  const auto columns = describe ? describe(query) : std::vector<sql::ColumnInfo>{};
+  for (const sql::ColumnInfo& column : columns.value_or(std::vector<sql::ColumnInfo>{})) {
+    out.push_back({column.name, kind_of(column.declared_type, true)});
+    if (out.back().kind.type == oid::unknown) out.back().kind = {.type = dynamic};
+  }
+  return out;
 }
 
 }  // namespace ddb::pg::queries

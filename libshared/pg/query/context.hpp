@@ -9,10 +9,15 @@
 #include <vector>
 
 #include "pg/query/type_rules.hpp"
+#include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
+#include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg::queries {
+
+/// The columns of a statement in SQLite's words, or why SQLite refuses it. Nothing runs.
+using Describe = std::function<SqlResult<std::vector<sql::ColumnInfo>>(const std::string& sql)>;
 
 struct Context {
   const sql::Schema& schema;
@@ -24,9 +29,14 @@ struct Context {
   std::string_view alias_prefix = {};         // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
+  Describe describe = {};  // without it, only the schema and the table of functions tell what there is
 
   /// What the schema calls the relation or type with this name, whether there is one or not. `space`: its schema; empty: any of the path.
   std::string stored_name(std::string_view space, std::string_view name) const;
+  /// The same for a name within a literal, as nextval() and regclass take it.
+  std::string stored_text(std::string_view text) const;
+  /// Empty: SQLite refuses the query, or cannot be asked.
+  std::vector<NamedKind> described(const std::string& query) const;
 };
 
 }  // namespace ddb::pg::queries

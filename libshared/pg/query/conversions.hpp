@@ -49,12 +49,12 @@ class Conversions {
   Value in_one_form(Value value) const;
   /// It is a column of type citext, whose index ignores the case of ASCII letters.
   bool has_index_without_case(const Value& value) const;
-  /// What all of these can become, as the results of a CASE. 42804.
-  Kind common(std::span<const Value> values) const;
+  /// What all of these can become, as the results of a CASE. `strictly`: a literal has to fit the type of the others (TY3). 42804.
+  Kind common(std::span<const Value> values, bool strictly = false) const;
   /// Makes one of them that.
   Value conform(Value value, const Kind& common);
   /// Both for all.
-  Kind unify(std::span<Value> values);
+  Kind unify(std::span<Value> values, bool strictly = false);
 
   // records.cpp
   /// Of a record, or of those in an array; nullptr: it is none, or they are not known.
@@ -73,6 +73,7 @@ class Conversions {
   Value to_number(Value value, uint32_t type) const;
   Value to_array(Value value, uint32_t type) const;
   Value first_use(Value parameter, uint32_t type);
+  bool compare_as_sqlite(Value& left, Value& right, bool equality);
   void compare_numbers(Value& left, Value& right, bool equality) const;
   const sql::Column* column_of(const Value& value) const;
   bool is_indexed(const Value& value) const;

@@ -164,7 +164,9 @@ Value Writer::column(const Node& node, Scope& scope) {
   const Node& names = node["fields"];
   const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
   auto found = names.back().is("A_Star") ? scope.row(table) : scope.column(table, name, node.offset());
-  if (!found && table.empty()) found = scope.row(name);
+  const Source* const named = found || !table.empty() ? nullptr : scope.source(name).second;
+  if (named != nullptr && (named->alias.empty() || named->table != 0 || !context_.schema.find_table(name))) found = scope.row(name);
+  if (!found && !names.back().is("A_Star")) found = sqlite_column(table, name, scope);
   if (!found && !table.empty() && scope.source(table).second == nullptr)
     stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), node.offset());
   if (!found)
@@ -172,20 +174,23 @@ Value Writer::column(const Node& node, Scope& scope) {
          table.empty() ? fmt::format("column \"{}\" does not exist", name)
                        : fmt::format("column {}.{} does not exist", table, name),
          node.offset());
-  const auto lacks_type = [](const Value& value) { return value.type() == oid::unknown; };
-  if (lacks_type(*found) || std::ranges::any_of(found->parts, lacks_type))
-    stop("42P18", fmt::format("column \"{}\" has no type of PostgreSQL's", name), node.offset());
   return *std::move(found);
 }
 
 Value Writer::cast(const Node& node, Scope& scope) {
-  const Kind type = conversions_.named(node["typeName"]);
   const Node& given = node["arg"];
+  if (const Node& scale = node["typeName"]["typmods"].at(1)["ival"]; scale.number() < 0 && !node["typeName"]["arrayBounds"]) {
+    node["typeName"].skip();  // only a numeric has such a scale
+    return called("pg_numeric_round", as_digits(conversions_.convert(expression(given, scope), oid::numeric)), oid::numeric,
+                  fmt::format(", {}", scale.number()));
+  }
+  const Kind type = conversions_.named(node["typeName"]);
   Value value;
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);
   if (given["bsval"] && (is_bits(type.type) || is_integer(type.type)))
     value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit);
   else value = expression(given, scope);
+  if (type.type == regclass && value.form == Form::untyped) value = text_constant(context_.stored_text(value.said));
   if (const Node& fields = node["typeName"]["typmods"].at(0); fields && type.type == oid::interval)
     value = interval_fields(std::move(value), fields["ival"].number());
   return conversions_.cast(std::move(value), type);
@@ -213,9 +218,9 @@ Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
     const Descent descent{*this};
     items.push_back(item.is("A_ArrayExpr") ? array(item, scope, wanted) : expression(item, scope));
   }
-  if (items.empty() && wanted == nullptr) stop("42P18", "cannot determine type of empty array", node.offset());
+  if (items.empty() && wanted == nullptr) return {.sql = "'{}'", .form = Form::untyped, .said = "{}"};
   const bool nested = std::ranges::any_of(items, [](const Value& item) { return is_array(item.type()); });
-  const Kind kind = wanted == nullptr ? conversions_.common(items)
+  const Kind kind = wanted == nullptr ? conversions_.common(items, true)
                     : nested          ? *wanted
                                       : Kind{.type = type_of(wanted->type).element, .modifier = wanted->modifier};
   for (Value& item : items)
@@ -283,6 +288,8 @@ Value Writer::collation(const Node& node, Scope& scope) {
   Value value = expression(node["arg"], scope);
   if (value.type() == oid::unknown) value = conversions_.convert(std::move(value), oid::text);
   const std::string_view name = node["collname"].back().text();
+  if (name == "nocase" || name == "rtrim" || name == "binary" || name == "decimal")  // SQLite's
+    return collated(conversions_.convert(std::move(value), dynamic), name);
   value.kind.collation = language_collation(name);
   const bool by_bytes = name == "default" || name == "C" || name == "POSIX" || name == "ucs_basic" || name == "C.utf8";
   if (!by_bytes && (value.kind.collation.empty() || !LanguageOrder::open(value.kind.collation)))
@@ -313,7 +320,7 @@ Value Writer::cases(const Node& node, Scope& scope) {
 
 Value Writer::coalesce(const Node& node, Scope& scope) {
   std::vector<Value> given = expressions(node["args"], scope);
-  Value out{.sql = "", .kind = conversions_.unify(given)};
+  Value out{.sql = "", .kind = conversions_.unify(given, true)};
   if (given.size() == 1) return given.front();
   out.sql = fmt::format("coalesce({})", listed(given));
   out.kind.nullable = std::ranges::all_of(given, [](const Value& value) { return value.kind.nullable; });
@@ -323,7 +330,7 @@ Value Writer::coalesce(const Node& node, Scope& scope) {
 Value Writer::extreme(const Node& node, Scope& scope) {
   const std::string name = result_name(node);
   std::vector<Value> given = expressions(node["args"], scope);
-  Value out{.sql = "", .kind = conversions_.unify(given)};
+  Value out{.sql = "", .kind = conversions_.unify(given, true)};
   if (is_record(out.type())) unsupported(name + "() of records", node.offset());
   if (out.type() == oid::jsonb)
     for (Value& value : given) value = ordered(std::move(value));
@@ -337,7 +344,7 @@ Value Writer::extreme(const Node& node, Scope& scope) {
 Value Writer::session_value(const Node& node, Scope& scope) {
   const SessionValue& known = session_value_of(node);
   // SQLite lets a column have such a name without quotes.
-  if (scope.has_column(known.name)) stop("42702", fmt::format("column reference \"{}\" is ambiguous", known.name), node.offset());
+  if (auto column = scope.column("", known.name, node.offset())) return *std::move(column);
   Value out{.sql = fmt::format("{}()", known.function), .kind = {.type = known.type, .nullable = known.type == oid::name}};
   // Other clients of a view have only SQLite's own.
   if (context_.view && known.name == "current_date") out.sql = "CURRENT_DATE";

@@ -13,6 +13,7 @@
 //   shown, totext, tojson  as a client sees it, cast to text (no array), and as to_json() has it
 //   anyvalue               as it is, and all of them have the same type
 //   anyarray, anyelement   an array, and a value as such an array holds it
+//   dynamic, plain         as SQLite has it (TY3); of a plain one, SQLite's operators know what it is
 //   anyrange               a range; anyelement and anyvalue are what it is a range of
 #include <array>
 
@@ -676,14 +677,42 @@ constexpr std::string_view rows_lines[]{
     "jsonb_each_text(jsonb) key text, value text = pg_json_keys(pg_jsonb($1)); pg_json_value_texts(pg_jsonb($1))",
     "jsonb_path_query(jsonb, jsonpath, jsonb?, bool?) jsonb = pg_json_path_rows",
 };
+
+// SQLite's own. It counts their arguments itself. Others that a connection has are found by asking it, and return `dynamic`.
+constexpr std::string_view sqlite_lines[]{
+    "+(plain, plain) dynamic = $1 + $2", "-(plain, plain) dynamic = $1 - $2", "*(plain, plain) dynamic = $1 * $2",
+    "/(plain, plain) dynamic = ($1 / $2)", "%(plain, plain) dynamic = ($1 % $2)",
+    "&(plain, plain) int8 = $1 & $2", "|(plain, plain) int8 = $1 | $2",
+    "<<(plain, plain) int8 = ($1 << $2)", ">>(plain, plain) int8 = ($1 >> $2)",
+    "-(plain) dynamic = (- $1)", "+(plain) dynamic = (+ $1)", "~(plain) int8 = (~$1)",
+    "||(totext, totext) text = $1 || $2", "~~(dynamic, dynamic) bool = pg_like", "~~*(dynamic, dynamic) bool = pg_ilike",
+    "->(plain, plain) json = ($1 -> $2)", "->>(plain, plain) dynamic = ($1 ->> $2)",
+    "abs(plain) dynamic", "round(plain...) float8", "length(dynamic) int4", "substr(dynamic...) text",
+    "typeof(dynamic) text", "quote(dynamic) text", "hex(dynamic) text", "printf(dynamic...) text", "char(dynamic?...) text",
+    "instr(dynamic...) int8", "unicode(dynamic) int8", "randomblob(dynamic) bytea", "zeroblob(dynamic) bytea",
+    "glob(dynamic...) bool", "like(dynamic...) bool", "regexp(dynamic...) bool",
+    "changes() int8", "total_changes() int8", "last_insert_rowid() int8", "sqlite_version() text",
+    "date(dynamic?...) text", "time(dynamic?...) text", "datetime(dynamic?...) text", "strftime(dynamic...) text",
+    "julianday(dynamic?...) float8", "unixepoch(dynamic?...) int8",
+    "json_extract(dynamic...) dynamic", "json_type(dynamic...) text", "json_valid(dynamic) int8", "json_array_length(dynamic...) int4",
+    "json_object(dynamic?...) dynamic", "json_array(dynamic?...) dynamic", "json_set(dynamic...) dynamic",
+    "bm25(dynamic...) float8", "highlight(dynamic...) text", "snippet(dynamic...) text",
+};
+constexpr std::string_view sqlite_aggregate_lines[]{
+    "sum(plain) dynamic", "avg(plain) float8", "total(dynamic) float8", "group_concat(totext...) text",
+    "json_group_array(dynamic) dynamic", "json_group_object(dynamic, dynamic) dynamic",
+};
 // clang-format on
 
 constexpr std::array table_parts{TablePart{Role::scalar, operator_lines}, TablePart{Role::scalar, scalar_lines},
                                  TablePart{Role::aggregate, aggregate_lines}, TablePart{Role::window, window_lines},
                                  TablePart{Role::rows, rows_lines}};
+constexpr std::array sqlite_parts{TablePart{Role::scalar, sqlite_lines}, TablePart{Role::aggregate, sqlite_aggregate_lines}};
 
 }  // namespace
 
 std::span<const TablePart> function_table() { return table_parts; }
+
+std::span<const TablePart> sqlite_function_table() { return sqlite_parts; }
 
 }  // namespace ddb::pg::queries

@@ -15,8 +15,7 @@ constexpr size_t key_sets_max = 64;  // each is a query of its own
 
 void check_count(size_t sets) {
   if (sets > key_sets_max)
-    stop(refuse("54001", fmt::format("more than {} groupings are not supported", key_sets_max)).error(), std::string_view::npos,
-         true);
+    stop("54001", fmt::format("more than {} groupings are not supported", key_sets_max));
 }
 
 /// Each of one with each of the other.
@@ -62,7 +61,6 @@ std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& sel
   const size_t aggregates = scope.aggregates;
   Value value = conversions_.resolved(expression(*meant, scope));
   if (scope.aggregates > aggregates) stop("42803", "aggregate functions are not allowed in GROUP BY", meant->offset());
-  if (value.type() == oid::json) stop("42883", "could not identify an equality operator for type json", key.offset());
   return {meant, std::move(value)};
 }
 

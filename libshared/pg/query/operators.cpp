@@ -5,6 +5,9 @@
 #include <array>
 
 #include "pg/query/writer.hpp"
+#include "pg/type/datetime.hpp"
+#include "pg/type/interval.hpp"
+#include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -57,6 +60,12 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   // ddb-pg(7) promises these types for a parameter, where PostgreSQL takes the other side's or finds several.
   if ((symbol == "+" || symbol == "-") && right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()))
     right = conversions_.convert(std::move(right), left.type() == oid::date ? oid::int4 : oid::interval);
+  // PostgreSQL finds these literals malformed. Releases have taken them.
+  if (symbol == "||" && is_array(left.type()) && right.form == Form::untyped && !right.said.contains('{'))
+    right = conversions_.convert(std::move(right), element_kind(left.kind).type);
+  if (symbol == "-" && is_time(left.type()) && right.form == Form::untyped && !is_named_moment(right.said) &&
+      !take_value(right.said, left.type(), Format::text) && interval_of(right.said))
+    right = conversions_.convert(std::move(right), oid::interval);
   if (symbol == "@@@") symbol = "@@";
   std::vector<Value> both;
   both.push_back(std::move(left)), both.push_back(std::move(right));
@@ -112,8 +121,8 @@ Value Writer::like(const Node& node, Scope& scope) {
   const Node& right = node["rexpr"];
   const bool escapes = right.is("FuncCall") && function_name(right) == "like_escape";
   std::vector<Value> both{expression(node["lexpr"], scope), expression(escapes ? right["args"].at(0) : right, scope)};
-  const bool is_column = both[0].form == Form::column && both[0].type() != oid::bpchar && both[0].type() != oid::citext &&
-                         both[0].kind.collation.empty();
+  const bool is_column = both[0].form == Form::column && is_string(both[0].type()) && both[0].type() != oid::bpchar &&
+                         both[0].type() != oid::citext && both[0].kind.collation.empty();
   Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
   if (escapes) resolved.arguments.push_back(conversions_.convert(expression(right["args"].at(1), scope), oid::text));
   Value matches = resolved.value();
@@ -143,6 +152,7 @@ std::optional<Value> Writer::compare_each(const Value& left, std::vector<Value>&
 }
 
 Value Writer::between(const Node& node, Scope& scope) {
+  if (auto match = sqlite_match(node, scope)) return *std::move(match);
   const std::string_view kind = node["kind"].text();
   const Value value = expression(node["lexpr"], scope);
   const std::vector<Value> bounds = expressions(node["rexpr"], scope);
@@ -184,7 +194,7 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
 Value Writer::null_if(const Node& node, Scope& scope) {
   Value first = expression(node["lexpr"], scope), second = expression(node["rexpr"], scope);
   const bool keeps_type =
-      (is_integer(first.type()) && is_integer(second.type())) || is_real(first.type()) || is_time(first.type());
+      (is_integer(first.type()) && is_integer(second.type())) || first.type() == dynamic || is_real(first.type()) || is_time(first.type());
   const uint32_t type = shared_type(first.type(), second.type()).value_or(first.type());
   if (type == oid::unknown || first.type() == oid::varchar) first = conversions_.convert(std::move(first), oid::text);
   else if (!keeps_type) first = conversions_.convert(first, is_real(type) && first.type() != oid::unknown ? oid::float8 : type);

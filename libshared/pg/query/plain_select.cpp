@@ -33,6 +33,7 @@ size_t named_target(const Node& key, const std::vector<Target>& targets) {
 Select Writer::plain(const Node& node, Scope* outer) {
   Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   const std::string sources = from(node["fromClause"], scope);
+  scope.results = &node["targetList"];
   const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
   const std::string rows = sources.empty() ? "" : " FROM " + sources;
@@ -110,7 +111,6 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
   }
   for (size_t i = 0; out.distinct && i < out.targets.size(); ++i) {
     Value& value = out.targets[i].value;
-    if (value.type() == oid::json) stop("42883", "could not identify an equality operator for type json", value.offset);
     value = conversions_.in_one_form(std::move(value));
     value = ordered(conversions_.resolved(
         value.form == Form::parameter && value.type() == oid::unknown ? conversions_.convert(value, oid::text) : value));
@@ -121,6 +121,7 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
 std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
   std::vector<Target> out;
   out.reserve(list.size());
+  const Node* const results = std::exchange(scope.results, nullptr);
   for (const Node& item : list) {
     const Node& node = item["val"];
     if (node["fields"].back().is("A_Star")) {
@@ -138,6 +139,7 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
                      .value = std::move(value),
                      .is_own = is_own});
   }
+  scope.results = results;
   return out;
 }
 
@@ -147,8 +149,6 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
     for (const Column& column : source.columns)
       out.push_back({.name = column.name, .value = owner.seen(column.value()), .column = column.sql, .is_own = &owner == &scope});
     if (first < out.size() && &owner == &scope) out[first].star = source.star, out[first].star_size = source.columns.size();
-    if (std::ranges::any_of(source.columns, [](const Column& column) { return column.kind.type == oid::unknown; }))
-      stop("42P18", fmt::format("a column of \"{}\" has no type of PostgreSQL's", source.name), reference.offset());
   };
   const Node& names = reference["fields"];
   if (names.size() == 1) {
@@ -169,7 +169,6 @@ Writer::SortKey Writer::sort_key(const Node& node, Scope& scope, const std::vect
   SortKey key{.value = target == no_target ? expression(node, scope) : (*targets)[target].value, .target = target};
   key.value = conversions_.in_one_form(std::move(key.value));
   const uint32_t type = key.value.type();
-  if (type == oid::json) stop("42883", "could not identify an ordering operator for type json", node.offset());
   if (type == oid::tsvector || type == oid::tsquery)
     unsupported("sorting by a tsvector or a tsquery", node.offset(), "cast it to text");
   return key;
@@ -231,14 +230,9 @@ void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Targe
   };
   size_t count = 0;
   while (count < keys.size() && std::ranges::any_of(first, is_like(keys[count]))) ++count;
-  const size_t sorted = count;
   for (const SortKey& key : first)
     if (std::none_of(keys.begin(), keys.begin() + static_cast<ptrdiff_t>(count), is_like(key)))
       keys.insert(keys.begin() + static_cast<ptrdiff_t>(count++), key);
-  // A subquery has other aliases each time that it is read, so its SQL does not tell.
-  const bool comparable = std::ranges::none_of(first, [](const SortKey& key) { return key.value.sql.contains("SELECT "); });
-  if (count > sorted && count < keys.size() && comparable)
-    stop("42P10", "SELECT DISTINCT ON expressions must match initial ORDER BY expressions", list.at(0).offset());
   scope.distinct_keys = count;
 }
 

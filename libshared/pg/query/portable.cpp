@@ -54,7 +54,7 @@ bool is_simple(const Value& value) {
 Kind result_kind(std::string_view name, const std::vector<Value>& given, Conversions& conversions) {
   try {
     const uint32_t type = resolve(name, given, conversions, std::string_view::npos).returned().type;
-    return {.type = type == oid::unknown ? oid::text : type};
+    return {.type = type == oid::unknown || type == dynamic ? oid::text : type};
   } catch (const Refusal&) {
     return {.type = oid::text};
   }
@@ -153,7 +153,7 @@ Value Writer::portable_column(const Node& node, Scope& scope) {
   auto found = names.back().is("A_Star") ? std::nullopt : scope.column(table, name, node.offset());
   if (!found && (names.back().is("A_Star") || (source == nullptr) != table.empty())) return column(node, scope);
   if (!found) found = Value{.sql = (source == nullptr ? "" : source->star.substr(0, source->star.size() - 1)) + sql_name(name)};
-  if (found->type() == oid::unknown) found->kind.type = oid::text;
+  if (found->type() == oid::unknown || found->type() == dynamic) found->kind.type = oid::text;
   if (found->type() == oid::citext) found->kind.table = 0;  // its collation does the work
   return *std::move(found);
 }
@@ -161,6 +161,7 @@ Value Writer::portable_column(const Node& node, Scope& scope) {
 Value Writer::portable_operation(const Node& node, Scope& scope) {
   const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
   const Node& second = node["rexpr"];
+  if (auto match = kind.ends_with("BETWEEN") ? sqlite_match(node, scope) : std::nullopt) return *std::move(match);
   const bool among_items = kind == (symbol == "=" ? "AEXPR_OP_ANY" : "AEXPR_OP_ALL") && (symbol == "=" || symbol == "<>");
   if (const Node& items = uncast(second)["elements"]; among_items && items) {  // as PostgreSQL shows IN
     second.skip();

@@ -48,9 +48,9 @@ Select Writer::query(const Node& node, Scope* outer) {
   const size_t visible = commons_.size();
   const std::string parts = with(node["withClause"], outer);
   note_locks(node["lockingClause"]);
-  const bool is_plain = !is_set_operation(node) && !node["valuesLists"];
-  Select select = is_plain ? plain(node, outer) : is_set_operation(node) ? set_operation(node, outer) : values(node, outer);
-  if (!is_plain) sort_results(node, select, outer);
+  const bool is_one = !is_set_operation(node) && !node["valuesLists"];
+  Select select = is_one ? plain(node, outer) : is_set_operation(node) ? set_operation(node, outer) : values(node, outer);
+  if (!is_one) sort_results(node, select, outer);
   limit(node, select, outer);
   select.with = parts;
   commons_.resize(visible);
@@ -128,13 +128,26 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
       value.kind.nullable = true, value.kind.table = 0, value.kind.modifier = -1;
       return value;
     });
-    describe(start);
-    commons_.push_back(common);
-    Select step = query(node["rarg"], outer);
-    const bool recurs = commons_.back().reads > 0;
-    commons_.pop_back();
+    Select step;
+    // Where PostgreSQL refuses a step of a wider type, SQLite's dialect takes it. Then the step is read again.
+    for (bool widens = true; std::exchange(widens, false);) {
+      const Descent descent{*this};
+      describe(start);
+      commons_.push_back(common);
+      step = query(node["rarg"], outer);
+      const bool recurs = commons_.back().reads > 0 && step.targets.size() == start.targets.size();
+      commons_.pop_back();
+      for (size_t i = 0; recurs && i < start.targets.size(); ++i) {
+        const uint32_t type = conversions_.common(std::array{start.targets[i].value, step.targets[i].value}).type;
+        if (type == start.targets[i].value.type()) continue;
+        widens = true;
+        edit(start, [&](Value value, size_t place) {
+          return place != i ? value : conversions_.conform(std::move(value), {.type = type, .exact = type == oid::numeric});
+        });
+      }
+    }
     (void)node["limitOption"];
-    Select both = combine(node, std::move(start), std::move(step), recurs);
+    Select both = combine(node, std::move(start), std::move(step));
     return describe(both), both;
   }
   Select select = query(node, outer);
@@ -177,19 +190,14 @@ Select Writer::set_operation(const Node& node, Scope* outer) {
   return out;
 }
 
-Select Writer::combine(const Node& operation, Select left, Select right, bool recursive) {
+Select Writer::combine(const Node& operation, Select left, Select right) {
   const std::string_view word = operation["op"].text().substr(std::string_view{"SETOP_"}.size());
   const bool all = bool{operation["all"]}, appends = all && word == "UNION";
   if (left.targets.size() != right.targets.size())
     stop("42601", fmt::format("each {} query must have the same number of columns", word));
   std::vector<Kind> kinds;
   for (size_t i = 0; i < left.targets.size(); ++i) {
-    const Kind& first = left.targets[i].value.kind;
     kinds.push_back(conversions_.common(std::array{left.targets[i].value, right.targets[i].value}));
-    if (kinds[i].type == oid::json && !appends) stop("42883", "could not identify an equality operator for type json");
-    if (recursive && kinds[i].type != first.type)
-      stop("42804", fmt::format("recursive query column {} has type {} in non-recursive term but type {} overall", i + 1,
-                                words_of(first.type), words_of(kinds[i].type)));
   }
   // SQLite has no INTERSECT ALL or EXCEPT ALL: rows that are equal get numbers, and differ then.
   const bool numbered = all && !appends;

@@ -47,7 +47,7 @@ Written Writer::statement(const Node& node) {
   if (reads) {
     edit(select, [&](Value value, size_t) {
       value = conversions_.resolved(std::move(value));
-      // The reader of tokens learns from the collation that a view's numeric is exact.
+      // Clients of SQLite's dialect sort a view's numeric by this collation.
       if (context_.view)
         return value.kind.exact && value.kind.table == 0 ? ordered(std::move(value)) : without_collation(std::move(value));
       return is_object_number(value.type()) ? as_shown(std::move(value)) : value;
@@ -59,7 +59,10 @@ Written Writer::statement(const Node& node) {
               .parameters = conversions_.parameters(),
               .lock_mode = lock_mode_,
               .minds_locks = minds_locks_};
-  for (Target& target : select.targets) out.columns.push_back({std::move(target.name), std::move(target.value.kind)});
+  for (Target& target : select.targets) {
+    if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;
+    out.columns.push_back({std::move(target.name), std::move(target.value.kind)});
+  }
   return out;
 }
 

@@ -1,6 +1,7 @@
 // Queries and changes in PostgreSQL's dialect, written for SQLite from their parse trees. ../README.md follows one of them.
 //
-// TY2. Every part of a tree is read, and every value has a type, or the statement is refused. Nothing is passed on to mean what it does in SQLite.
+// TY2. Every part of a tree is read, and every value has a type, or the statement is refused. Nothing that PostgreSQL has an answer for is passed on
+//      to mean what it does in SQLite.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,12 @@ namespace ddb::pg::queries {
 
 struct Written {
   std::string sql;
-  std::vector<NamedKind> columns = {};  // that it returns
+  std::vector<NamedKind> columns = {};  // that it returns; of an unknown type where only their values tell one
   /// By number from 1, as far as anything tells them. Those of type numeric are bound as text.
   std::map<size_t, uint32_t> parameters = {};
   env::LockMode lock_mode = env::LockMode::none;  // the strongest of FOR UPDATE and its weaker forms
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
+  bool by_tree = true;                            // else SQLite reads it as the client wrote it, and nothing is known of it
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.

@@ -12,25 +12,19 @@ namespace ddb::pg::queries {
 /// Thrown within this room, whose functions recurse along the tree, and caught by write_statement().
 struct Refusal {
   SqlError error;
-  /// It holds whatever the statement means to SQLite. Otherwise it may be in SQLite's dialect, which has rowid and compares 1 with '1'.
-  bool final = false;
 };
 
 /// `offset`: in the statement; npos: there is no place to show.
-[[noreturn]] inline void stop(SqlError error, size_t offset = std::string_view::npos, bool final = false) {
+[[noreturn]] inline void stop(SqlError error, size_t offset = std::string_view::npos) {
   if (offset != std::string_view::npos) error.position = sql::Position{.offset = offset};
-  throw Refusal{std::move(error), final};
+  throw Refusal{std::move(error)};
 }
 [[noreturn]] inline void stop(const char* sqlstate, std::string message, size_t offset = std::string_view::npos) {
   stop(refuse(sqlstate, std::move(message)).error(), offset);
 }
-/// The reader of tokens may have an answer, which releases gave.
-[[noreturn]] inline void not_by_tree(const std::string& what, size_t offset, std::string remedy = {}) {
-  stop(refuse("0A000", what + " is not supported", std::move(remedy)).error(), offset);
-}
 /// PostgreSQL has an answer, and SQLite would give another one.
 [[noreturn]] inline void unsupported(const std::string& what, size_t offset, std::string remedy = {}) {
-  stop(refuse("0A000", what + " is not supported", std::move(remedy)).error(), offset, true);
+  stop(refuse("0A000", what + " is not supported", std::move(remedy)).error(), offset);
 }
 
 }  // namespace ddb::pg::queries

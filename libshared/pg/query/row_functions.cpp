@@ -149,6 +149,7 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
   const Node &calls = node["functions"], &first = calls.at(0).at(0);
   const bool numbered = bool{node["ordinality"]}, alone = calls.size() == 1 && !numbered;
   const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = new_alias(name);
+  if (auto own = calls.size() == 1 ? sqlite_rows(node, alias, scope) : std::nullopt) return *std::move(own);
   std::string sql;
   if (auto records = alone ? json_records(first, node["coldeflist"] ? node["coldeflist"] : calls.at(0).at(1), alias, scope, sql)
                            : std::nullopt) {

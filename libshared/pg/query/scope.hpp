@@ -12,6 +12,9 @@
 
 namespace ddb::pg::queries {
 
+/// As Source::table, of one of PostgreSQL's catalogs.
+constexpr uint64_t system_table = UINT64_MAX;
+
 struct Column {
   std::string name;
   std::string sql;  // with the source's alias, which no other source of the statement has; or a call
@@ -28,6 +31,8 @@ struct Source {
   uint32_t type = oid::record;           // of its rows
   std::vector<std::string> fields = {};  // of that type, where an alias has renamed the first columns
   std::string found = {};                // if it has no columns: NULL where an outer join has found no row of it
+  std::string alias = {};                // of a relation that has hidden columns, such as rowid
+  uint64_t table = 0;                    // that it is; zero: only SQLite knows its hidden columns
   bool joined = false;                   // its columns need its name: without one, they are those of a join
   bool optional = false;                 // an outer join may find no row of it
   bool scalar = false;                   // a function that returns single values, for which its name stands
@@ -57,6 +62,7 @@ struct Scope {
   std::vector<Source> sources = {};
   size_t first_visible = 0;  // an ON sees only the sources of its join
   const Node* windows = nullptr;
+  const Node* results = nullptr;  // while their names may stand for them
   const Node* locks = nullptr;  // FOR UPDATE and its weaker forms
 
   // What has been met so far.

@@ -25,7 +25,8 @@ constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Fa
                               Family{'M', {oid::timestamptz, oid::timestamp}}, Family{'J', {oid::jsonb, oid::json}}};
 
 uint32_t type_in_table(std::string_view word, uint32_t of_family) {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 10> others{{{"shown", pseudo::shown},
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 12> others{{{"dynamic", dynamic}, {"plain", pseudo::plain},
+{"shown", pseudo::shown},
                                                                                  {"tojson", pseudo::in_json},
                                                                                  {"totext", pseudo::in_text},
                                                                                  {"anyvalue", pseudo::value},
@@ -69,9 +70,9 @@ Signature read_signature(std::string_view line, Role role, uint32_t of_family) {
   return out;
 }
 
-std::vector<Signature> read_table() {
+std::vector<Signature> read_table(std::span<const TablePart> table) {
   std::vector<Signature> out;
-  for (const auto& [role, lines] : function_table()) {
+  for (const auto& [role, lines] : table) {
     for (const std::string_view line : lines) {
       const std::string_view head = line.substr(0, line.find(" = "));
       const auto* const family = std::ranges::find_if(families, [&](const Family& one) { return head.contains(one.letter); });
@@ -94,6 +95,7 @@ struct Fit {
       counts{};  // as if an unknown operand were the other's type; exact; converted to a preferred type; unknown ones
   Kind element;
   uint32_t range = oid::unknown;
+  bool loosely = false;
 
   /// False: it cannot have the type of those before it.
   bool binds(const Kind& kind) {
@@ -103,15 +105,18 @@ struct Fit {
   }
   bool takes(const Value& given, uint32_t wanted) {
     const uint32_t type = given.type();
-    if (type == oid::unknown) return counts[3] += wanted == oid::text ? 3 : is_preferred(wanted) ? 1 : 0, true;
+    const auto guessed = [&] { return counts[3] += wanted == oid::text ? 3 : is_preferred(wanted) ? 1 : 0, true; };
+    if (type == oid::unknown) return guessed();
     switch (wanted) {
+      case pseudo::plain: return is_plain(type);
+      case dynamic:
       case pseudo::any:
       case pseudo::shown:
       case pseudo::in_json: return true;
       case pseudo::in_text: return !is_array(type);
       case pseudo::value: return binds(given.kind);
       case pseudo::element: return !is_array(type) && !(is_range(type) && range != oid::unknown) && binds(given.kind);
-      case pseudo::array: return is_array(type) && binds(element_kind(given.kind));
+      case pseudo::array: return (loosely && (type == dynamic || is_string(type))) || (is_array(type) && binds(element_kind(given.kind)));
       case pseudo::range:
         if (!is_range(type) || (range != oid::unknown && range != type)) return false;
         range = type;
@@ -119,14 +124,19 @@ struct Fit {
       default: break;
     }
     if (type == wanted) return ++counts[1], true;
+    // For other types PostgreSQL may have a function of this name that means something else.
+    const bool is_word = is_number(type) || is_time(type) || is_enumeration(type) || type == oid::boolean || type == oid::uuid;
+    const bool casts = type == dynamic || is_string(type) || (is_word && wanted == oid::text) || (is_number(type) && is_number(wanted));
+    if (loosely && casts && !is_implicit(type, wanted)) return guessed();
     counts[2] += is_preferred(wanted) && type_of(wanted).category == type_of(type).category ? 1 : 0;
     return is_implicit(type, wanted);
   }
 };
 
-std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> given) {
+std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> given, bool loosely) {
   if (given.size() < signature.required || (given.size() > signature.takes.size() && !signature.variadic)) return std::nullopt;
   Fit fit;
+  fit.loosely = loosely;
   for (size_t i = 0; i < given.size(); ++i)
     if (!fit.takes(given[i], wanted_at(signature, i))) return std::nullopt;
   if (std::ranges::count(signature.takes, pseudo::range) > 0 && fit.range == oid::unknown) return std::nullopt;
@@ -161,6 +171,7 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
     return value.type() == oid::unknown ? conversions.convert(std::move(value), oid::text) : std::move(value);
   };
   switch (wanted) {
+    case pseudo::plain: return conversions.convert(std::move(value), dynamic);
     case pseudo::any: return conversions.resolved(std::move(value));
     case pseudo::shown: return as_shown(typed());
     case pseudo::in_text: return as_text(typed());
@@ -183,7 +194,7 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
 bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
 
 std::span<const Signature> signatures() {
-  static const std::vector<Signature> all = read_table();
+  static const std::vector<Signature> all = read_table(function_table());
   return all;
 }
 
@@ -191,13 +202,22 @@ std::span<const Signature> signatures_of(std::string_view name) {
   return std::ranges::equal_range(signatures(), name, {}, &Signature::name);
 }
 
+std::span<const Signature> sqlite_signatures_of(std::string_view name) {
+  static const std::vector<Signature> all = read_table(sqlite_function_table());
+  return std::ranges::equal_range(all, name, {}, &Signature::name);
+}
+
 Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversions& conversions, size_t offset) {
   const Signature* best = nullptr;
   Fit best_fit;
-  for (const Signature& signature : signatures_of(name)) {
-    auto fit = fit_of(signature, arguments);
-    if (fit && (best == nullptr || fit->counts > best_fit.counts)) best = &signature, best_fit = *std::move(fit);
-  }
+  const auto choose = [&](std::span<const Signature> signatures, bool loosely) {
+    for (const Signature& signature : signatures) {
+      auto fit = fit_of(signature, arguments, loosely);
+      if (fit && (best == nullptr || fit->counts > best_fit.counts)) best = &signature, best_fit = *std::move(fit);
+    }
+    return best != nullptr;
+  };
+  if (!choose(signatures_of(name), false) && !choose(sqlite_signatures_of(name), false)) choose(signatures_of(name), true);
   if (best == nullptr) no_such(name, arguments, offset);
   // One check of the result does for a chain of sums.
   const bool sums = infix_level(best->sql) >= Level::sums && is_integer(best->returns.front().second);

@@ -17,7 +17,7 @@ enum class Role : uint8_t { scalar, aggregate, window, rows };
 
 /// What a signature may say instead of a type.
 namespace pseudo {
-constexpr uint32_t shown = 1, in_json = 2, in_text = 3, value = 4, any = 2276, array = 2277, element = 2283, range = 3831;
+constexpr uint32_t shown = 1, in_json = 2, in_text = 3, value = 4, plain = 6, any = 2276, array = 2277, element = 2283, range = 3831;
 }  // namespace pseudo
 
 struct Signature {
@@ -37,12 +37,15 @@ struct TablePart {
   std::span<const std::string_view> lines;
 };
 std::span<const TablePart> function_table();
+/// Of SQLite's own functions and operators, which count where none of PostgreSQL's fits (TY3).
+std::span<const TablePart> sqlite_function_table();
 
 bool is_operator(std::string_view name);
 
 /// Sorted by name, otherwise in the table's order. Made once; any thread.
 std::span<const Signature> signatures();
 std::span<const Signature> signatures_of(std::string_view name);
+std::span<const Signature> sqlite_signatures_of(std::string_view name);
 
 /// A call whose arguments have been converted for the signature that fits them best.
 struct Resolved {
@@ -60,7 +63,7 @@ struct Resolved {
   Value value() const;
 };
 
-/// 42883: there is none.
+/// If none of PostgreSQL's fits, one of SQLite's is taken, or one that fits after a cast from or to text or between numbers. 42883: there is none.
 Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversions& conversions, size_t offset);
 
 }  // namespace ddb::pg::queries

@@ -49,11 +49,13 @@ void make_optional(std::span<Source> sources) {
 Source source_of(const sql::Table& table, const std::string& alias) {
   Source out{
       .name = table.name, .columns = {}, .star = alias.empty() ? "*" : alias + ".*", .type = type_of_composite(table.name)};
+  out.alias = alias, out.table = table.id;
   out.columns.reserve(table.columns.size());
   for (const sql::Column& column : table.columns) {
     const bool key = std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0;
     const bool filled = column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid()));
     Kind kind = kind_of(declaration_of(table, column), !filled);
+    if (kind.type == oid::unknown) kind.type = dynamic;
     kind.table = table.id;
     kind.place = static_cast<int16_t>(out.columns.size() + 1);
     out.columns.push_back(column_in(alias, column.name, kind));
@@ -135,6 +137,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   } else if (view != nullptr) {
     for (const auto& [column, kind] : context_.columns_of_view(*view)) {
       Value value = column_in(alias, column, kind).value();
+      if (kind.type == oid::unknown) value.kind.type = dynamic;
       // Releases differ in which of a view's numerics they keep as text.
       if (kind.type == oid::numeric && kind.table == 0) value.kind.exact = false, value = as_exact(std::move(value));
       source.columns.push_back({column, value.sql, value.kind});
@@ -143,15 +146,25 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     tables_read_.push_back(nullptr);
     stored = as_before_change(nullptr, view, std::move(stored), node.offset());
   } else if (catalog != nullptr && table == nullptr) {
-    stored = sql_name(catalog->sql_name);
+    stored = sql_name(catalog->sql_name), source.alias = alias, source.table = system_table;
     for (const auto& [column, type] : catalog->columns)
       source.columns.push_back(column_in(alias, std::string{column}, {.type = type}));
+  } else if (sql::find_sequence(context_.schema, sql::quote_name(own))) {
+    stored = fmt::format(
+        "(SELECT coalesce(sequence_last_value({0}), seqstart) AS last_value, 0 AS log_cnt, sequence_last_value({0}) IS NOT NULL "
+        "AS is_called FROM pg_sequence WHERE seqrelid = pg_regclass({0}))",
+        sql::quote_text(sql::quote_name(own)));
+    for (const auto& [column, type] : {std::pair{"last_value", oid::int8}, {"log_cnt", oid::int8}, {"is_called", oid::boolean}})
+      source.columns.push_back(column_in(alias, column, {.type = type}));
+  } else {
+    if (table == nullptr) stored = space.empty() || space == "public" || space == "pg_catalog" ? sql_name(name) : fmt::format("{}.{}", sql_name(space), sql_name(name));
+    source = sqlite_source(stored, alias), source.name = name;
+    tables_read_.push_back(nullptr);
   }
+  if (source.columns.empty() && view != nullptr)
+    stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());
   if (source.columns.empty())
-    stop(table == nullptr && view == nullptr ? "42P01" : "0A000",
-         table == nullptr && view == nullptr ? fmt::format("relation \"{}\" does not exist", name)
-                                             : fmt::format("the columns of \"{}\" have no types of PostgreSQL's", name),
-         node.offset());
+    stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   add_source(std::move(source), node["alias"], scope);
   return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
 }
@@ -243,7 +256,7 @@ std::string Writer::merge_columns(const Node& join, Source& left, Source& right,
     if (join["isNatural"] && std::ranges::count(right.columns, column.name, &Column::name) > 0) names.push_back(column.name);
   const auto take = [](Source& side, const std::string& name) {
     const Column* const column = find_column({&side, 1}, name, std::string_view::npos);
-    if (column == nullptr || column->kind.type == oid::unknown)
+    if (column == nullptr)
       stop("42703", fmt::format("column \"{}\" specified in USING clause does not exist in both tables", name));
     const Value value = column->value();
     side.columns.erase(side.columns.begin() + (column - side.columns.data()));

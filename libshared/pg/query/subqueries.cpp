@@ -20,7 +20,8 @@ Value Writer::subquery(const Node& node, Scope& scope) {
   const std::string_view kind = node["subLinkType"].text();
   const bool compares = kind == "ANY_SUBLINK" || kind == "ALL_SUBLINK";
   const std::string_view symbol = node["operName"] ? node["operName"].back().text() : "=";
-  Value left = compares ? movable(node["testexpr"], scope, !is_comparison(symbol) || node["testexpr"].is("RowExpr")) : Value{};
+  const bool moves = !is_comparison(symbol) || (node["testexpr"].is("RowExpr") && symbol != (kind == "ALL_SUBLINK" ? "<>" : "="));
+  Value left = compares ? movable(node["testexpr"], scope, moves) : Value{};
   Select select = query(node["subselect"], &scope);
   // Of a query that gives one value, SQLite leaves DISTINCT out, or takes a row that OFFSET skips.
   if (select.distinct && select.limit.contains(" OFFSET ")) select = wrapped(std::move(select));
@@ -61,7 +62,7 @@ Value Writer::movable(const Node& node, Scope& scope, bool moves) {
   const size_t aggregates = scope.aggregates, windows = scope.window_calls;
   Value value = expression(node, scope);
   if (moves && scope.window_calls > windows)
-    not_by_tree("a window function in this ANY or ALL", node.offset(), "compute it in a subquery");
+    unsupported("a window function in this ANY or ALL", node.offset(), "compute it in a subquery");
   if (moves && scope.aggregates > aggregates) scope.needs_groups = true;
   return value;
 }
@@ -92,6 +93,7 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
         std::move(array),
         array_kind(is_string(left.type()) && left.type() != oid::bpchar ? Kind{.type = oid::text} : left.kind).type);
   }
+  if (is_string(array.type()) || array.type() == dynamic) array = conversions_.convert(std::move(array), array_kind(left.kind).type);
   if (!is_array(array.type())) stop("42809", "op ANY/ALL (array) requires array on right side", node.offset());
   // The array may differ for each row, and no index can help: to look through it is faster than a subquery.
   const uint32_t element = type_of(array.type()).element;

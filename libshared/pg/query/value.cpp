@@ -45,6 +45,7 @@ Kind array_kind(const Kind& element) {
 
 std::string words_of(uint32_t type) {
   switch (type) {
+    case dynamic:
     case oid::unknown: return "unknown";
     case regclass: return "regclass";
     case regnamespace: return "regnamespace";
@@ -54,8 +55,8 @@ std::string words_of(uint32_t type) {
 }
 
 std::string sql_name(std::string_view name) {
-  const auto is_plain = [](char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; };
-  const bool plain = !name.empty() && !sql::is_digit(name.front()) && std::ranges::all_of(name, is_plain);
+  const auto is_letter = [](char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; };
+  const bool plain = !name.empty() && !sql::is_digit(name.front()) && std::ranges::all_of(name, is_letter);
   if (plain && sqlite3_keyword_check(name.data(), static_cast<int>(name.size())) == 0) return std::string{name};
   std::string out = "`";
   for (const char c : name) out.append(c == '`' ? 2 : 1, c);

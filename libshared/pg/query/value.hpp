@@ -3,6 +3,8 @@
 // TY1. A value of a type is always the same to SQLite: a boolean is 0 or 1, a date or an array its text, a regclass its number. Two types have
 //      two forms, which the Kind tells apart. A numeric is a text with all its digits (`exact`), or a number whose scale is in the modifier.
 //      A char(n) has no spaces at its end, and a char without a modifier has its own.
+// TY3. What only SQLite knows has the type `dynamic`, and so has what PostgreSQL refuses to compute and SQLite does, such as a sum of texts.
+//      Values of such a type mean what they do to SQLite. The rest of the statement means what it does to PostgreSQL.
 #pragma once
 
 #include <cstdint>
@@ -45,11 +47,16 @@ struct Value {
 
 // Types that only expressions have here.
 constexpr uint32_t regclass = 2205, regnamespace = 4089, jsonpath = 4072;
+constexpr uint32_t dynamic = 5;  // TY3
 
 constexpr bool is_string(uint32_t type) { return is_text(type) && !is_enumeration(type) && type != regproc; }
 constexpr bool is_number(uint32_t type) { return is_integer(type) || is_real(type) || type == oid::numeric; }
 constexpr bool is_record(uint32_t type) { return type == oid::record || is_composite(type); }
 constexpr bool is_json(uint32_t type) { return type == oid::json || type == oid::jsonb; }
+/// SQLite's operators know what it is.
+constexpr bool is_plain(uint32_t type) {
+  return is_number(type) || is_string(type) || type == oid::boolean || type == oid::bytea || type == dynamic || type == oid::unknown;
+}
 /// The number of an object, which is shown as its name.
 constexpr bool is_object_number(uint32_t type) { return type == regclass || type == oid::regtype || type == regnamespace; }
 bool is_array(uint32_t type);

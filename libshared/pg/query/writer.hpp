@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <set>
 #include <string>
 #include <vector>
@@ -129,6 +130,14 @@ class Writer {
   Value portable_call(const Node& node, Scope& scope);
   Value portable_cast(const Node& node, Scope& scope);
 
+  // sqlite_dialect.cpp
+  std::optional<Value> sqlite_column(std::string_view table, std::string_view name, Scope& scope);
+  Source sqlite_source(const std::string& sql, const std::string& alias) const;
+  std::optional<From> sqlite_rows(const Node& node, const std::string& alias, Scope& scope);
+  std::optional<Value> sqlite_call(std::string_view name, std::vector<Value>& given);
+  std::optional<Value> sqlite_match(const Node& node, Scope& scope);
+  const sql::Table& changed_view(const sql::View& view);
+
   // subqueries.cpp
   Value subquery(const Node& node, Scope& scope);
   Value sole_value(Select select);
@@ -179,7 +188,7 @@ class Writer {
   Select common_query(const Node& node, Common& common, Scope* outer, bool recursive);
   Select values(const Node& node, Scope* outer);
   Select set_operation(const Node& node, Scope* outer);
-  Select combine(const Node& operation, Select left, Select right, bool recursive = false);
+  Select combine(const Node& operation, Select left, Select right);
   void sort_results(const Node& node, Select& select, Scope* outer);
 
   // plain_select.cpp
@@ -231,6 +240,7 @@ class Writer {
   std::multiset<std::string> aliases_;  // in lower case
   std::set<std::string> common_names_;
   std::vector<const sql::Table*> tables_read_;  // nullptr: a view
+  std::list<sql::Table> changed_views_;
   Returning* returning_ = nullptr;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;

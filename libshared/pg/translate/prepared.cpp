@@ -86,7 +86,7 @@ Statement::Statement(std::string source, Translation made, Command what)
 
 SqlResult<std::shared_ptr<Statement>> Statement::make(std::string_view text, const sql::Schema& schema, const Zone& zone,
                                                       const std::optional<std::vector<std::string>>& path,
-                                                      std::span<const uint32_t> parameter_types) {
+                                                      std::span<const uint32_t> parameter_types, const queries::Describe& describe) {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   std::string plain = folded(text);
   const std::optional<sql::Edits> qualified = path ? qualify(plain, schema, *path) : std::nullopt;
@@ -100,10 +100,10 @@ SqlResult<std::shared_ptr<Statement>> Statement::make(std::string_view text, con
   const auto calls = routine_calls(plain, schema);
   if (!calls) return std::unexpected(calls.error());
   if (!calls->empty()) return of_command(text, CallsCommand{.text = std::move(plain)});
-  auto translation = Translation::of(plain, &schema, {zone, parameter_types});
+  auto translation = Translation::of(plain, &schema, {zone, parameter_types, {}, describe});
   if (!translation) return std::unexpected(in_text(translation.error(), qualified));
   if (qualified) translation->come_after(*qualified);
-  auto literals = translation->by_tree() ? sql::Edits{translation->sql()} : typed_literals(translation->sql(), schema, zone);
+  auto literals = translation->is_typed() ? sql::Edits{translation->sql()} : typed_literals(translation->sql(), schema, zone);
   if (!literals) return std::unexpected(in_text(literals.error(), *translation));
   keep_source(plain, translation->sql(), *literals);
   if (!literals->empty()) translation->change(*std::move(literals));

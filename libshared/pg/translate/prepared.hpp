@@ -20,7 +20,8 @@ struct Statement {
   /// `path`: the schemas that are searched for names; nullopt: there is none beside public.
   static SqlResult<std::shared_ptr<Statement>> make(std::string_view text, const sql::Schema& schema, const Zone& zone,
                                                     const std::optional<std::vector<std::string>>& path,
-                                                    std::span<const uint32_t> parameter_types = {});
+                                                    std::span<const uint32_t> parameter_types = {},
+                                                    const queries::Describe& describe = {});
   /// Of a text that has been translated.
   static std::shared_ptr<Statement> of_sql(std::string_view sql, std::vector<NamedKind> columns = {});
   /// Of a text that needs no translation.

@@ -26,11 +26,8 @@ struct Reading {
   std::span<const uint32_t> parameters = {};  // the types that the client has declared
   int64_t unix_microseconds = 0;              // for DEFAULT 'now'
   std::string_view alias_prefix = {};         // as queries::Context has it
+  queries::Describe describe = {};            // the same
 
-  /// Of SELECT, VALUES, INSERT, UPDATE or DELETE.
-  SqlResult<queries::Written> query(const Node& node) const;
-  /// Of a query that is stored, and that other clients may run.
-  SqlResult<queries::Written> view(const Node& node) const;
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
   queries::Value part(const Node& node, std::vector<queries::Source> rows, bool portable,
                       const sql::Column* column = nullptr) const;

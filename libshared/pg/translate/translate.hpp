@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "pg/query/type_rules.hpp"
+#include "pg/query/context.hpp"
 #include "pg/translate/names.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
@@ -46,6 +46,9 @@ struct ClientFacts {
   Zone zone = {};                             // of literals
   std::span<const uint32_t> parameters = {};  // the types that it has declared
   std::string_view alias_prefix = {};         // as queries::Context has it
+  queries::Describe describe = {};            // the same
+  std::optional<std::vector<std::string>> path = {};
+  bool view = false;                          // the same
 };
 
 /// One statement in SQLite's words.
@@ -64,8 +67,7 @@ class Translation {
   const std::string& sql() const { return sql_; }
   /// It was written from its parse tree.
   bool by_tree() const { return by_tree_; }
-  /// Why not, if it is a query or a change that PostgreSQL's grammar takes.
-  const std::string& without_tree() const { return without_tree_; }
+  bool is_typed() const { return typed_; }
   /// Of a cursor's query.
   void set_columns(std::vector<NamedKind> columns) { columns_ = std::move(columns); }
   /// Of CREATE TABLE: see the three functions below.
@@ -125,7 +127,6 @@ class Translation {
   std::vector<NamedKind> columns_;
   bool typed_ = false;  // a reader has understood all of it
   bool by_tree_ = false;
-  std::string without_tree_;
 };
 
 }  // namespace ddb::pg

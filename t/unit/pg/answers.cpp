@@ -14,6 +14,7 @@
 #include <iostream>
 #include <tuple>
 
+#include "pg/translate/query_reader.hpp"
 #include "unit/pg/nested_queries.hpp"
 #include "unit/pg/statements.hpp"
 #include "unit/pg/talk.hpp"
@@ -121,11 +122,11 @@ class Examinee {
     return out;
   }
 
-  /// Why the reader of tokens has to take it; empty: it is written from its tree.
-  std::string without_tree(const std::string& statement) const {
-    const auto translation = Translation::of(statement, talk_.memory.catalog->schema().get());
-    if (!translation || translation->by_tree()) return "";
-    return translation->without_tree().empty() ? "it is no query or change" : translation->without_tree();
+  /// SQLite reads it as it is.
+  bool lacks_tree(const std::string& statement) const {
+    const auto schema = talk_.memory.catalog->schema();
+    const auto written = read_query({.text = statement, .schema = *schema}, Tree::of(statement));
+    return is_query(statement) && (!written || !written->by_tree);
   }
 
   /// The first message of this type in the last answer, or nothing.
@@ -163,8 +164,8 @@ constexpr std::array verdict_names{"WRONG", "COLUMNS", "REFUSED", "ACCEPTED", "S
 /// The beginnings of statements whose answers differ as ddb-pg(7) says. The test fails when one of them stops to differ.
 constexpr std::string_view known_differences[]{
     // PostgreSQL finds a literal malformed, and releases have taken it.
-    "VALUES (1), ('x')", "SELECT ARRAY[1, 'a']", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'",
-    "SELECT meta = 'nonsense'", "SELECT tags || 'x'", "SELECT CASE WHEN id > 0 THEN id ELSE 'x'",
+    "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'",
+    "SELECT tags || 'x'", "SELECT CASE WHEN id > 0 THEN id ELSE 'x'",
     R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)",
     // Only the result of a sum has to fit its type.
     "SELECT 2147483647 + id - id",
@@ -211,7 +212,6 @@ TEST_CASE("PostgreSQL's answers") {
   const bool report = std::getenv("DDB_REPORT") != nullptr || std::getenv("DDB_SEEDS") != nullptr;
   Examinee examinee;
   std::array<size_t, verdict_names.size()> counts{};
-  size_t by_tokens = 0;
   std::multimap<size_t, std::string> differences;  // by the length of the statement
   for (const Answer& expected : answers) {
     CAPTURE(expected.statement);
@@ -219,9 +219,8 @@ TEST_CASE("PostgreSQL's answers") {
     Verdict verdict = verdict_on(expected, given);
     if (verdict <= Verdict::columns && is_known_difference(expected.statement)) verdict = Verdict::known;
     ++counts[static_cast<size_t>(verdict)];
-    const std::string reason = expected.failed() ? "" : examinee.without_tree(expected.statement);
-    by_tokens += reason.empty() ? 0 : 1;
-    if (report && !reason.empty()) std::cout << "TOKENS " << expected.statement << "\n  " << reason << "\n";
+    const bool unread = !expected.failed() && !given.failed() && examinee.lacks_tree(expected.statement);
+    CHECK_FALSE(unread);  // TY2
     if (verdict == Verdict::same) continue;
     const std::string difference = verdict_names[static_cast<size_t>(verdict)] + (" " + expected.statement) + "\n" +
                                    marked_lines("  pg  ", marked_answer(expected)) +
@@ -233,7 +232,7 @@ TEST_CASE("PostgreSQL's answers") {
     for (const auto& [length, difference] : differences) std::cout << difference;
     std::cout << answers.size() << " statements";
     for (size_t i = 0; i < counts.size(); ++i) std::cout << ", " << counts[i] << " " << verdict_names[i];
-    std::cout << ", " << by_tokens << " TOKENS\n";
+    std::cout << "\n";
   }
   // What is missing is named; another answer is never given.
   CHECK(counts[static_cast<size_t>(Verdict::wrong)] == 0);
@@ -241,5 +240,4 @@ TEST_CASE("PostgreSQL's answers") {
   CHECK(counts[static_cast<size_t>(Verdict::refused)] * 100 < answers.size());
   if (std::getenv("DDB_SEEDS") != nullptr) return;
   CHECK(counts[static_cast<size_t>(Verdict::known)] == std::size(known_differences));
-  CHECK(by_tokens <= 5);  // this number only falls
 }

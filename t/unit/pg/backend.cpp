@@ -75,7 +75,7 @@ TEST_CASE("errors have a state, and a place in characters") {
   CHECK(talk.sql("SELECT 1::int, nonsense") == "E 42703 column \"nonsense\" does not exist @16\nZ I\n");
   CHECK(has(talk.sql("SELECT * FROM nope"), "E 42P01 relation \"nope\" does not exist"));
   CHECK(talk.sql("SELECT '\xff'") == "E 22021 invalid byte sequence for encoding \"UTF8\": 0xff\nZ I\n");
-  CHECK(has(talk.sql("SELECT 1 FROM t WHERE x::nonsense = 1"), "E 42704 type \"nonsense\" does not exist @26"));
+  CHECK(has(talk.sql("SELECT 1 WHERE 2::nonsense = 1"), "E 42704 type \"nonsense\" does not exist @19"));
   CHECK(talk.sql("SET nonsense = 1") == "E 42704 unrecognized configuration parameter \"nonsense\"\nZ I\n");
 }
 
@@ -219,7 +219,7 @@ TEST_CASE("the extended protocol: parse, bind, describe, execute") {
 
 TEST_CASE("after an error everything is skipped until Sync") {
   Talk talk;
-  CHECK(talk.ask(parse("", "SELECT * FROM nope") + bound("", "") + describe('P', "") + execute("") + message('H')) == "E 42P01 relation \"nope\" does not exist\n");
+  CHECK(talk.ask(parse("", "SELECT * FROM nope") + bound("", "") + describe('P', "") + execute("") + message('H')) == "E 42P01 relation \"nope\" does not exist @15\n");
   CHECK(talk.ask(parse("x", "SELECT 1")) == "");
   CHECK(talk.ask(sync_point()) == "Z I\n");
   CHECK(talk.ask(bound("", "x") + sync_point()) == "E 26000 prepared statement \"x\" does not exist\nZ I\n");
@@ -520,7 +520,7 @@ TEST_CASE("what Sequelize, knex and Rails say first") {
   CHECK(has(talk.sql("SELECT array_agg(b) AS b, array_agg(b ORDER BY id DESC) AS c, array_agg(a) AS a FROM t"), "T b:1007,c:1007,a:1009\nD {NULL,2}|{2,NULL}|{a,xy}\n"));
   CHECK(has(talk.sql("UPDATE public.t SET a = DEFAULT, b = 3 WHERE id = 1 RETURNING a, b"), "D xy|3\n"));
   CHECK(has(talk.sql("INSERT INTO t (id, a) VALUES (1, 'c') ON CONFLICT (id) DO UPDATE SET a = 'a', b = DEFAULT RETURNING a, b"), "D a|NULL\n"));
-  CHECK(has(talk.sql("UPDATE t SET nothing = DEFAULT"), "0A000"));
+  CHECK(has(talk.sql("UPDATE t SET nothing = DEFAULT"), "42703"));
   CHECK(has(talk.sql("SELECT a FROM t WHERE id=ANY('{1}') AND a~'a'"), "D a\n"));
   CHECK(has(talk.sql("SELECT 'text[]'::regtype::oid, 'numeric(9,2)[]'::regtype::oid, 'text'::regtype::oid"), "D 1009|1231|25\n"));
 }

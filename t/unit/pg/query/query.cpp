@@ -59,24 +59,13 @@ TEST_CASE("parentheses and quotes mean what they do to PostgreSQL") {
   CHECK(rows(talk, "SELECT row_to_json((SELECT e FROM (SELECT m.id, m.p) AS e)) FROM m WHERE id = 1") == R"({"id":1,"p":0.10})");
 }
 
-TEST_CASE("SQLite's dialect still runs, unless its answer may be another than PostgreSQL's") {
+TEST_CASE("offsets of frames, windows in rows, and negative scales") {
   Talk talk;
   REQUIRE(does(talk, two_prices));
-  CHECK(rows(talk, "SELECT ifnull(p, 7) FROM m WHERE id = 2").starts_with("7"));
-  CHECK(rows(talk, "SELECT rowid FROM m WHERE 'abc' GLOB 'a*' ORDER BY 1") == "1 2");
-  CHECK(rows(talk, "SELECT typeof(id), id = '1' FROM m WHERE id == 1") == "integer|t");
-  CHECK(rows(talk, "SELECT id FROM m ORDER BY id LIMIT -1 OFFSET 1") == "2");
-  CHECK(rows(talk, "SELECT json_object('a', 'b')") == R"({"a":"b"})");
-  CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
-}
-
-TEST_CASE("what only the reader of tokens can write still runs") {
-  Talk talk;
-  REQUIRE(does(talk, two_prices));
-  CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM m WHERE id = 1") == "1");
+  CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM (VALUES (0.5), (2.5), (4.6)) v (p)") == "1 2 1");
   CHECK(rows(talk, "SELECT (row_number() OVER (), 1) IN (SELECT id, 1 FROM m) FROM m") == "t t");
-  CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p::numeric * 2 RANGE 1 + 1 PRECEDING) FROM m").starts_with("E 0A000"));
-  CHECK(rows(talk, "SELECT 1234::numeric(5,-1) = 1230") == "t");
+  CHECK(rows(talk, "SELECT 1234::numeric(5,-1)") == "1230");
+  CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 
 TEST_CASE("a parameter gets its type from where it stands, at any depth") {

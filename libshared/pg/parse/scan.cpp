@@ -1,4 +1,4 @@
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 
 #include <algorithm>
 
@@ -168,6 +168,8 @@ Tokens scan(std::string_view text) {
     at = token.end();
   }
 }
+
+Token first_token(std::string_view text) { return {sql::Lexer{text, skip_space(text, 0)}.next()}; }
 
 std::string content(std::string_view text, const Token& token) {
   const std::string_view whole = text.substr(token.offset, token.size);

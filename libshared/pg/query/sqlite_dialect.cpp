@@ -1,0 +1,124 @@
+// What SQLite's dialect has and PostgreSQL's has not: rowid, relations and functions that only SQLite knows, and GLOB. See TY3.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/marks.hpp"
+#include "pg/query/writer.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// A column that `*` does not show. nullopt: the source has none of this name.
+std::optional<Value> hidden_column(const Source& source, std::string_view name) {
+  static constexpr std::array<std::string_view, 4> rowids{"rowid", "_rowid_", "oid", "ctid"};
+  constexpr uint64_t first_oid = 16384;  // as oid_of()
+  if (source.alias.empty()) return std::nullopt;
+  Value out{.sql = fmt::format("{}.{}", source.alias, name == "ctid" ? "rowid" : sql_name(name)),
+            .kind = {.type = oid::int8, .nullable = source.optional}};
+  if (source.table == system_table) return out.kind.type = oid::oid, name == "tableoid" ? std::optional{out} : std::nullopt;
+  if (std::ranges::count(rowids, name) > 0) return out;
+  if (source.table != 0 && name == "tableoid") return Value{.sql = fmt::format("({} + 0)", first_oid + source.table), .kind = {.type = oid::oid}};
+  out.kind = {.type = dynamic};
+  return source.table == 0 ? std::optional{std::move(out)} : std::nullopt;
+}
+
+}  // namespace
+
+/// A name that is no column to PostgreSQL: a hidden one, or that of a result, which SQLite also knows in WHERE and HAVING.
+std::optional<Value> Writer::sqlite_column(std::string_view table, std::string_view name, Scope& scope) {
+  for (size_t i = 0; table.empty() && scope.results != nullptr && i < scope.results->size(); ++i) {
+    const Node& result = scope.results->at(i);
+    if (result["name"].text() != name) continue;
+    const Node* const results = std::exchange(scope.results, nullptr);
+    Value value = expression(result["val"], scope);
+    scope.results = results;
+    return value;
+  }
+  for (Scope* level = &scope; level != nullptr; level = level->outer) {
+    std::vector<Value> found;
+    for (const Source& source : level->sources) {
+      const bool meant = table.empty() ? !scope.source(name).second || source.name == name : source.name == table;
+      if (auto one = meant && (source.table == 0 || source.name != name) ? hidden_column(source, name) : std::nullopt)
+        found.push_back(*std::move(one));
+    }
+    if (found.size() == 1) return level->seen(std::move(found.front()));
+    if (!found.empty()) break;
+  }
+  return std::nullopt;
+}
+
+/// `sql`: what stands in FROM for it. It has no columns if SQLite does not know it either.
+Source Writer::sqlite_source(const std::string& sql, const std::string& alias) const {
+  Source out{.name = "", .columns = {}, .star = alias + ".*", .alias = alias};
+  for (NamedKind& column : context_.described("SELECT * FROM " + sql))
+    out.columns.push_back({column.name, fmt::format("{}.{}", alias, sql_name(column.name)), std::move(column.kind)});
+  return out;
+}
+
+/// json_each() of a text, pragma_table_info(), or a search in a table of FTS5. nullopt: it is another function.
+std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::string& alias, Scope& scope) {
+  const Node& call = node["functions"].at(0).at(0);
+  const std::string_view name = call.is("FuncCall") ? function_name(call) : "";
+  if (name.empty() || (name != "json_each" && !signatures_of(name).empty())) return std::nullopt;
+  std::vector<Value> given = arguments(call, scope);
+  if (name == "json_each" && given.size() == 1 && is_implicit(given.front().type(), oid::json)) return std::nullopt;
+  Source source = sqlite_source(fmt::format("{}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "''"), ", ")), alias);
+  if (source.columns.empty()) return std::nullopt;
+  for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
+  std::string sql = fmt::format("{}({}) AS {}", sql_name(name), listed(given), alias);
+  source.name = name;
+  if (node["ordinality"]) {
+    source.columns.push_back({"ordinality", alias + ".ordinality", {.type = oid::int8}});
+    sql = fmt::format("(SELECT *, row_number() OVER () AS ordinality FROM {}) AS {}", sql, alias);
+  }
+  add_source(std::move(source), node["alias"], scope);
+  return From{std::move(sql)};
+}
+
+/// Those whose result has the type of their arguments, and those that the table does not list. nullopt: the table decides.
+std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Value>& given) {
+  const bool chooses = (name == "iif" && given.size() == 3) || name == "ifnull", compares = name == "min" || name == "max";
+  if (chooses || compares) {
+    if (name == "iif") given.front() = conversions_.condition(std::move(given.front()));
+    Value out{.sql = "", .kind = conversions_.unify(std::span{given}.subspan(name == "iif" ? 1 : 0))};
+    if (compares) given.front() = ordered(std::move(given.front()));
+    out.sql = fmt::format("{}({})", name, listed(given));
+    return out;
+  }
+  const std::string empty = fmt::format("SELECT {}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "NULL"), ", "));
+  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty() || context_.described(empty).empty()) return std::nullopt;
+  for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
+  const uint32_t type = type_of_function(name);
+  return Value{.sql = fmt::format("{}({})", sql_name(name), listed(given)), .kind = {.type = type == oid::unknown ? dynamic : type}};
+}
+
+/// GLOB, REGEXP and MATCH, as marks.hpp spells them. nullopt: it is a BETWEEN.
+std::optional<Value> Writer::sqlite_match(const Node& node, Scope& scope) {
+  const Node& mark = node["rexpr"].at(0)["fields"];
+  const std::string_view word = mark.back().text();
+  if (mark.at(0).text() != match_mark || std::ranges::count(match_words, word) == 0) return std::nullopt;
+  const auto side = [&](const Node& one) { return operand(conversions_.convert(expression(one, scope), dynamic), Level::bits); };
+  const std::string text = side(node["lexpr"]);
+  return truth(fmt::format("{} {}{} {}", text, node["kind"].text().contains("_NOT_") ? "NOT " : "", word, side(node["rexpr"].at(1))),
+               Level::equality);
+}
+
+/// As a table, whose triggers make the change.
+const sql::Table& Writer::changed_view(const sql::View& view) {
+  sql::Table& table = changed_views_.emplace_back();
+  table.name = view.name;
+  for (const auto& [name, kind] : context_.columns_of_view(view)) {
+    sql::Column& column = table.columns.emplace_back();
+    column.id = table.next_column_id++, column.name = name;
+    if (const auto owner = context_.schema.tables.find(kind.table); owner != context_.schema.tables.end())
+      column.type = declaration_of(owner->second, owner->second.columns.at(static_cast<size_t>(kind.place) - 1));
+  }
+  return table;
+}
+
+}  // namespace ddb::pg::queries

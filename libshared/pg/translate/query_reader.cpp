@@ -1,0 +1,301 @@
+#include "pg/translate/query_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+
+#include "pg/parse/scan.hpp"
+#include "pg/translate/calling.hpp"
+#include "pg/translate/respelling.hpp"
+#include "pg/translate/view_source.hpp"
+#include "sql/read/as_of.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using queries::Written;
+
+bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [&](std::string_view one) { return sql::equal_nocase(word, one); });
+}
+
+std::string_view verb_of(std::string_view statement) {
+  const Token first = first_token(statement);
+  return statement.substr(first.offset, first.size);
+}
+
+SqlResult<Written> unread(std::string_view statement) {
+  auto sql = in_sqlite(statement);
+  if (!sql) return std::unexpected(sql.error());
+  return Written{.sql = *std::move(sql), .by_tree = false};
+}
+
+/// A text, and the edits that have made it of what the client wrote.
+class Draft {
+ public:
+  explicit Draft(std::string_view text) : text_{text}, bytes_left_{(size_t{1} << 20) + 10 * text.size()} {}
+
+  std::string_view text() const { return text_; }
+  bool is_edited() const { return !steps_.empty(); }
+  /// False: there are none.
+  bool edit(sql::Edits edits) {
+    if (edits.empty()) return false;
+    text_ = edited_ = steps_.emplace_back(std::move(edits)).apply();
+    bytes_left_ -= std::min(bytes_left_, text_.size());
+    return true;
+  }
+  /// Each step has the text parsed again, and some make it longer.
+  bool is_exhausted() const { return bytes_left_ == 0; }
+  std::unexpected<SqlError> placed(SqlError error) const {
+    for (const sql::Edits& step : std::views::reverse(steps_))
+      if (error.position) error.position->offset = step.original_offset(error.position->offset);
+    return std::unexpected(std::move(error));
+  }
+
+ private:
+  std::string_view text_;
+  std::string edited_;
+  std::vector<sql::Edits> steps_;
+  size_t bytes_left_;
+};
+
+/// For one statement, and the views that it reads.
+class QueryReader {
+ public:
+  SqlResult<std::shared_ptr<Statement>> statement(const Reading& reading, SqlResult<Tree> tree) {
+    finds_calls_ = true;
+    auto written = read(reading, std::move(tree), false);
+    if (!written) return std::unexpected(std::move(written.error()));
+    if (!calling_.empty()) return Statement::of_command(reading.text, CallsCommand{.text = std::move(calling_)});
+    return Statement::of(reading.text, Translation::of(reading.text, *std::move(written)));
+  }
+
+  SqlResult<Written> read(const Reading& reading, SqlResult<Tree> tree, bool view) {
+    if (sql::equal_nocase(verb_of(reading.text), "EXPLAIN")) return finds_calls_ = false, explained(reading);
+    if (!tree && tree.error().sqlstate == "54001") return finds_calls_ = false, in_parts(reading, tree.error());
+    const bool parsed = tree.has_value();
+    Draft draft{reading.text};
+    auto written = write(reading, draft, std::move(tree), view);
+    if (written || !written.error().sqlstate.starts_with("42")) return written;
+    return in_dialect(reading, view, std::move(written.error()), parsed);
+  }
+
+  queries::Context context(const Reading& reading, bool view, bool portable = false) {
+    return {.schema = reading.schema,
+            .zone = reading.zone,
+            .parameters = reading.parameters,
+            .view = view,
+            .portable = portable,
+            .path = reading.path ? *reading.path : std::span<const std::string>{},
+            .alias_prefix = reading.alias_prefix,
+            .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
+            .describe = reading.describe};
+  }
+
+ private:
+  SqlResult<Written> read(const Reading& reading, bool view = false) { return read(reading, Tree::of(reading.text), view); }
+
+  /// `tree`: of the draft.
+  SqlResult<Written> write(const Reading& reading, Draft& draft, SqlResult<Tree> tree, bool view) {
+    for (bool first = true; tree; first = false) {
+      Reading edited = reading;
+      edited.text = draft.text();
+      if (finds_calls_ && first && depth_ == 0) {
+        const auto calls = routine_calls(tree->root(), edited);
+        if (!calls) return draft.placed(calls.error());
+        if (!calls->empty()) return calling_ = draft.text(), Written{};
+      }
+      auto step = expanded(tree->root(), edited);
+      if (!step) return draft.placed(step.error());
+      if (!*step || !draft.edit(**std::move(step))) break;
+      if (draft.is_exhausted()) return refuse("54001", "so many calls of functions in one statement are not supported");
+      tree = parsed_in_dialect(draft, reading.schema, Tree::of(draft.text()));  // the body of a function may be in it
+    }
+    if (!tree) return draft.placed(tree.error());
+    auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
+    if (!written) return draft.placed(std::move(written.error().error));
+    return *std::move(written);
+  }
+
+  /// `tree`: of the draft, which is respelled unless the grammar has taken it.
+  static SqlResult<Tree> parsed_in_dialect(Draft& draft, const sql::Schema& schema, SqlResult<Tree> tree) {
+    if (!tree && draft.edit(respelled_tokens(draft.text(), schema))) tree = Tree::of(draft.text());
+    while (!tree && !draft.is_exhausted() && draft.edit(respelled_at(draft.text(), tree.error()))) tree = Tree::of(draft.text());
+    return tree;
+  }
+
+  /// `error`: why PostgreSQL refuses it. `parsed`: its grammar does not.
+  SqlResult<Written> in_dialect(const Reading& reading, bool view, SqlError error, bool parsed) {
+    Draft draft{reading.text};
+    const auto past = sql::find_as_of(sql::parse_statement(reading.text));
+    if (past) {
+      finds_calls_ = false;  // they would run in the present
+      sql::Edits without{reading.text};
+      without.replace(past->offset, past->offset + past->size, "");
+      draft.edit(std::move(without));
+    }
+    // To the grammar ==, ` and ?1 are operators.
+    draft.edit(respelled_tokens(draft.text(), reading.schema));
+    if (draft.is_edited() || !parsed) {
+      auto tree = parsed_in_dialect(draft, reading.schema, Tree::of(draft.text()));
+      parsed = parsed || tree;
+      const bool tells_more = tree.has_value() || draft.is_edited();
+      auto written = write(reading, draft, std::move(tree), view);
+      if (written && past) (written->sql += ' ') += reading.text.substr(past->offset, past->size);
+      if (written) return written;
+      if (tells_more) error = std::move(written.error());
+    }
+    // To SQLite a part of WITH sees itself and those behind it, so it would find other relations.
+    const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
+                          (error.sqlstate == "42P01" && !is_among(verb_of(reading.text), {"WITH"}));
+    if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading))
+      return std::unexpected(std::move(error));
+    return as_it_is(reading, std::move(error), parsed, past.has_value());
+  }
+
+  /// SQLite would take a table of public for it.
+  bool names_other_schema(const Reading& reading) {
+    const queries::Context names = context(reading, false);
+    return reading.path && std::ranges::any_of(scan(reading.text), [&](const Token& token) {
+             if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
+             const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
+             return names.stored_name("", name) != name;
+           });
+  }
+
+  /// `of_past`: the schema was another one then.
+  static SqlResult<Written> as_it_is(const Reading& reading, SqlError error, bool parsed, bool of_past) {
+    auto written = unread(reading.text);
+    if (!written || of_past || (!reading.describe && !parsed)) return written;
+    if (!reading.describe) return std::unexpected(std::move(error));
+    auto columns = reading.describe(written->sql);
+    if (columns) return written;
+    // The session knows what a role may see, and what is wrong with a view.
+    SqlError& other = columns.error();
+    const bool tells_more = other.sqlstate == "42501" || error.sqlstate == "42P17" ||
+                            (other.sqlstate != error.sqlstate && (!parsed || other.sqlstate == "42P01"));
+    if (other.position) other.position->offset = place_in(reading.text, written->sql, other.position->offset);
+    return std::unexpected(std::move(tells_more ? other : error));
+  }
+
+  /// Its readers want a plan; SQLite's EXPLAIN alone lists the steps of its machine.
+  SqlResult<Written> explained(const Reading& reading) {
+    const Tokens tokens = scan(reading.text);
+    const auto at = [&](size_t i) { return reading.text.substr(tokens[i].offset, tokens[i].size); };
+    size_t query = 1;
+    if (at(1) == "(" && !is_query(at(2)))
+      while (query + 1 < tokens.size() && at(query - 1) != ")") ++query;
+    while (is_among(at(query), {"ANALYZE", "ANALYSE", "VERBOSE", "QUERY", "PLAN", "ROUTE"})) ++query;
+    bool runs = false;
+    for (size_t i = 1; i < query; ++i)
+      runs = runs || (is_among(at(i), {"ANALYZE", "ANALYSE"}) && !is_among(at(i + 1), {"FALSE", "OFF", "0"}));
+    Reading inner = reading;
+    inner.text.remove_prefix(tokens[query].offset);
+    const bool nested = sql::equal_nocase(at(query), "EXPLAIN");
+    auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner.text);
+    if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
+    if (!written) return written;
+    written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : is_among(at(1), {"ROUTE"}) ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
+    written->columns.clear();
+    return written;
+  }
+
+  /// An INSERT with more rows than one tree may have. `error`: for any other statement.
+  SqlResult<Written> in_parts(const Reading& reading, const SqlError& error) {
+    constexpr size_t part_tokens = 20'000;
+    const Tokens tokens = scan(reading.text);
+    const auto at = [&](size_t i) { return reading.text.substr(tokens[i].offset, tokens[i].size); };
+    std::vector<size_t> commas;  // between parts, then the end of the rows
+    size_t values = 0, depth = 0;
+    for (size_t i = 0; i + 1 < tokens.size() && is_among(at(0), {"INSERT"}); ++i) {
+      depth += at(i) == "(" ? 1 : at(i) == ")" ? SIZE_MAX : 0;
+      if (depth == 0 && values == 0 && is_among(at(i), {"VALUES"})) values = i;
+      if (depth > 0 || values == 0 || at(i) != ")") continue;
+      if (at(i + 1) != "," || i > (commas.empty() ? values : commas.back()) + part_tokens) commas.push_back(i + 1);
+      if (at(i + 1) != ",") break;
+    }
+    if (commas.size() < 2 || (!at(commas.back()).empty() && !is_among(at(commas.back()), {"ON", "RETURNING", ";"})))
+      return std::unexpected(error);
+    const std::string_view head = reading.text.substr(0, tokens[values].end()), tail = reading.text.substr(tokens[commas.back()].offset);
+    Written out;
+    std::string before, behind;  // the rows, in SQLite's words
+    for (size_t begin = head.size(); const size_t comma : commas) {
+      const std::string text = fmt::format("{}{} {}", head, reading.text.substr(begin, tokens[comma].offset - begin), tail);
+      begin = tokens[comma].end();
+      Reading part = reading;
+      part.text = text;
+      auto written = read(part);
+      if (!written) return written.error().position.reset(), written;
+      const sql::ParsedStatement s = sql::parse_statement(written->sql);
+      const auto& rows = s.head.dml.rows;
+      if (rows.empty()) return std::unexpected(error);
+      const std::string_view own = s.text.substr(0, s.tokens[rows.front().first - 1].offset);
+      if (!before.empty() && own != before) return std::unexpected(error);  // other columns have DEFAULT in all its rows
+      (out.sql += before.empty() ? own : ", ") += s.cut({rows.front().first - 1, rows.back().last + 1});
+      before = own, behind = s.text.substr(s.tokens[rows.back().last].end());
+      out.columns = std::move(written->columns);
+      out.parameters.merge(written->parameters);
+    }
+    out.sql += behind;
+    return out;
+  }
+
+  /// By the words of its maker, if they were kept and still fit the schema; else by those that SQLite runs. Empty: they are not known.
+  std::vector<NamedKind> columns_of(const sql::View& view, const Reading& reading) {
+    constexpr size_t depth_max = 16;
+    if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
+    views_[view.id] = {};  // it may read itself
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
+    const auto typed = [&](std::string_view query) {
+      if (query.empty() || depth_ == depth_max) return std::vector<NamedKind>{};
+      ++depth_;
+      auto written = read({.text = query, .schema = reading.schema, .zone = reading.zone, .describe = reading.describe}, true);
+      --depth_;
+      return written ? std::move(written->columns) : std::vector<NamedKind>{};
+    };
+    std::vector<NamedKind> columns = typed(kept_query(view));
+    bool has_names = !columns.empty();
+    if (columns.empty() && as + 1 < s.tokens.size()) columns = typed(s.cut({as + 1, s.tokens.size()}));
+    const bool lists = s.symbol(as - 1, ")");
+    if (lists && (as <= 2 * columns.size() || !s.symbol(as - 1 - 2 * columns.size(), "("))) columns.clear();
+    for (size_t i = 0; lists && i < columns.size(); ++i) columns[i].name = s.name(as - 2 * (columns.size() - i));
+    for (const NamedKind& column : columns) {
+      const auto is_like = [&](const NamedKind& other) { return sql::same_name(other.name, column.name); };
+      has_names = has_names && column.name != "?column?" && std::ranges::count_if(columns, is_like) == 1;
+    }
+    std::vector<NamedKind> named;
+    if (!has_names || columns.empty()) named = context(reading, false).described("SELECT * FROM " + queries::sql_name(view.name));
+    for (size_t i = 0; named.size() == columns.size() && i < named.size(); ++i) named[i].kind = columns[i].kind;
+    return views_[view.id] = std::move(named.empty() ? columns : named);
+  }
+
+  std::map<uint64_t, std::vector<NamedKind>> views_;
+  size_t depth_ = 0;  // of views
+  bool finds_calls_ = false;
+  std::string calling_;  // the statement, if it has such calls
+};
+
+}  // namespace
+
+bool is_query(std::string_view statement) {
+  return is_among(verb_of(statement), {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN"});
+}
+
+SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
+  return QueryReader{}.statement(reading, std::move(tree));
+}
+
+SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {
+  return QueryReader{}.read(reading, std::move(tree), view);
+}
+
+queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, bool portable,
+                             const sql::Column* column) const {
+  return queries::write_part(node, text.size(), QueryReader{}.context(*this, false, portable), std::move(rows), column);
+}
+
+}  // namespace ddb::pg
