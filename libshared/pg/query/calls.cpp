@@ -105,7 +105,10 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
   }
   // text(1) is a cast. SQLite has its own time() and char().
   const bool casts = given.size() == 1 && type != oid::unknown && !made && name != "time" && name != "char";
-  return casts ? std::optional{conversions_.convert(std::move(first), type)} : std::nullopt;
+  if (!casts) return std::nullopt;
+  Value out = conversions_.convert(std::move(first), type);
+  if (out.form == Form::column) out.form = Form::computed;
+  return out;
 }
 
 Value Writer::json_object(std::vector<Value> given, size_t offset) {

@@ -304,7 +304,7 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (is_record(from) && is_record(type)) return type == oid::record ? value : of_string(checked(std::move(value)), type);
   if (from == regproc && is_integer(type)) return called("pg_function_number", value, type);
   if (from == oid::regconfig && is_integer(type)) return called("pg_config_number", value, type);
-  if (is_integer(from) && type == oid::regconfig) return of_string(value, type);
+  if (is_integer(from) && (type == oid::regconfig || type == regproc)) return of_string(value, type);
   if (is_integer(from) && type == oid::boolean) return of_string(checked(std::move(value)), type);
   if (is_bits(from) && is_integer(type))
     return called("pg_bits_number", value, type, fmt::format(", {}", 8 * type_of(type).size));

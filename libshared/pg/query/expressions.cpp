@@ -272,6 +272,10 @@ Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool las
     const Value key = conversions_.resolved(expression(indices["uidx"], scope));
     return {.sql = fmt::format("pg_json_at({}, pg_array({}))", value.sql, key.sql), .kind = {.type = oid::jsonb}};
   }
+  if (value.type() == oid::name && !indices["is_slice"])  // its characters count from 0
+    return called("substr", value, oid::character,
+                  fmt::format(", {} + 1, 1", operand(conversions_.convert(expression(indices["uidx"], scope), oid::int4))));
+  if (value.type() == dynamic || is_string(value.type())) value = conversions_.convert(std::move(value), oid::text_array);
   if (!is_array(value.type())) stop("42804", fmt::format("cannot subscript type {}", words_of(value.type())), value.offset);
   const auto bound = [&](std::string_view side, std::string_view open) {
     return indices[side] ? checked(conversions_.convert(expression(indices[side], scope), oid::int4)).sql : std::string{open};

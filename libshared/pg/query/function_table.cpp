@@ -681,7 +681,7 @@ constexpr std::string_view rows_lines[]{
 // SQLite's own. It counts their arguments itself. Others that a connection has are found by asking it, and return `dynamic`.
 constexpr std::string_view sqlite_lines[]{
     "+(plain, plain) dynamic = $1 + $2", "-(plain, plain) dynamic = $1 - $2", "*(plain, plain) dynamic = $1 * $2",
-    "/(plain, plain) dynamic = ($1 / $2)", "%(plain, plain) dynamic = ($1 % $2)",
+    "/(plain, plain) dynamic = ($1 / $2)", "%(plain, plain) dynamic = pg_modulo",
     "&(plain, plain) int8 = $1 & $2", "|(plain, plain) int8 = $1 | $2",
     "<<(plain, plain) int8 = ($1 << $2)", ">>(plain, plain) int8 = ($1 >> $2)",
     "-(plain) dynamic = (- $1)", "+(plain) dynamic = (+ $1)", "~(plain) int8 = (~$1)",

@@ -119,7 +119,7 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
     Select select = change(node, outer);
     return describe(select), select;
   }
-  if (recursive && node["op"].text() == "SETOP_UNION" && !has_clauses(node)) {
+  if (recursive && node["op"].text() == "SETOP_UNION" && !node["withClause"] && !node["sortClause"] && !node["lockingClause"]) {
     // The first term tells the types. All rows must have one form, whatever the other term computes.
     Select start = query(node["larg"], outer);
     edit(start, [&](Value value, size_t place) {
@@ -146,8 +146,8 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
         });
       }
     }
-    (void)node["limitOption"];
     Select both = combine(node, std::move(start), std::move(step));
+    limit(node, both, outer);
     return describe(both), both;
   }
   Select select = query(node, outer);

@@ -64,7 +64,7 @@ Value Conversions::as_json(Value value) {
     unsupported("JSON of a record whose fields are not known", value.offset);
   if (is_object_number(value.type())) value = as_shown(std::move(value));
   value = value.type() == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
-  out.sql = fmt::format("pg_to_json({}, {})", value.sql, value.type());
+  out.sql = fmt::format("pg_to_json({}, {})", value.sql, value.type() == dynamic ? oid::unknown : value.type());
   return out;
 }
 

@@ -126,7 +126,8 @@ struct Fit {
     if (type == wanted) return ++counts[1], true;
     // For other types PostgreSQL may have a function of this name that means something else.
     const bool is_word = is_number(type) || is_time(type) || is_enumeration(type) || type == oid::boolean || type == oid::uuid;
-    const bool casts = type == dynamic || is_string(type) || (is_word && wanted == oid::text) || (is_number(type) && is_number(wanted));
+    const bool casts = type == dynamic || is_string(type) || (is_word && wanted == oid::text) ||
+                       (is_number(type) && is_number(wanted) && (is_integer(type) || !is_integer(wanted)));
     if (loosely && casts && !is_implicit(type, wanted)) return guessed();
     counts[2] += is_preferred(wanted) && type_of(wanted).category == type_of(type).category ? 1 : 0;
     return is_implicit(type, wanted);

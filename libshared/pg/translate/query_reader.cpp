@@ -149,8 +149,11 @@ class QueryReader {
       if (tells_more) error = std::move(written.error());
     }
     // To SQLite a part of WITH sees itself and those behind it, so it would find other relations.
+    const Tokens tokens = scan(reading.text);
+    const bool in_order = is_among(verb_of(reading.text), {"WITH"}) &&
+                          !is_among(reading.text.substr(tokens[1].offset, tokens[1].size), {"RECURSIVE"});
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
-                          (error.sqlstate == "42P01" && !is_among(verb_of(reading.text), {"WITH"}));
+                          (error.sqlstate == "42P01" && !in_order);
     if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());

@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <map>
 
@@ -42,8 +43,8 @@ class Respeller {
       edits_.insert(tokens_[next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
       return std::move(edits_);
     }
-    // The grammar may notice only a token or two later.
-    for (const size_t word : {i, i - 1, i - 2}) {
+    // The grammar may notice only some tokens later.
+    for (const size_t word : {i, i - 1, i - 2, i - 3}) {
       if (tokens_[word].kind != TokenKind::word || !may_be_name(word)) continue;
       sql::Edits quoted{text_};
       quoted.replace(tokens_[word].offset, tokens_[word].end(), sql::quote_name(sql::to_lower(at(word))));
@@ -108,6 +109,9 @@ class Respeller {
     uint64_t number = 0;
     if (is_name) replace(i, i + 1, fmt::format(" {} ", sql::quote_name(sql::unquote(word))));
     else if (word == "==") replace(i, i + 1, " = ");
+    else if ((word == "-" || word == "~") && tokens_[i - 1].end() == tokens_[i].offset && at(i - 2) != "-" &&
+             std::ranges::count(std::array{"||", "!=", "%", "&"}, at(i - 1)) > 0)
+      edits_.insert(tokens_[i].offset, " ");  // 'a'||-1 has two operators
     else if (kind == TokenKind::parameter) parameter(i);
     else if (kind == TokenKind::integer && sql::equal_nocase(word.substr(0, 2), "0x") &&
              std::from_chars(word.begin() + 2, word.end(), number, 16).ec == std::errc{})
