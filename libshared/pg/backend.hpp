@@ -215,7 +215,6 @@ class Backend {
   Statement& meant(Statement& statement);
   Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   sql::SqlResult<void> execute_own(const std::string& sql);
-  void tell_implied(const Statement& statement);
   sql::SqlResult<void> hold_rows(Portal& portal);
   void drop_portals();
   SqlResult<void> ready_to_run(const Statement& statement);
@@ -256,14 +255,14 @@ class Backend {
   // Definitions (backend_define.cpp).
   SqlResult<void> run_together(const std::vector<std::string>& statements, bool alone);
   Tag run_script(const ScriptCommand& command, bool alone);
+  Tag create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone);
+  SqlResult<void> note_at_commit(const std::string& sql);
   Tag create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone);
   Tag truncate(const TruncateCommand& command, bool alone);
   Tag drop(const DropCommand& command, bool alone);
   std::vector<std::string> views_of(const std::vector<std::string>& names);
   SqlResult<void> drop_views_of(const std::string& gone);
   Tag define_sequence(const SequenceCommand& command, bool alone);
-  SqlResult<void> define_sequences(const Statement& statement);
-  bool is_there(std::string_view create);  // the table that it makes
   bool numbers_a_column(std::string_view sequence);
   std::vector<std::string> what_goes_with(const sql::Table& table, const std::string& column);
   Tag define_type(const TypeCommand& command, bool alone);  // backend_type.cpp
@@ -271,7 +270,7 @@ class Backend {
   SqlResult<void> relieve(const std::string& table, const Relief& relief);
   bool relieves();  // of any table, or did
   SqlResult<void> mind(std::string_view table);  // what its rows are relieved of, before they are changed
-  Tag alter(const Statement& statement, const AlterCommand& command, bool alone);
+  Tag alter(const AlterCommand& command, bool alone);
   SqlResult<void> lock_for_alter(const AlterCommand& command, bool own);
   Tag rename_index(const RenameIndexCommand& command);
 
@@ -292,7 +291,6 @@ class Backend {
   Tag refresh_materialized(const MaterializedCommand& command);
   Tag drop_materialized(const MaterializedCommand& command);
   Tag rename_materialized(const MaterializedCommand& command);
-  Tag run_words(const std::string& text);
   Tag define_routine(const FunctionCommand& command, bool alone);
   Tag define_temporary(const Routine& routine, bool replaces);
   Tag define_temporary(const sql::Table& table, const std::vector<std::string>& triggers);

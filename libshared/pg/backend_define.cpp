@@ -74,6 +74,30 @@ Backend::Tag Backend::run_script(const ScriptCommand& command, bool alone) {
   return command.tag;
 }
 
+Backend::Tag Backend::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+  const sql::Head head = sql::parse_statement(command.sql).head;
+  const bool there = !head.temporary && !head.object.empty() && schema()->find_table(head.object.back()) != nullptr;
+  const bool several = !there && (!command.before.empty() || !command.after.empty()), own = alone && !block_ && !implicit_;
+  if (auto done = several ? run_together(command.before, false) : SqlResult<void>{}; !done) return std::unexpected(done.error());
+  NoRows none;
+  auto tag = run_sql(*Statement::of_sql(command.sql), parameters, none, alone);
+  if (!tag) return tag.error().position.reset(), tag;
+  auto done = several ? run_together(command.after, false) : SqlResult<void>{};
+  if (done && several && own) done = end_implicit();
+  if (done) done = note_at_commit(command.at_commit);
+  if (!done) return std::unexpected(done.error());
+  for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
+  return tag;
+}
+
+SqlResult<void> Backend::note_at_commit(const std::string& sql) {
+  if (sql.empty()) return {};
+  if (sql.starts_with("DELETE")) session_->empty_at_commit();
+  else if (block_ || implicit_) at_commit_.push_back(sql);
+  else return execute_own(sql);
+  return {};
+}
+
 Backend::Tag Backend::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
   const bool own = alone && !block_ && !implicit_;
   if (command.conditional && with_temporaries()->find_table(command.table) != nullptr) {
@@ -81,15 +105,17 @@ Backend::Tag Backend::create_as(const CreateAsCommand& command, std::span<const 
     return "CREATE TABLE AS";
   }
   if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
-  if (auto made = execute_own(command.definition); !made) return std::unexpected(made.error());
-  if (command.definition.starts_with("CREATE TEMP")) note_temporary(command.table, command.definition);
-  const auto insertion = make_statement(command.insertion);
-  if (!insertion) return std::unexpected(insertion.error());
-  NoRows none;
-  auto filled = execute_sql(**insertion, parameters, none);
-  if (!filled) return filled.error().position.reset(), std::unexpected(filled.error());
+  Tag tag = create({.sql = command.definition, .at_commit = command.at_commit},
+                   command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
+  if (tag && !command.insertion.empty()) {
+    const auto insertion = make_statement(command.insertion);
+    NoRows none;
+    const auto filled = insertion ? execute_sql(**insertion, parameters, none) : std::unexpected(insertion.error());
+    tag = filled ? Tag{fmt::format("SELECT {}", filled->changes)} : std::unexpected(filled.error());
+  }
+  if (!tag) return tag.error().position.reset(), tag;
   if (auto ended = own ? end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
-  return fmt::format("SELECT {}", filled->changes);
+  return command.fills ? tag : "CREATE TABLE AS";
 }
 
 Backend::Tag Backend::truncate(const TruncateCommand& command, bool alone) {
@@ -242,23 +268,6 @@ Backend::Tag Backend::define_sequence(const SequenceCommand& command, bool alone
   return command.script.tag;
 }
 
-/// Those that a CREATE TABLE implies.
-SqlResult<void> Backend::define_sequences(const Statement& statement) {
-  for (const auto& sequence : statement.translation.sequences()) {
-    const auto command = command_of(sequence);
-    if (!command) return std::unexpected(command.error());
-    for (const auto& text : std::get<SequenceCommand>(*command).script.statements) {
-      if (auto made = execute_own(text); !made) return made;
-    }
-  }
-  return {};
-}
-
-bool Backend::is_there(std::string_view create) {
-  const sql::ParsedStatement s = sql::parse_statement(create);
-  return !s.head.object.empty() && schema()->find_table(s.head.object.back()) != nullptr;
-}
-
 /// A constraint or an index that a column is in goes with it; SQLite would keep the column.
 std::vector<std::string> Backend::what_goes_with(const sql::Table& table, const std::string& column) {
   const std::string drop = "ALTER TABLE " + sql::quote_name(table.name) + " DROP CONSTRAINT ";
@@ -293,7 +302,7 @@ SqlResult<void> Backend::lock_for_alter(const AlterCommand& command, bool own) {
   return locked;
 }
 
-Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& command, bool alone) {
+Backend::Tag Backend::alter(const AlterCommand& command, bool alone) {
   if (partitioned_ && Partition::find(*schema(), command.table)) return Definer{*this}.alter_partition(command, alone);
   if (command.if_exists && schema()->find_table(command.table) == nullptr) {
     notice(Severity::notice, "00000", "relation \"" + command.table + "\" does not exist, skipping");
@@ -308,10 +317,6 @@ Backend::Tag Backend::alter(const Statement& statement, const AlterCommand& comm
   const bool own = alone && !block_ && !implicit_;
   if (auto locked = lock_for_alter(command, own); !locked) return std::unexpected(locked.error());
   if (auto may = Definer{*this}.may_alter(command); !may) return std::unexpected(may.error());
-  if (!statement.translation.sequences().empty()) {  // rows that are there draw from them
-    if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
-    if (auto made = define_sequences(statement); !made) return std::unexpected(made.error());
-  }
   const auto triggers = take_triggers(command);
   if (!triggers) return std::unexpected(triggers.error());
   for (const auto& [said, column, wanted, called, dropped, new_name, relief, makes] : command.actions) {

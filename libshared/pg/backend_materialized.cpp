@@ -1,6 +1,5 @@
 // Materialized views: see translate/materialized.hpp.
 #include "pg/backend_inside.hpp"
-#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
 
@@ -26,13 +25,10 @@ Backend::Tag Backend::create_materialized(const MaterializedCommand& command) {
     notice(Severity::notice, "42P07", "relation \"" + name + "\" already exists, skipping");
     return tag;
   }
-  const std::string columns = command.columns + " AS ";
-  Tag made =
-      run_words("CREATE TABLE " + sql::quote_name(name) + columns + command.query + (command.filled ? "" : " WITH NO DATA"));
+  Tag made = create_as(command.table, {}, false);
   if (!made) return made;
-  auto kept = run_words("CREATE VIEW " + sql::quote_name(query_name(name)) + columns + command.query);
-  if (!kept) return kept;
-  return command.filled ? std::move(made) : Tag{tag};
+  if (auto kept = execute_own(command.view); !kept) return std::unexpected(kept.error());
+  return command.table.fills ? std::move(made) : Tag{tag};
 }
 
 Backend::Tag Backend::refresh_materialized(const MaterializedCommand& command) {
@@ -82,8 +78,7 @@ Backend::Tag Backend::rename_materialized(const MaterializedCommand& command) {
     notice(Severity::notice, "00000", absent + ", skipping");
     return tag;
   }
-  const std::string space{place_of(*now, name).schema};
-  const std::string next = space == "public" ? command.new_name : stored_name(space, command.new_name);
+  const std::string& next = command.names.back();
   const sql::ParsedStatement s = sql::parse_statement(query->sql);  // CREATE VIEW name ...
   for (const std::string& statement :
        {"ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(next),
@@ -91,17 +86,6 @@ Backend::Tag Backend::rename_materialized(const MaterializedCommand& command) {
         "CREATE VIEW " + sql::quote_name(query_name(next)) + " " + std::string{s.cut({3, s.tokens.size()})}})
     if (auto done = execute_own(statement); !done) return std::unexpected(done.error());
   return tag;
-}
-
-/// A statement in PostgreSQL's words that belongs to one of the client's.
-Backend::Tag Backend::run_words(const std::string& text) {
-  auto statement = make_statement(text);
-  if (!statement) return statement.error().position.reset(), std::unexpected(statement.error());
-  if (const auto* made = std::get_if<CreateAsCommand>(&(*statement)->command)) return create_as(*made, {}, false);
-  NoRows none;
-  auto done = run_sql(**statement, {}, none, false);
-  if (!done) done.error().position.reset();
-  return done;
 }
 
 }  // namespace ddb::pg

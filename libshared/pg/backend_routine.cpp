@@ -9,6 +9,7 @@
 
 #include "pg/block_run.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/read_definition.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/plpgsql.hpp"
 #include "pg/translate/scan.hpp"
@@ -253,21 +254,17 @@ SqlResult<std::vector<std::string>> Backend::trigger_statements(const TriggerCom
     const std::string operation = event.substr(0, event.find(' '));
     const bool temporary = table->id >= temporary_ids;  // whose triggers are this session's, with its functions
     const TriggerRun run{command, operation, *table, place_of(*schema, table->name)};
-    const auto qualified = [&](SqlResult<std::string> text) {
-      const auto path = search_path(*schema);
-      auto edits = text && path ? qualified_names(*text, *schema, *path) : std::nullopt;
-      return edits ? edits->apply() : text;
+    const auto written = [&](const SqlResult<std::string>& text) {
+      return text ? trigger_in_sqlite({*text, *schema, settings_.zone(), search_path(*schema)}) : text;
     };
-    auto text = qualified(!command.each_row                       ? SqlResult<std::string>{statement_trigger_text(run)}
-                          : temporary || routine.minds_settings() ? refuse("0A000", "")
-                                                                  : trigger_text(routine, run));
-    if (text ? !fits_trigger(*text, *schema) : text.error().sqlstate == "0A000")
-      text = qualified(fired_trigger_text(routine, run));
-    if (!text) return std::unexpected(text.error());
-    auto translation = Translation::of(*text, schema.get());
-    if (!translation) return translation.error().position.reset(), std::unexpected(translation.error());
-    if (!translation->quote_as_names()) return refuse("0A000", "a quoted name with both ` and ] in it is not supported");
-    out.push_back(translation->sql());
+    const auto text = !command.each_row                       ? SqlResult<std::string>{statement_trigger_text(run)}
+                      : temporary || routine.minds_settings() ? refuse("0A000", "")
+                                                              : trigger_text(routine, run);
+    auto sql = written(text);
+    if (text ? !sql || !fits_trigger(*sql, *schema) : text.error().sqlstate == "0A000")
+      sql = written(fired_trigger_text(routine, run));
+    if (!sql) return std::unexpected(sql.error());
+    out.push_back(*std::move(sql));
   }
   return out;
 }

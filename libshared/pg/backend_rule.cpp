@@ -1,5 +1,6 @@
 // CREATE and DROP RULE.
 #include "pg/backend_inside.hpp"
+#include "pg/define/read_definition.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -28,14 +29,11 @@ Backend::Tag Backend::define_routine(const RuleCommand& command, bool alone) {
   for (const std::string& one : command.statements) text += " " + one + ";";
   if (command.instead && !view) text += " SELECT RAISE(IGNORE);";
   else if (command.statements.empty()) text += " SELECT 1;";
-  if (const auto path = search_path(*schema))
-    if (auto qualified = qualified_names(text, *schema, *path)) text = qualified->apply();
-  auto translation = Translation::of(text + " END", schema.get());
-  if (!translation) return translation.error().position.reset(), std::unexpected(translation.error());
-  if (!translation->quote_as_names()) return refuse("0A000", "a quoted name with both ` and ] in it is not supported");
+  const auto trigger = trigger_in_sqlite({text += " END", *schema, settings_.zone(), search_path(*schema)});
+  if (!trigger) return std::unexpected(trigger.error());
   std::vector<std::string> statements;
   if (command.replaces) statements.push_back("DROP TRIGGER IF EXISTS " + name);
-  statements.push_back(translation->sql());
+  statements.push_back(*trigger);
   if (auto done = run_together(statements, alone); !done) {
     if (done.error().error.message.contains("already exists"))
       return refuse("42710", "rule \"" + command.name + "\" for relation \"" + command.table + "\" already exists");

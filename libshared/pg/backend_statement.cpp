@@ -36,7 +36,7 @@ bool writes(const Statement& statement) {
   }
   return changes_data(statement.kind) || std::holds_alternative<ScriptCommand>(statement.command) || std::holds_alternative<TruncateCommand>(statement.command) ||
          std::holds_alternative<CreateAsCommand>(statement.command) || std::holds_alternative<TypeCommand>(statement.command) || std::holds_alternative<MaterializedCommand>(statement.command) ||
-         std::holds_alternative<DefineCommand>(statement.command);
+         std::holds_alternative<DefineCommand>(statement.command) || std::holds_alternative<CreateCommand>(statement.command);
 }
 
 bool is_setting(const Command& command) {
@@ -309,6 +309,7 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
       Overloaded{
           [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
           [&](const DefineCommand& command) { return Definer{*this}.run(*command.definition, alone); },
+          [&](const CreateCommand& command) { return create(command, parameters, alone); },
           [&](const CreateAsCommand& command) { return create_as(command, parameters, alone); },
           [&](const PrepareCommand& command) -> Tag {
             if (statements_.contains(command.name)) return refuse("42P05", "prepared statement \"" + command.name + "\" already exists");
@@ -339,7 +340,7 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
           [&](const DropCommand& command) { return Definer{*this}.drop(command, alone); },
           [&](const SequenceCommand& command) { return define_sequence(command, alone); },
           [&](const RenameIndexCommand& command) { return rename_index(command); },
-          [&](const AlterCommand& command) { return alter(statement, command, alone); },
+          [&](const AlterCommand& command) { return alter(command, alone); },
           [&](const DatabaseCommand& command) { return define_database(command, alone); },
           [&](const DefaultsCommand& command) { return define_defaults(command); },
           [&](const SchemaCommand& command) { return define_schema(command, alone); },
@@ -472,51 +473,24 @@ Backend::Tag Backend::run_sql(const Statement& statement, std::span<const sql::P
   const bool savepoints = statement.kind >= StatementKind::savepoint && statement.kind <= StatementKind::rollback_to;
   if (savepoints && !block_) return refuse("25P01", "savepoints are for transaction blocks");
   if (savepoints && !session_->in_transaction()) return refuse("25P02", "the transaction was rolled back as a whole", "end the block, and run it again");
-  const std::vector<std::string>& indexes = statement.translation.indexes();
-  const bool several = alone && !indexes.empty() && !block_ && !implicit_;
-  if ((!alone || several) && !savepoints) {
+  if (!alone && !savepoints) {
     if (auto begun = begin_implicit(); !begun) return std::unexpected(begun.error());
   }
   if (partitioned_ && statement.kind == StatementKind::create) {
     const auto indexed = Definer{*this}.index_partition(statement.sql());
     if (!indexed || *indexed) return indexed ? Tag{"CREATE INDEX"} : std::unexpected(indexed.error());
   }
-  if (auto made = define_sequences(statement); !made) return std::unexpected(made.error());
-  const bool there = !indexes.empty() && is_there(statement.sql());  // IF NOT EXISTS
   auto result = execute_sql(statement, parameters, rows);
   if (!result) return std::unexpected(result.error());
-  for (const auto& index : there ? std::vector<std::string>{} : indexes) {
-    if (auto made = execute_own(index); !made) return std::unexpected(made.error());
-  }
-  if (auto ended = several ? end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
   if (savepoints) follow_savepoint(statement);
   if (statement.kind == StatementKind::rollback_to) failed_ = false, temporaries_sure_ = false;
   if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop || statement.kind == StatementKind::alter) {
     const sql::Head head = sql::parse_statement(statement.sql()).head;
-    if (const std::string& later = statement.translation.at_commit(); !later.empty()) {
-      if (later.starts_with("DELETE")) session_->empty_at_commit();
-      else if (block_ || implicit_) at_commit_.push_back(later);
-      else if (auto done = execute_own(later); !done) return std::unexpected(done.error());
-    }
-    if (statement.kind == StatementKind::create && settings_.get("client_min_messages").value_or("").starts_with("debug")) tell_implied(statement);
     const std::string keys = head.temporary && !head.object.empty() ? session_->temporary_text(head.object.back()) : std::string{};
     if (head.temporary && !head.object.empty()) note_temporary(head.object.back(), head.tag != "CREATE TABLE" ? std::string{} : keys.empty() ? statement.sql() : keys);
     else temporaries_sure_ = false;
   }
   return tag_of(*result);
-}
-
-/// What CREATE TABLE makes besides, for clients that want to know everything.
-void Backend::tell_implied(const Statement& statement) {
-  const sql::ParsedStatement s = sql::parse_statement(statement.text);
-  const std::string table = s.head.object.empty() ? std::string{} : s.head.object.back();
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    const std::string type = s.is_name(i) ? sql::to_lower(s.name(i)) : std::string{};
-    if (type == "serial" || type == "bigserial")
-      notice(Severity::debug, "00000", fmt::format("CREATE TABLE will create implicit sequence \"{0}_{1}_seq\" for serial column \"{0}.{1}\"", table, s.name(i - 1)));
-    if (s.is(i, "PRIMARY") && s.is(i + 1, "KEY"))
-      notice(Severity::debug, "00000", fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table));
-  }
 }
 
 /// A statement that the client did not write; so no place in it tells it anything.

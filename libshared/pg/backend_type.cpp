@@ -5,7 +5,7 @@
 
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/define/plain_table.hpp"
+#include "pg/query/portable.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range_type.hpp"
@@ -34,8 +34,8 @@ bool loses_labels(const Enumeration& type) {
 }
 
 bool lists_labels(const sql::Table& table) {
-  return table.sql.contains(label_order_mark) ||
-         std::ranges::any_of(table.indexes, [](const sql::Index& index) { return index.sql.contains(label_order_mark); });
+  return table.sql.contains(queries::label_order_mark) ||
+         std::ranges::any_of(table.indexes, [](const sql::Index& index) { return index.sql.contains(queries::label_order_mark); });
 }
 
 }  // namespace

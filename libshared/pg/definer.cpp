@@ -76,10 +76,9 @@ Backend::Tag Backend::Definer::run_steps(const Definition& definition) {
 }
 
 SqlResult<void> Backend::Definer::step(const std::string&, const PlainStep& step) {
-  const auto statement = backend_.make_statement(step.text);
-  Portal portal{.statement = statement.value_or(nullptr)};
+  Portal portal{.statement = Statement::of_command({}, step.command)};
   Rows rows{backend_, portal, 0};
-  auto done = statement ? backend_.perform(**statement, {}, rows, false) : std::unexpected(statement.error());
+  auto done = backend_.perform(*portal.statement, {}, rows, false);
   if (done) return {};
   done.error().position.reset();
   return std::unexpected(done.error());

@@ -5,7 +5,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/definer.hpp"
-#include "pg/translate/sequence_command.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/add_primary_key.hpp"
 #include "sql/catalog/foreign_key.hpp"

@@ -188,8 +188,11 @@ SqlResult<void> Backend::Definer::share_foreign_keys(const sql::Schema& schema, 
       changes.push_back(alter + " ADD CONSTRAINT " + sql::quote_name(one.name + std::string{shared_key_suffix}) + " " + one.text);
   if (!changes.empty() && all.partitions().size() > 1)
     return not_for_partition("having other foreign keys than its siblings", all.partitions().back());
-  for (const std::string& change : changes)
-    if (auto done = step({}, PlainStep{change}); !done) return done;
+  for (const std::string& change : changes) {
+    const auto statement = backend_.make_statement(change);
+    if (auto done = statement ? step({}, PlainStep{(*statement)->command}) : std::unexpected(statement.error()); !done)
+      return done;
+  }
   return {};
 }
 

@@ -11,7 +11,4 @@ namespace ddb::pg {
 /// 22021: the text is no UTF-8. Errors of the readers, with their place in the text.
 SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading);
 
-/// With the columns of LIKE and the constraints of domains in it.
-SqlResult<std::string> written_out(std::string_view text, const Reading& reading);
-
 }  // namespace ddb::pg

@@ -17,7 +17,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto translation = pg::Translation::of(statement);
     if (!translation) continue;
     for (size_t i = 0; i <= translation->sql().size(); ++i) DDB_ASSERT(translation->original_offset(i) <= statement.size());
-    (void)pg::command_of(translation->sql());
     const std::vector<sql::ColumnInfo> columns(3);
     DDB_ASSERT(pg::static_columns(translation->sql(), columns, sql::Schema{}).size() == 3);
   }

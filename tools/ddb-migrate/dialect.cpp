@@ -12,7 +12,6 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/dispatch.hpp"
-#include "pg/translate/prepared.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"
@@ -85,30 +84,25 @@ class Rewriter {
     const auto made = pg::read_statement({.text = text, .schema = schema()});
     if (!made) return std::unexpected(made.error().error);
     const pg::Statement& it = **made;
-    for (const std::string& sequence : it.translation.sequences()) {
-      const auto command = pg::command_of(sequence);
-      if (!command) return std::unexpected(command.error().error);
-      if (auto done = emit_all(std::get<pg::SequenceCommand>(*command).script.statements); !done) return done;
-    }
     const auto nothing = [] { return Result<void>{}; };
     return std::visit(
-        Overloaded{[&](const pg::SqlCommand&) { return plain(it); },
-                   [&](const pg::ScriptCommand& script) { return emit_all(script.statements); },
-                   [&](const pg::SequenceCommand& sequence) { return emit_all(sequence.script.statements); },
-                   [&](const pg::AlterCommand& command) { return alter(command); },
-                   [&](const pg::DropCommand& command) { return drop(command); },
-                   [&](const pg::RenameIndexCommand& command) { return rename(command); },
-                   [&](const pg::TypeCommand& command) { return define(command); },
-                   [&](const pg::EndCommand& end) { return end.commit ? nothing() : emit("ROLLBACK"); },
-                   [&](const pg::BeginCommand&) { return nothing(); }, [&](const pg::SetCommand&) { return nothing(); },
-                   [&](const pg::ConstraintsCommand&) { return nothing(); }, [&](const pg::LockCommand&) { return nothing(); },
-                   [&](const pg::NoCommand&) { return nothing(); },
-                   [&](const pg::SchemaCommand& command) -> Result<void> {
-                     const bool is_there =
-                         command.creates && command.conditional && command.names == std::vector<std::string>{"public"};
-                     return is_there ? nothing() : not_in_migrations("a schema beside public");
-                   },
-                   [&](const auto&) -> Result<void> { return not_in_migrations("this statement"); }},
+        Overloaded{
+            [&](const pg::SqlCommand&) { return plain(it); }, [&](const pg::CreateCommand& command) { return create(command); },
+            [&](const pg::ScriptCommand& script) { return emit_all(script.statements); },
+            [&](const pg::SequenceCommand& sequence) { return emit_all(sequence.script.statements); },
+            [&](const pg::AlterCommand& command) { return alter(command); },
+            [&](const pg::DropCommand& command) { return drop(command); },
+            [&](const pg::RenameIndexCommand& command) { return rename(command); },
+            [&](const pg::TypeCommand& command) { return define(command); },
+            [&](const pg::EndCommand& end) { return end.commit ? nothing() : emit("ROLLBACK"); },
+            [&](const pg::BeginCommand&) { return nothing(); }, [&](const pg::SetCommand&) { return nothing(); },
+            [&](const pg::ConstraintsCommand&) { return nothing(); }, [&](const pg::LockCommand&) { return nothing(); },
+            [&](const pg::NoCommand&) { return nothing(); },
+            [&](const pg::SchemaCommand& command) -> Result<void> {
+              const bool is_there = command.creates && command.conditional && command.names == std::vector<std::string>{"public"};
+              return is_there ? nothing() : not_in_migrations("a schema beside public");
+            },
+            [&](const auto&) -> Result<void> { return not_in_migrations("this statement"); }},
         it.command);
   }
 
@@ -121,9 +115,14 @@ class Rewriter {
       return fail(Code::bad_data, fmt::format("a migration cannot compute {} as PostgreSQL does", s.at(i).substr(3)),
                   fmt::format("write this file for SQLite, with a line \"{}\"", in_sqlite_already));
     }
+    return emit(statement.sql());
+  }
+
+  Result<void> create(const pg::CreateCommand& command) {
+    if (auto done = emit_all(command.before); !done) return done;
     const size_t tables = schema().tables.size();
-    if (auto done = emit(statement.sql()); !done) return done;
-    return schema().tables.size() > tables ? emit_all(statement.translation.indexes()) : Result<void>{};  // else IF NOT EXISTS
+    if (auto done = emit(command.sql); !done) return done;
+    return schema().tables.size() > tables ? emit_all(command.after) : Result<void>{};  // else IF NOT EXISTS
   }
 
   bool has_constraint(const std::string& name) const {

@@ -9,7 +9,6 @@
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/pattern.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/translate/sequence_command.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/composite.hpp"
@@ -147,7 +146,7 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     if (sql::equal_nocase(text, "null")) return {};  // as if nothing were said
     if (text == uuid_default) return "gen_random_uuid()";
     if (text == now_default) return "now()";
-    constexpr std::string_view said = " /* default: ";  // as session_default() has it
+    constexpr std::string_view said = " /* default: ";  // as define::default_value() has it
     if (const size_t begin = text.find(said); begin != text.npos) return text.substr(begin + said.size(), text.rfind(" */") - begin - said.size());
     for (const std::string_view word : {"CURRENT_TIMESTAMP", "CURRENT_DATE"})
       if (sql::equal_nocase(text, word)) return std::string{word};

@@ -1,24 +1,21 @@
-// Definitions that are read from PostgreSQL's parse tree: partitions, row-level security, and attributes of composite types. All names of
-// relations and types are the stored ones.
+// Definitions that take several steps, each of which depends on the schema as it is then: partitions, row-level security, and attributes of
+// composite types. All names of relations and types are the stored ones.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "pg/define/partition.hpp"
-#include "pg/parse/tree.hpp"
-#include "pg/translate/source.hpp"
-#include "pg/type/error.hpp"
+#include "pg/translate/command.hpp"
 #include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {
 
-/// A part that is translated as a statement of its own.
+/// What could be a statement of its own.
 struct PlainStep {
-  std::string text;  // PostgreSQL's
+  Command command;
 };
 /// PARTITION BY, behind the step that creates the table.
 struct PartitionBy {
@@ -69,8 +66,5 @@ struct Definition {
   std::string created = {};  // the relation that it creates
   bool if_not_exists = false;
 };
-
-/// nullopt: the statement is none of these. 0A000 for what is not supported of them, 42601, 3F000.
-SqlResult<std::optional<Definition>> read_definition(const Node& root, const DefinitionSource& source);
 
 }  // namespace ddb::pg

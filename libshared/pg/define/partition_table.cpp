@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "pg/parse/tree.hpp"
-#include "pg/translate/sequence_command.hpp"
 #include "pg/translate/source.hpp"
 #include "pg/translate/translate.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"

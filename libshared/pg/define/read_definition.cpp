@@ -1,14 +1,112 @@
 #include "pg/define/read_definition.hpp"
 
-#include "pg/define/definition.hpp"
+#include <algorithm>
+#include <array>
+
+#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/translate/respelling.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
+namespace define {
+
+namespace {
+
+std::optional<Command> command_of_tree(const Text& text, const Node& root) {
+  if (root.is("CreateStmt")) return create_table(text, root);
+  if (root.is("AlterTableStmt")) return alter_table(text, root);
+  if (root.is("IndexStmt")) return create_index(text, root);
+  if (root.is("ViewStmt")) return create_view(text, root);
+  if (root.is("CreateTableAsStmt")) return create_as(text, root);
+  if (root.is("SelectStmt")) return root.skip(), select_into(text, into_clause(root));
+  if (root.is("CreateSeqStmt") || root.is("AlterSeqStmt")) return sequence_command(text, root);
+  if (root.is("TruncateStmt")) return truncate_tables(text, root);
+  if (root.is("CommentStmt")) return comment_on(text, root);
+  if (root.is("RefreshMatViewStmt")) {
+    (void)root["concurrent"];
+    return MaterializedCommand{
+        .kind = MaterializedCommand::Kind::refresh, .names = {text.existing(root["relation"])}, .filled = !root["skipData"]};
+  }
+  if (root.type().ends_with("PolicyStmt") || root["removeType"].text() == "OBJECT_POLICY" ||
+      root["renameType"].text() == "OBJECT_POLICY")
+    return DefineCommand{std::make_shared<const Definition>(policy_definition(text, root))};
+  if (root.is("DropStmt")) return drop_relations(text, root);
+  if (root.is("RenameStmt") || root.is("AlterObjectSchemaStmt")) return rename_or_move(text, root);
+  return std::nullopt;
+}
+
+std::optional<Command> read_tree(const Text& text, const Node& root) {
+  auto command = command_of_tree(text, root);
+  if (command) check_read(root);
+  return command;
+}
+
+/// SQLite's `name`, [name] and == in PostgreSQL's words, whose grammar might take them for operators. Empty: there are none.
+std::string in_standard_spelling(const Text& text) {
+  sql::Edits edits{text.statement()};
+  for (size_t i = 0; i < text.tokens().size(); ++i) {
+    const Token& token = text.tokens()[i];
+    if (text.at(i) == "==") edits.replace(token.offset, token.end(), "= ");
+    if (token.kind == sql::TokenKind::quoted && !text.at(i).starts_with('"'))
+      edits.replace(token.offset, token.end(), sql::quote_name(text.name_at(i)));
+  }
+  return edits.empty() ? std::string{} : edits.apply();
+}
+
+/// Of a text that the grammar refuses with this error. SQLite reserves fewer words, so it may take the text with a name in quotes.
+std::optional<Command> read_refused(const Text& text, const SqlError& error, size_t depth = 0) {
+  constexpr size_t depth_max = 16;
+  if (auto command = in_dialect(text)) return command;
+  sql::Edits edits = respelled_at(text.statement(), error);
+  if (edits.empty() || depth == depth_max) return std::nullopt;
+  const Parsed again{edits.apply(), text};
+  return again ? read_tree(again.text(), again.root()) : read_refused(again.text(), again.error(), depth + 1);
+}
+
+/// `root`: nullptr if the grammar refuses the text with `error`.
+SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const Node* root, const SqlError& error) {
+  const Text text{reading};
+  try {
+    std::optional<Command> command;
+    if (const std::string standard = in_standard_spelling(text); !standard.empty()) {
+      const Parsed again{standard, text};
+      command = again ? read_tree(again.text(), again.root()) : read_refused(again.text(), again.error());
+    } else {
+      command = root != nullptr ? read_tree(text, *root) : read_refused(text, error);
+    }
+    return command ? Statement::of_command(reading.text, *std::move(command)) : nullptr;
+  } catch (queries::Refusal& refusal) {
+    if (root == nullptr) refusal.error.position.reset();  // which is one in a part
+    return std::unexpected(std::move(refusal.error));
+  }
+}
+
+}  // namespace
+
+}  // namespace define
+
 SqlResult<std::shared_ptr<Statement>> definition_statement(const Node& root, const Reading& reading) {
-  auto read = read_definition(root, DefinitionSource{reading.text, reading.schema, reading.path});
-  if (!read) return std::unexpected(read.error());
-  if (!*read) return nullptr;
-  return Statement::of_command(reading.text, DefineCommand{std::make_shared<const Definition>(**std::move(read))});
+  return define::statement_of(reading, &root, {});
+}
+
+SqlResult<std::shared_ptr<Statement>> definition_in_dialect(const Reading& reading, const SqlError& refusal) {
+  static constexpr std::array<std::string_view, 5> verbs{"create", "alter", "drop", "truncate", "comment"};
+  const Token first = first_token(reading.text);
+  if (std::ranges::count(verbs, sql::to_lower(reading.text.substr(first.offset, first.size))) == 0) return nullptr;
+  return define::statement_of(reading, nullptr, refusal);
+}
+
+const Node& into_clause(const Node& select) { return select["larg"] ? into_clause(select["larg"]) : select["intoClause"]; }
+
+SqlResult<std::string> trigger_in_sqlite(const Reading& reading) {
+  try {
+    return define::trigger_text(define::Text{reading}).value_or(std::string{reading.text});
+  } catch (queries::Refusal& refusal) {
+    refusal.error.position.reset();
+    return std::unexpected(std::move(refusal.error));
+  }
 }
 
 }  // namespace ddb::pg

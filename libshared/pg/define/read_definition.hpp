@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "pg/translate/prepared.hpp"
 #include "pg/translate/reading.hpp"
@@ -10,5 +11,13 @@ namespace ddb::pg {
 
 /// nullptr: the statement is of another kind.
 SqlResult<std::shared_ptr<Statement>> definition_statement(const Node& root, const Reading& reading);
+/// The same of a text that the grammar refuses, and which may be in SQLite's dialect. nullptr also if SQLite can take it as it is.
+SqlResult<std::shared_ptr<Statement>> definition_in_dialect(const Reading& reading, const SqlError& refusal);
+
+/// Of SELECT ... INTO; absent: the SelectStmt is a query.
+const Node& into_clause(const Node& select);
+
+/// SQLite's CREATE TRIGGER, whose condition and statements are in PostgreSQL's words. Errors have no place.
+SqlResult<std::string> trigger_in_sqlite(const Reading& reading);
 
 }  // namespace ddb::pg

@@ -225,8 +225,10 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   }
   std::string names;
   for (const sql::Column* const column : columns) append(names, sql_name(column->name));
+  // In a trigger both tables may get more columns.
+  const bool grows = context_.portable && !node["cols"] && count == table.columns.size() && rows.contains(".*");
   return fmt::format("INSERT{} INTO {} {}{}", conflict_policy(node["relation"]), sql_name(table.name),
-                     names.empty() ? "DEFAULT VALUES" : fmt::format("({}) {}", names, rows),
+                     names.empty() ? "DEFAULT VALUES" : grows ? rows : fmt::format("({}) {}", names, rows),
                      on_conflict(node["onConflictClause"], table, scope));
 }
 

@@ -230,6 +230,8 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   if (of_rows && (shared.empty() || node["over"] || node["agg_order"] || node["agg_filter"] || scope.groups))
     return call(node, scope);
   std::vector<Value> given = arguments(node, scope);
+  if (takes_search_config(name) && !given.empty() && is_json(given.back().type()))
+    unsupported(fmt::format("{}() of JSON", name), node.offset(), "pass its texts, such as data->>'title'");
   const bool has_own_meaning = std::ranges::any_of(given, [&](const Value& one) {
     const bool is_pattern = name == "substring" && &one != &given.front() &&
                             (one.form == Form::untyped || one.form == Form::constant) && !is_number(one.type());
@@ -259,7 +261,7 @@ Value Writer::portable_cast(const Node& node, Scope& scope) {
   if (!is_string(type.type)) return {.sql = fmt::format("CAST({} AS {})", value.sql, affinity), .kind = {.type = type.type}};
   if (value.type() == oid::boolean)
     return {.sql = fmt::format("CASE {} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END", value.sql), .kind = {.type = oid::text}};
-  value = is_literal ? text_constant(std::move(value.said)) : called("CAST", value, oid::text, " AS text");
+  value = is_literal ? text_constant(std::move(value.said), type.type) : called("CAST", value, type.type, " AS text");
   if (type.modifier >= 4) value = called("substr", value, oid::text, fmt::format(", 1, {}", type.modifier - 4));
   return type.modifier >= 4 && type.type == oid::bpchar ? called("rtrim", value, oid::text, ", ' '") : value;
 }

@@ -70,8 +70,11 @@ Value Writer::part(const Node& node, std::vector<Source> rows, const sql::Column
   Scope scope{.sources = std::move(rows)};
   for (const Source& row : scope.sources)
     if (row.joined) (void)new_alias(row.name);
-  if (node.type().ends_with("Stmt"))
-    return {.sql = (node.is("SelectStmt") ? query(node, &scope) : change(node, &scope)).text(false)};
+  if (node.type().ends_with("Stmt")) {
+    Select select = node.is("SelectStmt") ? query(node, &scope) : change(node, &scope);
+    for (Target& target : select.targets) target.name = "?column?";  // nobody sees them
+    return {.sql = select.text(false)};
+  }
   Value value = node ? expression(node, scope) : scope.column("", column->name, std::string_view::npos).value();
   if (!node && value.type() == oid::unknown) value.kind.type = oid::text;
   if (scope.aggregates > 0 || scope.window_calls > 0 || scope.row_calls > 0)

@@ -67,6 +67,33 @@ struct ScriptCommand {
   std::string tag;
   std::vector<std::string> statements;
 };
+/// CREATE TABLE, INDEX, VIEW or TRIGGER, in SQLite's words.
+struct CreateCommand {
+  std::string sql;
+  std::vector<std::string> before = {};  // these and the next do not run if the table is there
+  std::vector<std::string> after = {};
+  std::string at_commit = {};             // what ON COMMIT of a temporary table asks for; empty: nothing
+  std::vector<std::string> notices = {};  // for clients that want to know everything
+};
+struct CreateAsCommand {
+  std::string table;
+  bool conditional = false;     // IF NOT EXISTS
+  bool fills = true;            // not WITH NO DATA
+  std::string definition = {};  // SQLite's
+  std::string insertion = {};   // PostgreSQL's; empty: the definition does all
+  std::string at_commit = {};
+};
+/// CREATE, REFRESH, DROP, and ALTER ... RENAME TO: see materialized.hpp.
+struct MaterializedCommand {
+  enum class Kind : uint8_t { create, refresh, drop, rename };
+  Kind kind = Kind::create;
+  std::vector<std::string> names;  // several: to be dropped; two: the old and the new one
+  CreateAsCommand table = {};      // of CREATE
+  std::string view = {};           // the same: CREATE VIEW, in SQLite's words
+  bool conditional = false;        // IF EXISTS, IF NOT EXISTS
+  bool filled = true;              // REFRESH does not say WITH NO DATA
+  bool cascades = false;
+};
 struct TruncateCommand {
   std::vector<std::string> tables;
   bool restart = false;   // their sequences
@@ -196,12 +223,6 @@ struct FetchCommand {
 struct CloseCommand {
   std::string cursor;  // empty: all
 };
-struct CreateAsCommand {
-  std::string table;
-  bool conditional = false;  // IF NOT EXISTS
-  std::string definition;    // SQLite's
-  std::string insertion;     // PostgreSQL's
-};
 /// What stands in these is PostgreSQL's.
 struct PrepareCommand {
   std::string name;
@@ -222,10 +243,7 @@ struct DefineCommand {
 };
 
 using Command = std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
-                             DiscardCommand, ScriptCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
+                             DiscardCommand, ScriptCommand, CreateCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
                              DeallocateCommand, DatabaseCommand, SchemaCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
-
-/// `sql` is a translation's. 42601, 0A000: it begins as one of these and goes on as none.
-SqlResult<Command> command_of(std::string_view sql);
 
 }  // namespace ddb::pg

@@ -400,7 +400,7 @@ class Program {
     std::string out;
     for (const sql::Column& column : run_->table.columns) {
       const std::string name = "." + sql::quote_name(column.name);
-      out.append(out.empty() ? "(OLD" : " OR OLD").append(name).append(" IS NOT NEW").append(name);
+      out.append(out.empty() ? "(OLD" : " OR OLD").append(name).append(" IS DISTINCT FROM NEW").append(name);
     }
     return out + ")";
   }

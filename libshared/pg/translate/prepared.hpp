@@ -46,12 +46,6 @@ struct Statement {
   Statement(std::string text, Translation translation, Command command);
 };
 
-/// DEFAULT 'now' of a date or a time is the moment at which the table is made. Other words stay.
-std::string with_present(std::string_view create, int64_t unix_microseconds);
-
-/// nullopt: it is neither CREATE TABLE ... AS nor SELECT ... INTO, or not all of the query's types are known.
-SqlResult<std::optional<Command>> create_as_command(std::string_view statement, const sql::Schema& schema);
-
 /// What a statement's text alone tells of a result column.
 struct StaticColumn {
   uint32_t type = oid::unknown;  // as declared, or of a literal, a cast, or a function: its own, or that of its column

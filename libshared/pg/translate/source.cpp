@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -50,11 +51,14 @@ size_t DefinitionSource::find(size_t offset, std::string_view word) const {
 }
 
 std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
+  const sql::Table* const table = schema_.find_table(name);
+  const bool temporary = table != nullptr && table->id >= temporary_ids;
+  if (temporary && (schema.empty() || schema == "pg_temp" || schema == temporary_schema)) return std::string{name};
   if (!schema.empty()) return stored_name(schema, name);
   for (const std::string& one : path_.value_or(std::vector<std::string>{})) {
     std::string stored = stored_name(one, name);
     if (schema_.find_table(stored) != nullptr || schema_.find_view(stored) != nullptr ||
-        schema_.find_table_of_index(stored) != nullptr)
+        schema_.find_table_of_index(stored) != nullptr || sql::find_sequence(schema_, sql::quote_name(stored)))
       return stored;
   }
   return std::string{name};

@@ -46,11 +46,14 @@ class DefinitionSource {
   /// The stored name of a new one. 3F000.
   SqlResult<std::string> created(const Node& relation) const;
 
- private:
+  const Tokens& tokens() const { return tokens_; }
+  /// The first that begins at or behind `offset`.
   size_t token_at(size_t offset) const;
   std::string_view at(size_t token) const { return statement_.substr(tokens_[token].offset, tokens_[token].size); }
+  /// The next one, or that behind its closing parenthesis.
   size_t next_outside(size_t token) const;
 
+ private:
   std::string_view statement_;
   const sql::Schema& schema_;
   const std::optional<std::vector<std::string>>& path_;

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "pg/translate/defined_table.hpp"
 #include "pg/translate/prepared.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/view_source.hpp"
@@ -406,9 +405,8 @@ SqlResult<sql::Edits> typed_literals(std::string_view text, const sql::Schema& s
   const size_t begin = query == text.npos ? 0 : query;
   const Text s{text.substr(begin), schema};
   const bool whole = !s.tables.empty() && s.head.kind >= sql::StatementKind::select && s.head.kind <= sql::StatementKind::erase;
-  const std::optional<sql::Table> defined = whole ? std::nullopt : defined_table(s, schema);
-  if (!whole && !defined) return edits;
-  const auto typed = type_literals(defined ? Text{text, *defined} : s, begin, schema, zone, edits);
+  if (!whole) return edits;
+  const auto typed = type_literals(s, begin, schema, zone, edits);
   if (!typed) return std::unexpected(typed.error());
   return edits;
 }

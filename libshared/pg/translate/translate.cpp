@@ -536,11 +536,10 @@ SqlResult<void> Translator::type() {
 
 SqlResult<sql::Edits> Translator::run() {
   if (auto typed = type(); !typed) return std::unexpected(typed.error());
-  const bool alters = is(0, "ALTER") && is(1, "TABLE");
   if (is(0, "INSERT")) {
     if (auto done = insert(); !done) return std::unexpected(done.error());
   }
-  if (auto done = is(0, "CREATE") ? create() : alters ? alter() : expressions(0, last()); !done) return std::unexpected(done.error());
+  if (auto done = expressions(0, last()); !done) return std::unexpected(done.error());
   write_around();
   if (tangled_) return refuse("42601", "syntax error");
   return std::move(edits_);
@@ -573,11 +572,8 @@ SqlResult<Translation> Translation::of(std::string_view statement, const sql::Sc
   if (!edits) return in_statement(edits.error());
   Translation translation{*std::move(edits)};
   translation.simpler_ = std::move(steps);
-  translation.sequences_ = translator->sequences();
-  translation.indexes_ = translator->indexes();
   translation.lock_mode_ = translator->lock_mode();
   translation.minds_locks_ = translator->minds_locks();
-  translation.at_commit_ = translator->at_commit();
   translation.parameter_types_ = translator->parameter_types();
   translation.exact_parameters_ = translator->exact_parameters();
   translation.columns_ = translator->columns();

@@ -19,17 +19,6 @@
 
 namespace ddb::pg {
 
-/// DEFAULT gen_random_uuid(), which only PostgreSQL's clients have.
-constexpr std::string_view uuid_default =
-    "lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || substr(hex(randomblob(2)), 2) || '-' || "
-    "substr('89AB', 1 + (random() & 3), 1) || substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))";
-
-/// Within the text of an index that is a UNIQUE constraint to PostgreSQL's clients, who may have given it any name.
-constexpr std::string_view constraint_mark = " /* constraint */";
-/// That, or one of deferred_unique.hpp, for a UNIQUE with these words behind it: DEFERRABLE INITIALLY DEFERRED. What has one of those is no
-/// UNIQUE INDEX.
-std::string unique_mark(std::string_view deferrable);
-
 /// What lies in schemas beside public, called as it is stored (namespaces.hpp); `path`: those that are searched. nullopt: nothing changes.
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
                                           const std::vector<std::string>& path);
@@ -70,22 +59,12 @@ class Translation {
   bool is_typed() const { return typed_; }
   /// Of a cursor's query.
   void set_columns(std::vector<NamedKind> columns) { columns_ = std::move(columns); }
-  /// Of CREATE TABLE: see the three functions below.
-  void set_implied(std::vector<std::string> sequences, std::vector<std::string> indexes, std::string at_commit) {
-    sequences_ = std::move(sequences), indexes_ = std::move(indexes), at_commit_ = std::move(at_commit);
-  }
-  /// CREATE SEQUENCE for each that CREATE TABLE implies, to be run before it; PostgreSQL's.
-  const std::vector<std::string>& sequences() const { return sequences_; }
-  /// CREATE UNIQUE INDEX for each UNIQUE of CREATE TABLE, to be run behind it; SQLite's.
-  const std::vector<std::string>& indexes() const { return indexes_; }
   /// It says FOR UPDATE, or one of its weaker forms.
   bool locks() const { return lock_mode_ != env::LockMode::none; }
   /// The strongest that it says.
   env::LockMode lock_mode() const { return lock_mode_; }
   /// And SKIP LOCKED, or NOWAIT: see locking_query.hpp.
   bool minds_locks() const { return minds_locks_; }
-  /// What ON COMMIT of a temporary table asks for, in SQLite's words; empty: nothing.
-  const std::string& at_commit() const { return at_commit_; }
   /// By number from 1: of parameters that are cast.
   const std::map<size_t, uint32_t>& parameter_types() const { return parameter_types_; }
   /// Those of type numeric that have to keep all digits.
@@ -117,11 +96,8 @@ class Translation {
   sql::Edits edits_;                 // their original may be gone: places need but its length
   std::string sql_;
   sql::Edits further_;
-  std::vector<std::string> sequences_;
-  std::vector<std::string> indexes_;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
-  std::string at_commit_;
   std::map<size_t, uint32_t> parameter_types_;
   std::set<size_t> exact_parameters_;
   std::vector<NamedKind> columns_;

@@ -11,7 +11,7 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr size_t nested_max = 5;  // each one within another is translated anew
+constexpr size_t nested_rows_max = 5;  // each one within another is translated anew
 
 constexpr std::string_view moments_open = "(WITH RECURSIVE pg_written(first, last, step) AS (SELECT ";
 constexpr std::string_view moments_close =
@@ -32,7 +32,7 @@ std::string side_by_side(const std::vector<std::string>& arrays, uint64_t texts)
 
 /// The expression of tokens [first, end), translated for itself.
 SqlResult<std::string> Translator::translated(size_t first, size_t end) {
-  if (nested_ >= nested_max) return refuse("54001", "functions that return rows are nested too deeply");
+  if (nested_ >= nested_rows_max) return refuse("54001", "functions that return rows are nested too deeply");
   if (first >= end) return std::string{};
   Translator inner{text_.substr(tokens_[first].offset, tokens_[end - 1].end() - tokens_[first].offset), schema_};
   inner.nested_ = nested_ + 1;

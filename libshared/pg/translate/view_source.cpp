@@ -1,7 +1,11 @@
 #include "pg/translate/view_source.hpp"
 
+#include <algorithm>
+#include <set>
+
 #include "pg/translate/names.hpp"
-#include "pg/translate/prepared.hpp"
+#include "pg/translate/query_reader.hpp"
+#include "pg/translate/translate.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -36,29 +40,39 @@ std::string kept_source(std::string_view create, size_t query) {
   return out;
 }
 
-/// Empty: they refuse it.
-std::string as_earlier_releases(const std::string& create, const sql::Schema& schema, const Zone& zone) {
-  const auto translation = Translation::by_tokens(create, &schema);
-  auto literals = translation ? typed_literals(translation->sql(), schema, zone) : std::unexpected(translation.error());
-  std::string sql = literals ? literals->apply() : std::string{};
-  return quote_as_names(sql) ? sql : std::string{};
+/// The tables and views that the SQL names, and with `columns` those of their columns, in lower case.
+std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema, bool columns) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  std::set<std::string> names, out;
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_identifier(i) && !s.symbol(i + 1, ".")) names.insert(sql::to_lower(s.name(i)));
+  for (const std::string& name : names) {
+    const sql::Table* const table = schema.find_table(name);
+    if (table != nullptr || schema.find_view(name) != nullptr) out.insert(name);
+    for (size_t i = 0; columns && table != nullptr && i < table->columns.size(); ++i)
+      if (std::string column = sql::to_lower(table->columns[i].name); names.contains(column)) out.insert(std::move(column));
+  }
+  return out;
 }
 
 }  // namespace
 
-void keep_source(std::string_view statement, std::string_view sql, sql::Edits& edits) {
-  const sql::ParsedStatement made = sql::parse_statement(sql);
-  const size_t at = query_offset(made);
-  if (at == sql.npos) return;
-  const sql::ParsedStatement source = sql::parse_statement(statement);
-  const std::string_view words = query_of(source);
-  if (words.empty() || (words == query_of(made) && edits.empty())) return;
+SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, bool of_view) {
+  reading.text = query;
+  auto written = read_query(reading, Tree::of(query), of_view);
+  if (!written) return std::unexpected(std::move(written.error()));
+  auto names = of_view && reading.path ? qualified_names(query, reading.schema, *reading.path) : std::nullopt;
+  return StoredQuery{names ? names->apply() : query, std::move(written->sql), std::move(written->columns)};
+}
+
+std::string with_source(const StoredQuery& query) {
+  if (query.source == query.sql) return query.sql;
   std::string said;
-  for (const char c : words) {
+  for (const char c : query.source) {
     if (c == '\\' || (c == '/' && said.ends_with('*'))) said += '\\';
     said += c;
   }
-  edits.insert(at, std::string{begin_mark} + said + std::string{end_mark});
+  return std::string{begin_mark} + said + std::string{end_mark} + query.sql;
 }
 
 std::string kept_query(const sql::View& view) {
@@ -72,9 +86,11 @@ std::string view_query(const sql::View& view, const sql::Schema& schema, const Z
   const std::string source = at == std::string::npos ? std::string{} : kept_source(view.sql, at);
   if (source.empty()) return shown_query(view.sql);
   const std::string create = view.sql.substr(0, view.sql.rfind(begin_mark, at)) + source;
-  const auto again = Statement::make(create, schema, zone, std::nullopt);
-  const auto is_stored = [&](const std::string& sql) { return query_of(sql::parse_statement(sql)) == query_of(stored); };
-  const bool same = (again && is_stored((*again)->sql())) || is_stored(as_earlier_releases(create, schema, zone));
+  // Other releases wrote other SQL for it. But SQLite puts new names into the SQL alone, so then that names an object which the source does not.
+  const auto again = stored_query(source, {.text = source, .schema = schema, .zone = zone}, true);
+  const bool columns = !source.contains('*');
+  const bool same =
+      again && std::ranges::includes(objects_in(again->sql, schema, columns), objects_in(query_of(stored), schema, columns));
   return shown_query(same ? create : view.sql);
 }
 

@@ -5,10 +5,11 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "pg/translate/reading.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -16,8 +17,15 @@ namespace ddb::pg {
 /// Where the query of a CREATE VIEW begins, in its text; npos: the statement is another.
 size_t query_offset(const sql::ParsedStatement& s);
 
-/// Adds the comment to `edits` of `sql`, into which the statement was translated, if it makes a view and has other words.
-void keep_source(std::string_view statement, std::string_view sql, sql::Edits& edits);
+/// The query of a view, or of CREATE TABLE ... AS.
+struct StoredQuery {
+  std::string source;  // PostgreSQL's; a view's has the names that the schema has
+  std::string sql;
+  std::vector<NamedKind> columns;  // empty: they are not known
+};
+SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, bool of_view);
+/// Its SQL, behind the comment if the source has other words.
+std::string with_source(const StoredQuery& query);
 
 /// What the comment has; empty: there is none.
 std::string kept_query(const sql::View& view);

@@ -9,6 +9,11 @@
 
 namespace ddb::pg {
 
+std::string nextval_text(std::string_view sequence) {
+  const bool plain = sequence.find_first_not_of("abcdefghijklmnopqrstuvwxyz_0123456789") == sequence.npos;
+  return "nextval(" + sql::quote_text(plain ? std::string{sequence} : sql::quote_name(sequence)) + ")";
+}
+
 /// Of SQLite's own types, as datetime, it stays what SQLite has.
 std::string own_moment(const sql::Column& column) {
   if (!sql::equal_nocase(column.default_sql, "CURRENT_TIMESTAMP") && !sql::equal_nocase(column.default_sql, "CURRENT_DATE"))

@@ -13,6 +13,16 @@ namespace ddb::pg {
 /// now() is CURRENT_TIMESTAMP in small letters, by which the catalogs tell them apart.
 constexpr std::string_view now_default = "current_timestamp";
 
+/// DEFAULT gen_random_uuid(), which only PostgreSQL's clients have.
+constexpr std::string_view uuid_default =
+    "lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || substr(hex(randomblob(2)), 2) || '-' || "
+    "substr('89AB', 1 + (random() & 3), 1) || substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))";
+
+/// The name that PostgreSQL gives a column's own sequence.
+inline std::string sequence_name(const std::string& table, const std::string& column) { return table + "_" + column + "_seq"; }
+/// nextval('t_id_seq'), quoted as names have to be.
+std::string nextval_text(std::string_view sequence);
+
 /// What a column's DEFAULT is then, in words of the gateway's own; empty: it is none of these.
 std::string own_moment(const sql::Column& column);
 /// DEFAULT 'f' of a column that is declared so, as SQLite has to read it: FALSE. nullopt: it is a text there, too, or no such value.

@@ -141,6 +141,8 @@ std::string made_name(std::string_view declared);
 std::string_view declaration_of(const sql::Table& table, const sql::Column& column);
 /// Behind INTEGER, in the definition of such a key: " CONSTRAINT int4 NOT NULL".
 std::string key_mark(uint32_t type);
+/// Within the text of an index that is a UNIQUE constraint to PostgreSQL's clients, who may have given it any name.
+constexpr std::string_view constraint_mark = " /* constraint */";
 /// The type that a column's values are checked by; unknown: none, for SQLite stores anything where affinity alone tells a type.
 uint32_t checked_type(std::string_view declared);
 /// "character varying(20)": the type's words and its modifier.

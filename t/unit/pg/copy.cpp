@@ -88,7 +88,7 @@ TEST_CASE("a row that never ends is refused") {
 TEST_CASE("COPY's options that cannot be") {
   for (const std::string_view sql : {"COPY t FROM STDIN (FORMAT xml)", "COPY t FROM '/etc/passwd'", "COPY t FROM PROGRAM 'x'", "COPY t STDIN",
                                      "COPY t FROM STDIN (DELIMITER 'ab')", "COPY t FROM STDIN (nonsense)", "COPY (SELECT 1) FROM STDIN",
-                                     "COPY t FROM STDIN CSV DELIMITER '\"'", "ALTER TABLE t ADD CONSTRAINT c"}) {
+                                     "COPY t FROM STDIN CSV DELIMITER '\"'"}) {
     CHECK(!read_statement({.text = sql, .schema = sql::Schema{}}));
   }
 }

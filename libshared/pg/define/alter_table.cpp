@@ -1,0 +1,228 @@
+// ALTER TABLE, as one statement of ddb's for each change.
+#include "sql/catalog/alter_table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/define/columns.hpp"
+#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/translate/domain.hpp"
+#include "pg/type/defaults.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+/// Changes of how PostgreSQL stores or plans a table, and an owner among other changes.
+constexpr std::array<std::string_view, 17> idle_changes{
+    "AT_ChangeOwner", "AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetTableSpace",      "AT_SetLogged",
+    "AT_SetUnLogged", "AT_DropCluster",   "AT_ClusterOn",       "AT_DropOids",           "AT_SetAccessMethod",
+    "AT_SetOptions",  "AT_ResetOptions",  "AT_ReplicaIdentity", "AT_ValidateConstraint", "AT_SetStatistics",
+    "AT_SetStorage",  "AT_SetCompression"};
+
+/// How many digits a numeric has before its point, and behind it.
+std::pair<int32_t, int32_t> digits_of(int32_t modifier) {
+  const int32_t scale = (modifier - 4) & 0x7ff;
+  return {((modifier - 4) >> 16) - scale, scale};
+}
+
+/// Whether all values of a type are the same in another.
+bool keeps_values(const DeclaredType& from, const DeclaredType& to) {
+  const bool any_length = to.modifier < 0;
+  if (from.exact != to.exact) return false;
+  if (is_integer(from.oid) && is_integer(to.oid)) return type_of(from.oid).size <= type_of(to.oid).size;
+  if (is_real(from.oid) && is_real(to.oid)) return from.oid == to.oid || to.oid == oid::float8;
+  if (from.oid == oid::varchar || from.oid == oid::text) {
+    return (to.oid == oid::varchar || to.oid == oid::text) &&
+           (any_length || (from.modifier >= 0 && from.modifier <= to.modifier));
+  }
+  if (from.oid != to.oid) return false;
+  if (any_length || from.modifier == to.modifier) return true;
+  const auto [before, behind] = digits_of(from.modifier);
+  const auto [now_before, now_behind] = digits_of(to.modifier);
+  return from.oid == oid::numeric && from.modifier >= 0 && before <= now_before && behind <= now_behind;
+}
+
+/// Whether PostgreSQL converts without being told how (its casts that are "assignment", or "implicit").
+bool converts_itself(uint32_t from, uint32_t to) {
+  const auto moment = [](uint32_t type) { return type == oid::date || type == oid::timestamp || type == oid::timestamptz; };
+  if (from == to || queries::is_string(to) || (queries::is_number(from) && queries::is_number(to))) return true;
+  return (queries::is_json(from) && queries::is_json(to)) || (from == oid::time && to == oid::interval) ||
+         (moment(from) && (moment(to) || (to == oid::time && from != oid::date)));
+}
+
+/// USING is absent, or names the column, perhaps with a cast to its new type.
+bool is_own_value(const Text& text, const Node& value, const sql::Column& column, const DeclaredType& to) {
+  if (!value.is("TypeCast"))
+    return !value || (value.is("ColumnRef") && sql::same_name(value["fields"].back().text(), column.name));
+  const DeclaredType cast = declared_type(declaration(text, value["typeName"], {}));
+  return cast.oid == to.oid && (cast.modifier < 0 || cast.modifier == to.modifier) &&
+         is_own_value(text, value["arg"], column, to);
+}
+
+void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
+  if (expression.is("ColumnRef")) names.insert(expression["fields"].back().text());
+  for (const Node& child : expression) add_columns_of(child, names);
+}
+
+}  // namespace
+
+TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, bool if_exists)
+    : table{table_named(schema, name)},
+      command_{.table = name, .if_exists = if_exists, .actions = {}},
+      alter_{"ALTER TABLE " + sql::quote_name(name) + " "} {
+  if (table.sql.empty()) return;
+  for (sql::NamedConstraint& check : sql::named_constraints(sql::parse_statement(table.sql), table, {}))
+    checks_.insert(std::move(check.name));
+}
+
+/// As PostgreSQL calls it: t_a_check, then t_a_check1.
+std::string TableChanges::check_name(const Node& expression) {
+  std::set<std::string_view> columns;
+  add_columns_of(expression, columns);
+  const std::string usual = fmt::format("{}_{}check", table.name, columns.size() == 1 ? std::string{*columns.begin()} + "_" : "");
+  std::string name = usual;
+  for (int number = 1; !checks_.insert(name).second; ++number) name = usual + std::to_string(number);
+  return name;
+}
+
+void TableChanges::pass(const std::string& change) { command_.actions.push_back({.sql = alter_ + change, .column = {}}); }
+
+AlterCommand TableChanges::take() { return {command_.table, command_.if_exists, std::exchange(command_.actions, {})}; }
+
+void TableChanges::add(const Element& element, bool if_not_exists) {
+  const std::string column{(*element.node)["colname"].text()};
+  const bool is_there = if_not_exists && table.find_column(column) != nullptr;
+  sql::Table with = table;
+  with.id = 0;  // SQLite adds no UNIQUE, so here that of a temporary table is an index too
+  Elements parts = table_elements({&element, 1}, with);
+  if (is_there) parts.sequences.clear(), parts.uniques.clear();
+  else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
+  for (std::string& sequence : parts.sequences) command_.actions.push_back({.sql = std::move(sequence), .column = {}});
+  for (const std::string& added : parts.columns)
+    command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
+  for (const std::string& added : parts.constraints)
+    pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
+         added);
+  for (const Unique& unique : parts.uniques) {
+    if (unique.name.empty())
+      command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
+    else command_.actions.push_back({.sql = unique.create_text(unique.name, table.name), .column = {}});
+  }
+}
+
+void TableChanges::change(const Text& text, const Node& node, Part part) {
+  const std::string_view kind = node["subtype"].text();
+  const std::string name{node["name"].text()}, column = "ALTER COLUMN " + plain_name(name);
+  const bool conditional = bool{node["missing_ok"]};
+  const Node& given = node["def"];
+  (void)node["behavior"];
+  if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
+  if (kind == "AT_AlterColumnType") return pass(column + " TYPE " + retype(text, node, part));
+  if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
+    return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
+  if (kind == "AT_DropIdentity" || (kind == "AT_ColumnDefault" && !given)) return pass(column + " DROP DEFAULT");
+  if (kind == "AT_AddIdentity") return add_identity(text, node);
+  if (kind == "AT_ColumnDefault") {
+    const sql::Column* const known = table.find_column(name);
+    const Expression value{text, given, {text.behind(part.begin, "DEFAULT"), part.end}};
+    return pass(column + " SET DEFAULT " +
+                default_value(value, known == nullptr ? "" : std::string{declaration_of(table, *known)}));
+  }
+  AlterCommand::Action action{.sql = {}, .column = conditional ? name : ""};
+  if (kind == "AT_DropColumn") {
+    action.sql = alter_ + "DROP COLUMN " + sql::quote_name(action.dropped = name);
+    std::erase_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
+  } else if (kind == "AT_DropConstraint") {
+    action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
+    checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
+  } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
+    action.relief = Relief{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
+  } else if (kind.ends_with("Trig")) {
+    unsupported("ALTER TABLE ... TRIGGER of one trigger", part.begin, "say ALL, or USER");
+  } else if (std::ranges::count(idle_changes, kind) == 0) {
+    unsupported("ALTER TABLE ... " + text.text(part), part.begin);
+  }
+  node.skip();
+  command_.actions.push_back(std::move(action));
+}
+
+void TableChanges::add_identity(const Text& text, const Node& node) {
+  const std::string column{node["name"].text()};
+  SequenceOptions options = SequenceOptions::of(text, node["def"]["options"]);
+  node.skip();
+  options.values["owned"] = 1;
+  const std::string sequence = options.name.empty() ? sequence_name(table.name, column) : options.name;
+  command_.actions.push_back({.sql = options.sequence().create_text(sequence), .column = {}});
+  pass("ALTER COLUMN " + plain_name(column) + " SET DEFAULT (" + nextval_text(sequence) + ")");
+}
+
+/// "type [USING (value)]": it says what the values become, unless they stay as they are.
+std::string TableChanges::retype(const Text& text, const Node& node, Part part) {
+  const Node &type = node["def"]["typeName"], &collation = node["def"]["collClause"], &value = node["def"]["raw_default"];
+  if (Domain::find(text.schema(), text.named(type["names"])) && type["names"].at(0).text() != "pg_catalog")
+    unsupported("ALTER COLUMN to a domain", type.offset(), "name the type below it, and add its constraints");
+  const std::string name{node["name"].text()}, declared = declaration(text, type, collation);
+  const auto found = std::ranges::find_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
+  sql::Column column =
+      found == table.columns.end() ? sql::Column{.name = name, .type = declared, .default_sql = {}, .missing = {}} : *found;
+  const DeclaredType from = declared_type(declaration_of(table, column)), to = declared_type(declared);
+  const bool plain = is_own_value(text, value, column, to),
+             counts = column.id != 0 && column.id == table.rowid_alias && is_integer(to.oid);
+  std::string out = counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation);
+  const bool sorts_alike =
+      column.id == 0 || (from.oid == oid::citext ? column.collation == sql::Collation::nocase
+                                                 : !from.exact || column.collation == sql::Collation::decimal);
+  column.type = declared;
+  if (plain && (counts || (sorts_alike && keeps_values(from, to)))) {
+    value.skip();
+  } else if (value || converts_itself(from.oid, to.oid)) {
+    const Expression converted{text, value, {text.behind(type.offset(), "USING"), part.end}};
+    out += " USING (" + converted.for_column(table, column).sql + ")";
+  } else {
+    const std::string words = type_words(to.oid, to.modifier);
+    stop(refuse("42804", "column \"" + name + "\" cannot be cast automatically to type " + words,
+                "You might need to specify \"USING " + name + "::" + words + "\".")
+             .error());
+  }
+  if (found != table.columns.end() && !counts) found->type = declared;
+  return out;
+}
+
+Command alter_table(const Text& text, const Node& root) {
+  const std::string_view kind = root["objtype"].text();
+  const bool of_table = kind == "OBJECT_TABLE" || kind == "OBJECT_MATVIEW", of_index = kind == "OBJECT_INDEX";
+  const Node& relation = root["relation"];
+  Definition whole{.tag = of_table   ? "ALTER TABLE"
+                          : of_index ? "ALTER INDEX"
+                                     : "ALTER TYPE",
+                   .object = text.existing(relation),
+                   .if_exists = root["missing_ok"] && !of_index};
+  TableChanges changes{text.schema(), whole.object, whole.if_exists};
+  const auto end_plain_steps = [&] {
+    if (AlterCommand plain = changes.take(); !plain.actions.empty()) whole.steps.emplace_back(PlainStep{std::move(plain)});
+  };
+  const std::vector<Part> parts =
+      text.items(text.behind_name(relation.offset()) + (text.word(text.behind_name(relation.offset())) == ")" ? 1 : 0));
+  for (size_t i = 0; i < root["cmds"].size(); ++i) {
+    const Node& change = root["cmds"].at(i);
+    const Part part = i < parts.size() ? parts[i] : Part{};
+    if (auto step = own_step(text, root, change, part)) {
+      end_plain_steps();
+      whole.steps.push_back(*std::move(step));
+    } else if (of_table) {
+      changes.change(text, change, part);
+    } else {
+      unsupported(of_index ? "ALTER INDEX other than RENAME TO" : text.text({0, part.end}), part.begin);
+    }
+  }
+  if (whole.steps.empty()) return changes.take();
+  end_plain_steps();
+  return DefineCommand{std::make_shared<const Definition>(std::move(whole))};
+}
+
+}  // namespace ddb::pg::define

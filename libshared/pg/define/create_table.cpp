@@ -1,0 +1,56 @@
+// CREATE TABLE.
+#include <fmt/format.h>
+
+#include "pg/define/readers.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::define {
+
+CreateCommand create_table(const Text& text, const NewTable& made, std::span<const Element> elements) {
+  sql::Table table;
+  table.name = made.name;
+  table.id = made.temporary ? temporary_ids : 0;
+  Elements parts = table_elements(elements, table, sql::to_lower(made.options).contains("strict"));
+  if (parts.columns.empty()) unsupported("a table without columns", std::string_view::npos);
+  parts.columns.insert(parts.columns.end(), parts.constraints.begin(), parts.constraints.end());
+  CreateCommand out{.sql = fmt::format("CREATE {}TABLE {}{} ({}){}{}", made.temporary ? "TEMP " : "",
+                                       made.if_not_exists ? "IF NOT EXISTS " : "", plain_name(made.name),
+                                       fmt::join(parts.columns, ", "), made.options.empty() ? "" : " ", made.options),
+                    .before = std::move(parts.sequences),
+                    .after = std::move(parts.starts),
+                    .notices = std::move(parts.notices)};
+  std::vector<std::string> names;
+  for (const Unique& unique : parts.uniques) {
+    const std::string usual = unique.usual_name(made.name);
+    names.push_back(unique.name.empty() || unique.name == usual ? free_index_name(text.schema(), usual, names) : unique.name);
+    out.after.push_back(unique.create_text(names.back(), made.name));
+  }
+  return out;
+}
+
+std::string at_commit(const Node& action, const std::string& table, bool temporary) {
+  if (action.text() == "ONCOMMIT_NOOP") return {};
+  if (!temporary) stop("42P16", "ON COMMIT can only be used on temporary tables");
+  if (action.text() == "ONCOMMIT_PRESERVE_ROWS") return {};
+  return (action.text() == "ONCOMMIT_DROP" ? "DROP TABLE IF EXISTS temp." : "DELETE FROM temp.") + sql::quote_name(table);
+}
+
+Command create_table(const Text& text, const Node& root) {
+  const Node& relation = root["relation"];
+  root["options"].skip();  // how it is stored
+  (void)root["tablespacename"], (void)root["accessMethod"];
+  const NewTable made{text.new_name(relation), text.is_temporary(relation), bool{root["if_not_exists"]}};
+  const std::string later = at_commit(root["oncommit"], made.name, made.temporary);
+  if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
+  if (root["inhRelations"]) unsupported("INHERITS", std::string_view::npos, "LIKE copies the columns of a table");
+  if (root["ofTypename"]) unsupported("CREATE TABLE ... OF a type", root["ofTypename"].offset(), "list the columns");
+  std::vector<Element> elements;
+  for (const Node& element : root["tableElts"]) elements.push_back({&text, &element});
+  CreateCommand out = create_table(text, made, elements);
+  out.at_commit = later;
+  if (root["partspec"]) return DefineCommand{std::make_shared<const Definition>(partitioned_table(text, root, std::move(out)))};
+  return out;
+}
+
+}  // namespace ddb::pg::define

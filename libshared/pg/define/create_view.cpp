@@ -1,0 +1,122 @@
+// Relations that a query defines: views, materialized views, CREATE TABLE ... AS and SELECT ... INTO.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/define/readers.hpp"
+#include "pg/translate/respelling.hpp"
+#include "pg/translate/view_source.hpp"
+#include "pg/type/composite.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+/// In SQLite's words, in which "integer" has 64 bits.
+std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
+  if (const auto made = made_type(schema, kind.type)) {
+    const std::string words = made_declaration(schema, made->name, made->array);
+    return words.empty() ? "text" : words;
+  }
+  if (kind.type == oid::name || kind.type == oid::record) return "text";
+  if (kind.type == oid::numeric) return with_order(numeric_declaration(kind.modifier));
+  if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
+  const Type& type = type_of(kind.type);
+  if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
+  return with_order(type_words(kind.type, kind.modifier));
+}
+
+std::string column_list(const Node& names) { return names ? " (" + name_list(names_of(names)) + ")" : ""; }
+
+/// To SQLite as to PostgreSQL, whatever the types of its columns are.
+bool means_the_same(const Text& text, Part query) {
+  static constexpr std::array<std::string_view, 9> others{"+", "-", "/", "%", "::", "like", "order", "sum", "avg"};
+  for (size_t i = text.token_at(query.begin); i < text.token_at(query.end); ++i)
+    if (text.tokens()[i].kind == sql::TokenKind::real || std::ranges::count(others, sql::to_lower(text.at(i))) > 0) return false;
+  return !text.reading().path;
+}
+
+/// Of an IntoClause: a table of the query's types, and an INSERT.
+CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query) {
+  const Node &relation = into["rel"], &names = into["colNames"];
+  const bool temporary = text.is_temporary(relation);
+  into["options"].skip();
+  (void)into["tableSpaceName"], (void)into["accessMethod"];
+  CreateAsCommand out{.table = text.new_name(relation), .fills = !into["skipData"]};
+  out.at_commit = at_commit(into["onCommit"], out.table, temporary);
+  out.definition = (temporary ? "CREATE TEMP TABLE " : "CREATE TABLE ") + sql::quote_name(out.table);
+  auto written = stored_query(query, text.reading(), false);
+  if (!written) written.error().position.reset();
+  const StoredQuery stored = must(std::move(written));
+  const auto lacks_type = [](const NamedKind& column) { return column.kind.type == oid::unknown; };
+  if (stored.columns.empty() || std::ranges::any_of(stored.columns, lacks_type)) {  // SQLite's affinities have to do
+    if (names)
+      unsupported("a list of columns for a query whose types are not known", relation.offset(), "name them in the query");
+    out.definition += out.fills ? " AS " + stored.sql : " AS SELECT * FROM (" + stored.sql + ") LIMIT 0";
+    return out;
+  }
+  if (names.size() > stored.columns.size()) stop("42601", "too many column names were specified");
+  std::string columns;
+  for (size_t i = 0; const NamedKind& column : stored.columns) {
+    const Node& name = names.at(i++);
+    append(columns, sql::quote_name(name ? name.text() : column.name) + " " + result_declaration(column.kind, text.schema()));
+  }
+  out.definition += " (" + columns + ")";
+  if (out.fills) out.insertion = "INSERT INTO " + sql::quote_name(out.table) + " " + query;
+  return out;
+}
+
+}  // namespace
+
+std::string view_text(const Text& text, const std::string& head, Part query) {
+  auto written = stored_query(text.words(query), text.reading(), true);
+  if (!written && written.error().sqlstate == "42P01" && means_the_same(text, query))  // to SQLite its table may come later
+    return head + " AS " + must(in_sqlite(text.text(query)));
+  if (!written && written.error().position) written.error().position->offset += query.begin;
+  return head + " AS " + with_source(must(std::move(written)));
+}
+
+Command create_view(const Text& text, const Node& root) {
+  const Node& relation = root["view"];
+  if (text.find(0, "RECURSIVE") < relation.offset()) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
+  if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION", std::string_view::npos);
+  if (const Node& option = root["options"].at(0))
+    unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
+  root["query"].skip();
+  const std::string name = text.new_name(relation);
+  const std::string head =
+      (text.is_temporary(relation) ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
+  std::string sql = view_text(text, head, {text.behind(relation.offset(), "AS"), text.end()});
+  if (!root["replace"]) return CreateCommand{.sql = std::move(sql)};
+  // The new query has to be good before the old one goes.
+  return ScriptCommand{"CREATE VIEW",
+                       {"EXPLAIN QUERY PLAN " + sql.substr(head.size() + std::string_view{" AS "}.size()),
+                        "DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)}};
+}
+
+Command create_as(const Text& text, const Node& root) {
+  const Node& into = root["into"];
+  if (!root["query"].is("SelectStmt")) unsupported("CREATE TABLE ... AS EXECUTE", std::string_view::npos);
+  root["query"].skip();
+  Part query{text.find(into["rel"].offset(), "AS") + 1, text.end()};
+  const size_t end = text.token_at(query.end), with = end - (into["skipData"] ? 3 : 2);
+  if (text.word(text.tokens()[with].offset) == "with" && text.word(text.tokens()[end - 1].offset) == "data")
+    query.end = text.tokens()[with].offset;
+  CreateAsCommand table = table_of_query(text, into, text.words(query));
+  table.conditional = bool{root["if_not_exists"]};
+  if (root["objtype"].text() != "OBJECT_MATVIEW") return table;
+  const std::string head = "CREATE VIEW " + sql::quote_name(query_name(table.table)) + column_list(into["colNames"]);
+  return MaterializedCommand{
+      .names = {table.table}, .table = table, .view = view_text(text, head, query), .conditional = table.conditional};
+}
+
+Command select_into(const Text& text, const Node& into) {
+  const size_t name = into["rel"].offset();
+  size_t word = text.token_at(name);
+  while (word > 0 && text.word(text.tokens()[word].offset) != "into") --word;
+  return table_of_query(text, into, text.text({0, text.tokens()[word].offset}) + text.text({text.behind_name(name), text.end()}));
+}
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,128 @@
+// Definitions in SQLite's dialect, which PostgreSQL's grammar refuses. Their types, keys and DEFAULTs mean what they do in any other, so of each
+// column or constraint the grammar reads as much as it takes, and the rest is passed on: `id integer PRIMARY KEY`, then `AUTOINCREMENT`.
+#include <algorithm>
+#include <array>
+#include <list>
+
+#include "pg/define/readers.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+class Dialect {
+ public:
+  explicit Dialect(const Text& text) : text_{text} {}
+
+  std::optional<Command> read() {
+    if (accept("alter")) return accept("table") ? alter() : std::nullopt;
+    if (!accept("create")) return std::nullopt;
+    const bool temporary = accept("temp") || accept("temporary");
+    if (accept("table"))
+      if (auto made = table(temporary)) return made;
+    if (!is(at_, "trigger")) return of_query();
+    const auto trigger = trigger_text(Parsed{text_.words({0, text_.end()}), text_}.text());
+    return trigger ? std::optional<Command>{CreateCommand{.sql = *trigger}} : std::nullopt;
+  }
+
+ private:
+  size_t offset(size_t token) const { return text_.tokens()[token].offset; }
+  bool is(size_t token, std::string_view word) const { return text_.word(offset(token)) == word; }
+  bool accept(std::string_view word) { return is(at_, word) && ++at_ > 0; }
+
+  /// Its schema, which may be empty, and its name.
+  std::pair<std::string, std::string> relation() {
+    const bool qualified = is(at_ + 1, ".");
+    at_ += qualified ? 3 : 1;
+    const std::string space = qualified ? text_.name_at(at_ - 3) : "";
+    return {space == "temp" ? "pg_temp" : space == "main" ? "public" : space, text_.name_at(at_ - 1)};
+  }
+
+  bool begins_constraint(size_t token) const {
+    static constexpr std::array<std::string_view, 5> words{"constraint", "primary", "unique", "check", "foreign"};
+    return std::ranges::count(words, text_.word(offset(token))) > 0;
+  }
+  /// Else the word belongs to a type: UNSIGNED BIG INT.
+  bool follows_type(size_t token) const {
+    static constexpr std::array<std::string_view, 7> words{"as", "generated", "default", "not", "null", "references", "collate"};
+    return begins_constraint(token) || std::ranges::count(words, text_.word(offset(token))) > 0;
+  }
+
+  Element element(Part part) {
+    const size_t first = text_.token_at(part.begin), last = text_.token_at(part.end);
+    std::vector<size_t> ends;
+    for (size_t end = text_.next_outside(first); end < last; ends.push_back(end)) end = text_.next_outside(end);
+    // SQLite reserves fewer words.
+    const std::string head =
+        "CREATE TABLE t (" + (begins_constraint(first) ? text_.word(part.begin) : sql::quote_name(text_.name_at(first)));
+    for (auto end = ends.rbegin(); end != ends.rend(); ++end) {
+      const Parsed& parsed = parsed_.emplace_back(head + " " + text_.text({offset(first + 1), offset(*end)}) + ")", text_);
+      const Node* const node = parsed ? &parsed.root()["tableElts"].at(0) : nullptr;
+      if (node == nullptr) parsed_.pop_back();
+      else if (*end < last && node->is("ColumnDef") && !(*node)["constraints"] && !follows_type(*end)) break;
+      else return {&parsed.text(), node, text_.words({offset(*end), part.end})};
+    }
+    return {.rest = text_.words(part)};
+  }
+
+  std::optional<Command> table(bool temporary) {
+    const bool conditional = is(at_, "if") && is(at_ + 1, "not");
+    at_ += conditional ? 3 : 0;
+    const auto [space, called] = relation();
+    const size_t close = text_.next_outside(at_) - 1;
+    if (!is(at_, "(") || !is(close, ")") || is(close - 1, ",") || is(close + 1, "as")) return std::nullopt;
+    temporary = temporary || space == "pg_temp";
+    std::vector<Element> elements;
+    for (const Part part : text_.list_at(offset(at_))) elements.push_back(element(part));
+    const NewTable made{text_.new_name(space, called, temporary), temporary, conditional,
+                        text_.words({offset(close + 1), text_.end()})};
+    return create_table(text_, made, elements);
+  }
+
+  /// A view, or CREATE TABLE ... AS. Their readers take the query from the text, so another stands in for it in the tree.
+  std::optional<Command> of_query() const {
+    const size_t query = text_.behind(0, "AS");
+    if (query >= text_.end()) return std::nullopt;
+    const Parsed head{text_.text({0, query}) + " SELECT", text_};
+    if (head && head.root().is("ViewStmt")) return create_view(text_, head.root());
+    if (head && head.root().is("CreateTableAsStmt")) return create_as(text_, head.root());
+    if (!is(at_, "view")) return std::nullopt;
+    return CreateCommand{.sql = view_text(text_, text_.words({0, text_.find(0, "AS")}), {query, text_.end()})};  // IF NOT EXISTS
+  }
+
+  std::optional<Command> alter() {
+    const bool conditional = is(at_, "if") && is(at_ + 1, "exists");
+    at_ += conditional ? 2 : 0;
+    accept("only");
+    const auto [space, called] = relation();
+    TableChanges changes{text_.schema(), text_.existing(space, called), conditional};
+    const std::vector<Part> parts = text_.items(offset(at_));
+    if (parts.empty() || parts.back().end < text_.end()) return std::nullopt;
+    for (const Part part : parts) {
+      at_ = text_.token_at(part.begin);
+      const Parsed whole{"ALTER TABLE t " + text_.text(part), text_};
+      if (whole && whole.root().is("AlterTableStmt")) {
+        changes.change(whole.text(), whole.root()["cmds"].at(0), {whole.text().tokens()[3].offset, whole.text().end()});
+      } else if (!accept("add")) {
+        changes.pass(text_.words(part));
+      } else {
+        accept("column");
+        const Element added = element({offset(at_), part.end});
+        if (added.node != nullptr) changes.add(added);
+        else changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest);
+      }
+    }
+    return changes.take();
+  }
+
+  const Text& text_;
+  size_t at_ = 0;  // token
+  std::list<Parsed> parsed_;
+};
+
+}  // namespace
+
+std::optional<Command> in_dialect(const Text& text) { return Dialect{text}.read(); }
+
+}  // namespace ddb::pg::define

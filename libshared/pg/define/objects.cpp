@@ -1,0 +1,92 @@
+// Statements that only name relations: DROP, RENAME, SET SCHEMA, TRUNCATE and COMMENT.
+#include <fmt/format.h>
+
+#include "pg/define/readers.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+/// "TABLE", of OBJECT_TABLE.
+std::string object_kind(const Node& type) { return std::string{type.text().substr(std::string_view{"OBJECT_"}.size())}; }
+
+bool is_relation_kind(std::string_view kind) {
+  return kind == "TABLE" || kind == "VIEW" || kind == "MATVIEW" || kind == "INDEX" || kind == "SEQUENCE";
+}
+
+Command renamed_part(const std::string& table, const Node& root) {
+  const std::string name{root["subname"].text()}, wanted{root["newname"].text()};
+  const bool of_column = root["renameType"].text() == "OBJECT_COLUMN";
+  const std::string sql = of_column ? fmt::format("COLUMN {} TO {}", plain_name(name), plain_name(wanted))
+                                    : fmt::format("CONSTRAINT {} TO {}", sql::quote_name(name), plain_name(wanted));
+  return AlterCommand{table,
+                      bool{root["missing_ok"]},
+                      {{.sql = "ALTER TABLE " + sql::quote_name(table) + " RENAME " + sql,
+                        .column = {},
+                        .constraint = of_column ? "" : name,
+                        .new_name = of_column ? "" : wanted}}};
+}
+
+}  // namespace
+
+std::optional<Command> drop_relations(const Text& text, const Node& root) {
+  const std::string kind = object_kind(root["removeType"]);
+  if (!is_relation_kind(kind)) return std::nullopt;
+  root.skip();
+  DropCommand out{kind, {}, bool{root["missing_ok"]}, root["behavior"].text() == "DROP_CASCADE"};
+  for (const Node& names : root["objects"]) out.names.push_back(text.named(names));
+  if (kind == "MATVIEW")
+    return MaterializedCommand{
+        .kind = MaterializedCommand::Kind::drop, .names = out.names, .conditional = out.if_exists, .cascades = out.cascades};
+  // SQLite's own schemas tell a temporary object from a stored one of the same name.
+  const Node& first = root["objects"].at(0);
+  const std::string_view space = out.names.size() == 1 && first.size() == 2 ? first.at(0).text() : "";
+  if ((space != "main" && space != "temp" && space != "pg_temp") || find_namespace(text.schema(), space) != nullptr) return out;
+  return ScriptCommand{"DROP " + kind,
+                       {fmt::format("DROP {} {}{}.{}", kind, out.if_exists ? "IF EXISTS " : "", space == "main" ? "main" : "temp",
+                                    sql::quote_name(first.back().text()))}};
+}
+
+std::optional<Command> rename_or_move(const Text& text, const Node& root) {
+  const bool moves = root.is("AlterObjectSchemaStmt"), conditional = bool{root["missing_ok"]};
+  const std::string kind = object_kind(root[moves ? "objectType" : "renameType"]);
+  if (!is_relation_kind(kind) && kind != "COLUMN" && kind != "TABCONSTRAINT") return std::nullopt;
+  root.skip();
+  const std::string name = text.existing(root["relation"]);
+  if (!is_relation_kind(kind)) return renamed_part(name, root);
+  if (kind == "VIEW")
+    unsupported(moves ? "ALTER VIEW ... SET SCHEMA" : "ALTER VIEW ... RENAME", 0, "drop it, and create it again");
+  const std::string wanted = moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
+                                   : beside(text.schema(), name, root["newname"].text());
+  if (moves && wanted == name) return NoCommand{kind == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + kind};
+  if (kind == "INDEX") return RenameIndexCommand{name, wanted, conditional};
+  if (kind == "MATVIEW")
+    return MaterializedCommand{.kind = MaterializedCommand::Kind::rename, .names = {name, wanted}, .conditional = conditional};
+  std::string sql = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(wanted);
+  if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}};
+  return AlterCommand{name, conditional, {{.sql = std::move(sql), .column = {}}}};
+}
+
+Command truncate_tables(const Text& text, const Node& root) {
+  TruncateCommand out{{}, bool{root["restart_seqs"]}, root["behavior"].text() == "DROP_CASCADE"};
+  for (const Node& relation : root["relations"]) out.tables.push_back(text.existing(relation));
+  return out;
+}
+
+/// Only those on tables and columns are kept.
+Command comment_on(const Text& text, const Node& root) {
+  const std::string kind = object_kind(root["objtype"]);
+  root.skip();
+  if (kind != "TABLE" && kind != "COLUMN") return NoCommand{"COMMENT"};
+  const Node& names = root["object"];
+  const bool of_column = kind == "COLUMN";
+  if (of_column && names.size() < 2) stop("42601", "column name must be qualified");
+  return ScriptCommand{"COMMENT",
+                       {fmt::format("ALTER TABLE {} {}COMMENT {}", sql::quote_name(text.named(names, of_column ? 1 : 0)),
+                                    of_column ? "ALTER COLUMN " + sql::quote_name(names.back().text()) + " " : "",
+                                    root["comment"] ? sql::quote_text(root["comment"].text()) : "NULL")}};
+}
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,317 @@
+#include "pg/define/table_elements.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/define/columns.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/translate/domain.hpp"
+#include "pg/type/defaults.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/index_words.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+/// TableLikeClause.options
+constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_generated = 1 << 4, like_indexes = 1 << 6;
+
+bool is_kind(const Node& constraint, std::string_view kind) {
+  const std::string_view type = constraint["contype"].text();
+  return type.starts_with("CONSTR_") && type.substr(std::string_view{"CONSTR_"}.size()) == kind;
+}
+
+bool has_name(const std::vector<std::string>& names, std::string_view name) {
+  return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
+}
+
+std::string constraint_name(std::string_view name) { return name.empty() ? "" : "CONSTRAINT " + plain_name(name) + " "; }
+
+std::string key_action(std::string_view event, std::string_view letter) {
+  if (letter == "a") return {};
+  return fmt::format(" ON {} {}", event,
+                     letter == "r"   ? "RESTRICT"
+                     : letter == "c" ? "CASCADE"
+                     : letter == "n" ? "SET NULL"
+                                     : "SET DEFAULT");
+}
+
+/// A constraint. Behind that of a column, DEFERRABLE and INITIALLY are nodes of their own.
+struct Clause {
+  const Text& text;
+  const Node& node;
+  size_t end = 0;  // in the text
+  bool deferrable = bool{node["deferrable"]};
+  bool deferred = bool{node["initdeferred"]};
+
+  Expression in_parentheses() const { return {text, node["raw_expr"], text.list_at(node.offset()).at(0)}; }
+};
+
+/// A ColumnDef with all that its domain adds.
+struct NewColumn {
+  std::string name;
+  std::string declared = {};
+  std::string spelled = {};  // the first word of its type
+  const Node* collation = nullptr;
+  std::vector<Clause> clauses = {};
+  std::string rest = {};
+
+  const Clause* find(std::string_view kind) const {
+    const auto found = std::ranges::find_if(clauses, [&](const Clause& one) { return is_kind(one.node, kind); });
+    return found == clauses.end() ? nullptr : &*found;
+  }
+};
+
+class ElementWriter {
+ public:
+  ElementWriter(sql::Table& table, bool strict) : table_{table}, strict_{strict} {}
+
+  /// An expression may name a column that comes later, so all are declared first.
+  Elements write(std::span<const Element> elements) {
+    for (const Element& element : elements)
+      if (element.node != nullptr && is_kind(*element.node, "PRIMARY")) key_ = names_of((*element.node)["keys"]);
+    std::vector<std::pair<size_t, NewColumn>> columns;
+    for (const Element& element : elements) {
+      if (element.node == nullptr) {
+        (is_constraint(element.rest) ? out_.constraints : out_.columns).push_back(element.rest);
+      } else if (element.node->is("TableLikeClause")) {
+        like(*element.text, *element.node);
+      } else if (element.node->is("ColumnDef")) {
+        NewColumn column{.name = std::string{(*element.node)["colname"].text()}, .rest = element.rest};
+        declare(column, *element.text, *element.node);
+        add_column(column.name, column.declared);
+        columns.emplace_back(out_.columns.size(), std::move(column));
+        out_.columns.emplace_back();
+      }
+    }
+    for (const auto& [place, column] : columns) out_.columns[place] = definition(column);
+    for (const Element& element : elements) {
+      if (element.node == nullptr || !element.node->is("Constraint")) continue;
+      std::string text = constraint({*element.text, *element.node}, nullptr, !element.rest.empty());
+      if (!element.rest.empty()) append(text, element.rest, " ");
+      if (!text.empty()) out_.constraints.push_back(std::move(text));
+    }
+    return std::move(out_);
+  }
+
+ private:
+  static bool is_constraint(std::string_view text) {
+    const sql::ParsedStatement s = sql::parse_statement(text);
+    return s.is(0, "CONSTRAINT") || s.is(0, "PRIMARY") || s.is(0, "UNIQUE") || s.is(0, "CHECK") || s.is(0, "FOREIGN");
+  }
+
+  void add_column(const std::string& name, const std::string& declared) {
+    table_.columns.push_back({.id = table_.next_column_id++, .name = name, .type = declared, .default_sql = {}, .missing = {}});
+  }
+
+  void declare(NewColumn& column, const Text& text, const Node& node, size_t depth = 0) {
+    constexpr size_t depth_max = 16;  // of domains over each other
+    const Node &type = node["typeName"], &collation = node["collClause"], &constraints = node["constraints"];
+    (void)node["is_local"], (void)node["compression"];
+    if (column.collation == nullptr || !*column.collation) column.collation = &collation;
+    const bool own = type["names"].at(0).text() == "pg_catalog" || type["arrayBounds"] || depth == depth_max;
+    if (const auto domain = own ? std::nullopt : Domain::find(text.schema(), text.named(type["names"]))) {
+      const Parsed& below = domains_.emplace_back("CREATE TABLE t (c " + domain->of_column(column.name) + ")", text);
+      declare(column, below.text(), below.root()["tableElts"].at(0), depth + 1);
+    } else {
+      column.spelled = type["arrayBounds"] ? "" : text.word(type.offset());
+      column.declared = declaration(text, type, *column.collation);
+      if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
+    }
+    for (size_t i = 0; i < constraints.size(); ++i) {
+      const Node& one = constraints.at(i);
+      size_t end = std::min(text.item_end(one.offset()), constraints.at(i + 1).offset());
+      if (collation.offset() > one.offset()) end = std::min(end, collation.offset());
+      if (!one["contype"].text().starts_with("CONSTR_ATTR_")) column.clauses.push_back({text, one, end});
+      if (column.clauses.empty()) stop("42601", "misplaced DEFERRABLE or INITIALLY clause", one.offset());
+      column.clauses.back().deferred |= is_kind(one, "ATTR_DEFERRED");
+      column.clauses.back().deferrable |= is_kind(one, "ATTR_DEFERRABLE");
+    }
+  }
+
+  /// A serial or identity column that is the key becomes an INTEGER, which SQLite numbers. Any other draws from a sequence.
+  std::string definition(const NewColumn& column) {
+    const Clause* const identity = column.find("IDENTITY");
+    const bool serial =
+        column.declared.contains("serial") && is_integer(checked_type(column.declared == "serial2" ? "int2" : column.declared));
+    SequenceOptions options =
+        identity == nullptr ? SequenceOptions{} : SequenceOptions::of(identity->text, identity->node["options"]);
+    const bool in_key = column.find("PRIMARY") != nullptr || has_name(key_, column.name);
+    const bool numbers_rows = in_key && key_.size() <= 1 && options.counts_as_keys();
+    const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
+    const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
+    const uint32_t type = column.declared == "serial2" ? oid::int2 : declared_type(column.declared).oid;
+    const std::string sequence = options.name.empty() || counts ? sequence_name(table_.name, column.name) : options.name;
+    std::string out = plain_name(column.name) + " ";
+    if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
+    else
+      out += serial ? (type == oid::int8   ? "BIGINT"
+                       : type == oid::int2 ? "SMALLINT"
+                                           : "INT")
+                    : with_collation(column.declared, *column.collation);
+    if (!counts && (in_key || numbered) && column.find("NOTNULL") == nullptr) out += " NOT NULL";  // SQLite's keys take NULL
+    if (const int64_t start = options.sequence().start; counts && start > 1)
+      out_.starts.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sql::quote_name(sequence)), start));
+    if (numbered && !counts) {
+      options.values["owned"] = 1;
+      out_.sequences.push_back(options.sequence().create_text(sequence, true));
+      out += " DEFAULT (" + nextval_text(sequence) + ")";
+    }
+    if (serial)
+      out_.notices.push_back(fmt::format("CREATE TABLE will create implicit sequence \"{}\" for serial column \"{}.{}\"",
+                                         sequence, table_.name, column.name));
+    for (const Clause& clause : column.clauses)
+      if (const std::string text = constraint(clause, &column, column.rest.starts_with("ON ")); !text.empty()) out += " " + text;
+    return column.rest.empty() ? out : out + " " + column.rest;
+  }
+
+  /// `column`: nullptr for one of the table. `continues`: SQLite's ON CONFLICT follows. Empty: nothing of it stands in the table's text.
+  std::string constraint(const Clause& clause, const NewColumn* column, bool continues) {
+    const Node& node = clause.node;
+    const std::string name = constraint_name(node["conname"].text());
+    for (const std::string_view idle : {"initially_valid", "skip_validation", "is_no_inherit", "generated_when", "indexspace"})
+      (void)node[idle];  // NOT VALID: the rows are looked at all the same
+    if (node["indexname"]) unsupported("ALTER TABLE ... ADD ... USING INDEX", node.offset());
+    if (is_kind(node, "EXCLUSION")) unsupported("EXCLUDE", node.offset());
+    if (is_kind(node, "IDENTITY")) return {};
+    if (is_kind(node, "NULL") || is_kind(node, "NOTNULL")) return name + (is_kind(node, "NULL") ? "NULL" : "NOT NULL");
+    if (is_kind(node, "CHECK")) return name + "CHECK (" + clause.in_parentheses().stored(table_).sql + ")";
+    if (is_kind(node, "GENERATED"))
+      return name + "GENERATED ALWAYS AS (" + clause.in_parentheses().stored(table_).sql + ") STORED";
+    if (is_kind(node, "FOREIGN")) return name + foreign_key(clause);
+    if (is_kind(node, "DEFAULT") && column != nullptr) {
+      const Part value{clause.text.behind(node.offset(), "DEFAULT"), clause.end};
+      return name + "DEFAULT " + default_value({clause.text, node["raw_expr"], value}, column->declared);
+    }
+    node["options"].skip();  // how an index is stored
+    const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
+    const sql::IndexWords words{.included = names_of(node["including"])};
+    const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.mark() + ")";
+    if (is_kind(node, "PRIMARY")) {
+      out_.notices.push_back(
+          fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
+      return name + "PRIMARY KEY" + list;
+    }
+    if (node["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", node.offset());
+    if (continues || table_.id >= temporary_ids) return name + "UNIQUE" + list;
+    out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred});
+    return {};
+  }
+
+  std::string foreign_key(const Clause& clause) const {
+    const Node &node = clause.node, &parent = node["pktable"];
+    const bool itself = !parent["schemaname"] && parent["relname"].text() == place_of(clause.text.schema(), table_.name).name;
+    std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
+    out += "REFERENCES " + plain_name(itself ? table_.name : clause.text.existing(parent));
+    if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
+    if (node["fk_matchtype"].text() == "f") out += " MATCH FULL";
+    if (node["fk_del_set_cols"]) unsupported("ON DELETE SET NULL or SET DEFAULT of some columns", node.offset());
+    out += key_action("DELETE", node["fk_del_action"].text()) + key_action("UPDATE", node["fk_upd_action"].text());
+    return out + (clause.deferred ? " DEFERRABLE INITIALLY DEFERRED" : clause.deferrable ? " DEFERRABLE" : "");
+  }
+
+  /// LIKE copies what is stored, which is in SQLite's words already.
+  void like(const Text& text, const Node& node) {
+    const int64_t options = node["options"].number();
+    const sql::Table* const table = text.schema().find_table(text.existing(node["relation"]));
+    if (table == nullptr)
+      stop("42P01", fmt::format("relation \"{}\" does not exist", node["relation"]["relname"].text()), node["relation"].offset());
+    const sql::ParsedStatement create = sql::parse_statement(table->sql);
+    for (const sql::Column& column : table->columns) out_.columns.push_back(copied_column(*table, create, column, options));
+    if ((options & like_constraints) != 0)
+      for (const auto& [name, span] : sql::named_constraints(create, *table, {}))
+        if (!serves_partitions(create.cut(span)))
+          out_.constraints.push_back(constraint_name(name) +
+                                     std::string{create.cut({sql::find_word(create, span, "CHECK"), span.last})});
+    if ((options & like_indexes) != 0) copy_keys(*table);
+  }
+
+  std::string copied_column(const sql::Table& table, const sql::ParsedStatement& create, const sql::Column& column,
+                            int64_t options) {
+    const bool counts = column.id == table.rowid_alias, defaults = (options & like_defaults) != 0;
+    std::string declared{declaration_of(table, column)};
+    if (sql::equal_nocase(declared, "integer")) declared = "bigint";  // else it might number the rows
+    add_column(column.name, declared);
+    std::string out = plain_name(column.name) + " ";
+    if (counts && !defaults && (options & like_indexes) != 0)
+      return out + "INTEGER" + (declared == "bigint" ? "" : key_mark(checked_type(declared)));
+    out += with_order(declared.empty() ? "text" : declared);
+    if (column.not_null || std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0) out += " NOT NULL";
+    const std::string value = counts ? nextval_text(sequence_name(table.name, column.name)) : column.default_sql;
+    if (defaults && !value.empty()) out += sql::tokenize(value).size() > 2 ? " DEFAULT (" + value + ")" : " DEFAULT " + value;
+    if (column.generated == sql::Generated::no || (options & like_generated) == 0) return out;
+    const sql::TokenSpan whole = sql::column_definition(create, column.name);
+    const size_t open = sql::find_word(create, whole, "AS") + 1;
+    return fmt::format("{} GENERATED ALWAYS AS {} STORED", out,
+                       create.cut({open, sql::skip_parentheses(create, open, whole.last)}));
+  }
+
+  void copy_keys(const sql::Table& table) {
+    const auto names = [&](const std::vector<sql::KeyColumn>& key) {
+      std::vector<std::string> out;
+      for (const sql::KeyColumn& part : key) out.push_back(table.column(part.column)->name);
+      return out;
+    };
+    if (!table.primary_key.empty())
+      out_.constraints.push_back("PRIMARY KEY (" + name_list(names(table.primary_key)) + sql::index_words(table.sql).mark() +
+                                 ")");
+    for (const sql::Index& index : table.indexes) {
+      const bool deferrable = sql::is_deferred_unique(index);
+      if (!index.where.empty() ||
+          (index.origin != sql::IndexOrigin::unique && !index.sql.contains(constraint_mark) && !deferrable))
+        continue;
+      if (table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(names(index.columns)) + ")");
+      else
+        out_.uniques.push_back({{},
+                                names(index.columns),
+                                sql::index_words(index.sql).included,
+                                deferrable,
+                                deferrable && !index.sql.contains(sql::immediate_mark)});
+    }
+  }
+
+  sql::Table& table_;
+  const bool strict_;
+  std::vector<std::string> key_;  // the columns of a PRIMARY KEY of the table
+  std::list<Parsed> domains_;
+  Elements out_;
+};
+
+}  // namespace
+
+std::string Unique::usual_name(const std::string& table) const {
+  std::string out = table;
+  for (const auto* const names : {&columns, &included})
+    for (const std::string& column : *names) out += "_" + column;
+  return out + "_key";
+}
+
+std::string Unique::on(const std::string& table) const {
+  std::string list;
+  for (const std::string& column : columns) append(list, queries::sql_name(column));
+  return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), list,
+                     deferrable || deferred ? sql::deferred_mark : constraint_mark,
+                     deferrable && !deferred ? sql::immediate_mark : "", sql::IndexWords{.included = included}.mark());
+}
+
+std::string Unique::create_text(const std::string& index, const std::string& table) const {
+  return (deferrable || deferred ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) + on(table);
+}
+
+Elements table_elements(std::span<const Element> elements, sql::Table& table, bool strict) {
+  return ElementWriter{table, strict}.write(elements);
+}
+
+std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others) {
+  std::string out = name;
+  for (int number = 1; schema.find_table_of_index(out) != nullptr || has_name(others, out); ++number)
+    out = name + std::to_string(number);
+  return out;
+}
+
+}  // namespace ddb::pg::define

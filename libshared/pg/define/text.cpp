@@ -1,0 +1,164 @@
+#include "pg/define/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/portable.hpp"
+#include "pg/translate/calling.hpp"
+#include "pg/translate/names.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+Reading reading_of(std::string_view text, Reading outer) {
+  outer.text = text;
+  return outer;
+}
+
+/// to_tsvector('text') asks the session for a configuration.
+void check_immutable(const Node& node) {
+  const std::string_view function = node["funcname"].back().text();
+  if (takes_search_config(function) && node["args"].size() == 1)
+    stop(refuse("42P17", "functions in a definition must be marked IMMUTABLE",
+                fmt::format("name the configuration: {}('english', ...)", function))
+             .error());
+  for (const Node& child : node) check_immutable(child);
+}
+
+}  // namespace
+
+std::string plain_name(std::string_view name) {
+  return queries::sql_name(name) == sql::to_lower(name) ? std::string{name} : sql::quote_name(name);
+}
+
+std::vector<std::string> names_of(const Node& list) {
+  std::vector<std::string> out;
+  for (const Node& name : list) out.emplace_back(name.text());
+  return out;
+}
+
+std::string name_list(const std::vector<std::string>& names) {
+  std::string out;
+  for (const std::string& name : names) append(out, plain_name(name));
+  return out;
+}
+
+std::string Text::word(size_t offset, size_t behind) const { return sql::to_lower(at(token_at(offset) + behind)); }
+
+std::string Text::name_at(size_t token) const {
+  return tokens()[token].kind == sql::TokenKind::word ? sql::to_lower(at(token)) : sql::unquote(at(token));
+}
+
+size_t Text::end() const {
+  size_t count = tokens().size() - 1;
+  while (count > 0 && at(count - 1) == ";") --count;
+  return count == 0 ? 0 : tokens()[count - 1].end();
+}
+
+std::string Text::words(Part part) const {
+  const size_t first = token_at(part.begin), end = token_at(part.end);
+  return first >= end ? std::string{} : folded(text({tokens()[first].offset, tokens()[end - 1].end()}));
+}
+
+size_t Text::item_end(size_t offset) const {
+  size_t i = token_at(offset);
+  while (i + 1 < tokens().size() && at(i) != "," && at(i) != ")" && at(i) != ";") i = next_outside(i);
+  return tokens()[i].offset;
+}
+
+std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
+  if (temporary || space == "public" || (space == "main" && find_namespace(schema(), space) == nullptr)) return std::string{name};
+  if (space.empty())
+    return !reading_.path || reading_.path->empty() || place_of(schema(), name).name != name
+               ? std::string{name}
+               : stored_name(reading_.path->front(), name);
+  if (find_namespace(schema(), space) == nullptr) stop("3F000", fmt::format("schema \"{}\" does not exist", space));
+  return stored_name(space, name);
+}
+
+std::string Text::new_name(const Node& relation) const {
+  (void)relation["catalogname"];
+  return new_name(relation["schemaname"].text(), relation["relname"].text(), is_temporary(relation));
+}
+
+std::string Text::named(const Node& names, size_t behind) const {
+  return existing(names.at(names.size() - behind - 2).text(), names.at(names.size() - behind - 1).text());
+}
+
+/// SQLite calls their schema temp.
+bool Text::is_temporary(const Node& relation) const {
+  const std::string_view space = relation["schemaname"].text();
+  return relation["relpersistence"].text() == "t" || space == "pg_temp" ||
+         (space == "temp" && find_namespace(schema(), space) == nullptr);
+}
+
+sql::Table table_named(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const found = schema.find_table(name);
+  sql::Table out = found == nullptr ? sql::Table{} : *found;
+  if (found == nullptr) out.name = name;
+  return out;
+}
+
+std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name) {
+  const std::string_view space = place_of(schema, other).schema;
+  return space == temporary_schema ? std::string{name} : stored_name(space, name);
+}
+
+Parsed::Parsed(std::string text, const Text& outer)
+    : text_{std::move(text)}, reading_{reading_of(text_, outer.reading())}, source_{reading_}, tree_{Tree::of(text_)} {}
+
+const Node& Parsed::root() const {
+  if (tree_) return tree_->root();
+  SqlError error = tree_.error();
+  error.position.reset();
+  stop(std::move(error));
+}
+
+void check_read(const Node& node) {
+  if (const std::string_view part = node.unread(); !part.empty())
+    stop("0A000", fmt::format("this definition has a part that is not supported: {}", part));
+}
+
+queries::Value Expression::value(const sql::Table& table, bool portable, const sql::Column* column, size_t depth) const {
+  if (auto edits = node ? must(expanded(node, text.reading())) : std::nullopt) {
+    if (depth == calls_depth_max) stop("54001", "so many calls of functions in one definition are not supported");
+    node.skip();
+    const Parsed again{"SELECT " + edits->apply(part.begin, part.end), text};
+    const Node& tree = again.root()["targetList"].at(0)["val"];
+    queries::Value out = Expression{again.text(), tree, {again.text().tokens()[1].offset, again.text().end()}}.value(
+        table, portable, column, depth + 1);
+    check_read(tree);
+    return out;
+  }
+  std::vector<queries::Source> row{queries::source_of(table, "")};
+  row.front().name = place_of(text.schema(), table.name).name;
+  return text.reading().part(node, std::move(row), portable, column);
+}
+
+queries::Value Expression::for_column(const sql::Table& table, const sql::Column& column) const {
+  try {
+    return value(table, false, &column);
+  } catch (const queries::Refusal& refusal) {
+    const bool of_sqlite =
+        refusal.error.sqlstate == "42883" || refusal.error.sqlstate == "42P18" || refusal.error.sqlstate == "42703";
+    if (!of_sqlite) throw;
+  }
+  return value(table, true);
+}
+
+queries::Value Expression::stored(const sql::Table& table) const {
+  check_immutable(node);
+  queries::Value out = value(table, true);
+  const std::string function = table.id >= temporary_ids ? "" : queries::session_function(out.sql);
+  if (!function.empty())
+    stop(refuse("0A000", "a cast, an operator or a function of this definition is not supported there: " + function,
+                "a CHECK, an index or a generated column can have SQLite's functions, md5(), digest() and sha256()")
+             .error());
+  return out;
+}
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,110 @@
+// The inside of this room's readers of relations: a text with its tree. They throw a queries::Refusal, which read_definition.cpp catches.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "pg/query/query.hpp"
+#include "pg/translate/reading.hpp"
+#include "pg/translate/source.hpp"
+
+namespace ddb::pg::define {
+
+using queries::append, queries::stop, queries::unsupported;
+using Part = DefinitionSource::Part;
+
+constexpr size_t calls_depth_max = 16;  // of users' functions that call each other
+
+/// Throws the error.
+template <class Result>
+Result must(SqlResult<Result> result) {
+  if (!result) stop(std::move(result.error()));
+  return *std::move(result);
+}
+
+/// In quotes where SQLite needs them. Not for expressions, where it takes an unknown "name" for a text.
+std::string plain_name(std::string_view name);
+/// Of a list of String nodes.
+std::vector<std::string> names_of(const Node& list);
+/// a, "B"
+std::string name_list(const std::vector<std::string>& names);
+
+/// It refers to the reading.
+class Text : public DefinitionSource {
+ public:
+  explicit Text(const Reading& reading) : DefinitionSource{reading.text, reading.schema, reading.path}, reading_{reading} {}
+  const Reading& reading() const { return reading_; }
+
+  /// The token that begins at `offset`, or one so many behind it, in lower case.
+  std::string word(size_t offset, size_t behind = 0) const;
+  /// What a token stands for as a name.
+  std::string name_at(size_t token) const;
+  /// Behind the last token, without a semicolon.
+  size_t end() const;
+  /// From the first to the last token within the part, with names in lower case.
+  std::string words(Part part) const;
+  /// Where the token behind a keyword begins, as find() finds that.
+  size_t behind(size_t offset, std::string_view keyword) const { return tokens()[token_at(find(offset, keyword)) + 1].offset; }
+  /// Where the item of a list ends that `offset` is in.
+  size_t item_end(size_t offset) const;
+
+  bool is_temporary(const Node& relation) const;
+  /// The stored name of a new relation. 3F000.
+  std::string new_name(std::string_view space, std::string_view name, bool temporary) const;
+  std::string new_name(const Node& relation) const;
+  /// Of a list of names whose last `behind` are not part of it.
+  std::string named(const Node& names, size_t behind = 0) const;
+
+ private:
+  const Reading& reading_;
+};
+
+/// A copy; without columns if there is no such table. A client may prepare a statement before it has created that, so SQLite is left to refuse it.
+sql::Table table_named(const sql::Schema& schema, const std::string& name);
+/// The stored name of what is called `name` in the schema of another object.
+std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name);
+
+/// Another text, for the same schema and session.
+class Parsed {
+ public:
+  Parsed(std::string text, const Text& outer);
+  Parsed(const Parsed&) = delete;
+  Parsed& operator=(const Parsed&) = delete;
+
+  /// The grammar takes it.
+  explicit operator bool() const { return tree_.has_value(); }
+  const SqlError& error() const { return tree_.error(); }
+  /// Throws the grammar's error.
+  const Node& root() const;
+  const Text& text() const { return source_; }
+
+ private:
+  const std::string text_;
+  const Reading reading_;
+  const Text source_;
+  const SqlResult<Tree> tree_;
+};
+
+/// 0A000: nobody has read a member of the node.
+void check_read(const Node& node);
+
+/// An expression, and where it stands.
+struct Expression {
+  const Text& text;
+  const Node& node;
+  Part part;
+
+  /// Over a row of the table. `portable`: see query/portable.hpp. `column`: that stores it.
+  queries::Value value(const sql::Table& table, bool portable, const sql::Column* column = nullptr, size_t depth = 0) const;
+  /// Of a CHECK, an index or a generated column. 0A000, 42P17: some connection could not evaluate it.
+  queries::Value stored(const sql::Table& table) const;
+  /// As the column stores it, with PostgreSQL's functions; portable if it is in SQLite's dialect.
+  queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
+};
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,88 @@
+// SQLite's CREATE TRIGGER, as clients write it and as rules and triggers of PL/pgSQL become. PostgreSQL's grammar reads its condition and each of its
+// statements; what that refuses is SQLite's already.
+#include <algorithm>
+
+#include "pg/define/readers.hpp"
+#include "pg/translate/names.hpp"
+#include "pg/translate/respelling.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+class TriggerWriter {
+ public:
+  explicit TriggerWriter(const Text& text) : text_{text}, edits_{text.statement()} {}
+
+  std::optional<std::string> write() {
+    const size_t last = text_.token_at(text_.end()) - 1;
+    const size_t on = keyword(0, "on"), begin = keyword(on, "begin"), when = keyword(on, "when");
+    if (begin >= last || keyword(last, "end") != last) return std::nullopt;
+    const bool qualified = text_.word(offset(on), 2) == ".";
+    const std::string space = qualified ? text_.name_at(on + 1) : "";
+    const std::string table = text_.existing(space, text_.name_at(on + (qualified ? 3 : 1)));
+    if (space != "main" && space != "temp") edits_.replace(offset(on + 1), text_.behind_name(offset(on + 1)), plain_name(table));
+    for (const char* const row : {"NEW", "OLD"}) {
+      rows_.push_back(queries::source_of(table_named(text_.schema(), table), row));
+      rows_.back().name = sql::to_lower(row), rows_.back().joined = true;
+    }
+    if (when + 1 < begin) rewrite(when + 1, begin, true);
+    for (size_t first = begin + 1, end = first; first < last; first = end + 1) {
+      end = std::min(keyword(first, ";"), last);
+      if (end > first) rewrite(first, end, false);
+    }
+    std::string sql = edits_.apply();
+    if (!quote_as_names(sql)) unsupported("a quoted name with both ` and ] in it", std::string_view::npos);
+    return sql;
+  }
+
+ private:
+  size_t offset(size_t token) const { return text_.tokens()[token].offset; }
+
+  /// The first from that token on which is no column: NEW.begin.
+  size_t keyword(size_t token, std::string_view word) const {
+    token = text_.token_at(text_.find(offset(token), word));
+    return token + 1 < text_.tokens().size() && text_.word(offset(token - 1)) == "." ? keyword(token + 1, word) : token;
+  }
+
+  void rewrite(size_t first, size_t end, bool condition) {
+    const Part part{offset(first), text_.tokens()[end - 1].end()};
+    std::string said = (condition ? "SELECT " : "") + text_.text(part);
+    const std::span tokens{&text_.tokens()[first], end - first};
+    const bool casts = std::ranges::count(tokens, Form::cast, &Token::form) > 0;  // so SQLite cannot take it as it is
+    for (size_t i = first; i + 2 < end; ++i)                                      // the table may get more columns
+      if ((text_.word(offset(i)) == "new" || text_.word(offset(i)) == "old") && text_.at(i + 1) == "." && text_.at(i + 2) == "*")
+        unsupported("NEW.* or OLD.* in this trigger", std::string_view::npos, "name the columns");
+    for (size_t depth = 0; condition && depth < calls_depth_max; ++depth) {
+      auto bodies = must(expanded(said, text_.schema(), text_.reading().path));
+      if (!bodies) break;
+      said = bodies->apply();
+    }
+    try {
+      const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, text_};
+      const Node& node = condition ? parsed.root()["targetList"].at(0)["val"] : parsed.root();
+      if (must(expanded(node, parsed.text().reading())))  // its body may change
+        unsupported("a call of a user's function, or a cast to a domain, in this trigger", std::string_view::npos,
+                    "write the trigger in PL/pgSQL");
+      std::string sql = parsed.text().reading().part(node, rows_, true).sql;
+      check_read(node);
+      edits_.replace(part.begin, part.end, std::move(sql));
+    } catch (const queries::Refusal& refusal) {
+      if (casts || !refusal.error.sqlstate.starts_with("42")) throw;
+      // It may be in SQLite's dialect, or name a table that is yet to come.
+      for (size_t i = first; i < end; ++i)
+        if (text_.word(offset(i)) == "public" && text_.word(offset(i), 1) == ".") edits_.replace(offset(i), offset(i + 2), "");
+    }
+  }
+
+  const Text& text_;
+  sql::Edits edits_;
+  std::vector<queries::Source> rows_;
+};
+
+}  // namespace
+
+std::optional<std::string> trigger_text(const Text& text) { return TriggerWriter{text}.write(); }
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,102 @@
+// What definitions become in SQLite's words, which are stored and which clients of either protocol run.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <string>
+#include <vector>
+
+#include "pg/dispatch.hpp"
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+/// Its statements on an empty schema, or its SQLSTATE.
+std::string stored_as(std::string_view definition) {
+  const sql::Schema empty;
+  const auto statement = read_statement({.text = definition, .schema = empty});
+  if (!statement) return statement.error().sqlstate;
+  std::vector<std::string> all;
+  if (const auto* const alter = std::get_if<AlterCommand>(&(*statement)->command))
+    for (const AlterCommand::Action& action : alter->actions) all.push_back(action.sql.substr(action.sql.find("\" ") + 2));
+  if (const auto* const create = std::get_if<CreateCommand>(&(*statement)->command)) {
+    all = {create->sql};
+    all.insert(all.end(), create->after.begin(), create->after.end());
+  }
+  return fmt::format("{}", fmt::join(all, "; "));
+}
+
+}  // namespace
+
+TEST_CASE("stored definitions: types, keys and DEFAULTs") {
+  CHECK(stored_as("create unlogged table h(tid integer,filler char(22)) with (fillfactor=100) tablespace x") ==
+        "CREATE TABLE h (tid int, filler char(22))");
+  CHECK(stored_as("CREATE TABLE public.t (id serial PRIMARY KEY, v text NOT NULL DEFAULT 'x'::text UNIQUE)") ==
+        "CREATE TABLE t (id INTEGER CONSTRAINT int4 NOT NULL PRIMARY KEY, v text NOT NULL DEFAULT 'x'); "
+        "CREATE UNIQUE INDEX \"t_v_key\" ON \"t\" (v /* constraint */)");
+  CHECK(stored_as("CREATE TABLE t (PRIMARY KEY (id), id bigint GENERATED ALWAYS AS IDENTITY (START 5))") ==
+        "CREATE TABLE t (id INTEGER, PRIMARY KEY (id)); SELECT setval('\"t_id_seq\"', 5, 0)");
+  CHECK(stored_as("CREATE TABLE t (\"C\" bigserial, index int[])") ==
+        "CREATE TABLE t (\"C\" BIGINT NOT NULL DEFAULT (nextval('\"t_C_seq\"')), \"index\" _int4)");
+  CHECK(stored_as("CREATE TABLE t (a timestamp(3) with time zone DEFAULT now(), c text DEFAULT upper('x'))") ==
+        "CREATE TABLE t (a timestamptz(3) DEFAULT current_timestamp, c text DEFAULT (upper('x')))");
+  CHECK(stored_as("ALTER TABLE ONLY t ALTER id SET DEFAULT nextval('public.s'::regclass), ALTER a SET DATA TYPE int[]") ==
+        "ALTER COLUMN id SET DEFAULT (nextval('public.s')); ALTER COLUMN a TYPE _int4");
+  CHECK(stored_as("CREATE INDEX ON t (a varchar_pattern_ops, lower(b) DESC NULLS LAST) INCLUDE (c) WHERE a > $$x$$") ==
+        "CREATE INDEX t_a_lower_c_idx ON t (a, lower(b) DESC /* declared: (\"varchar_pattern_ops\", NULLS) INCLUDE (\"c\") */) "
+        "WHERE a > 'x'");
+}
+
+TEST_CASE("stored definitions: expressions call only what every connection has") {
+  CHECK(stored_as("CREATE TABLE t (a int, p numeric, s varchar(5), CHECK (a / 2 + 1 < p * 1.5 AND lower(s) LIKE 'a%'))")
+            .ends_with("CHECK (a / 2 + 1 < p * 1.5 AND lower(s) GLOB 'a*'))"));
+  CHECK(stored_as("CREATE TABLE t (d date CHECK (d + 1 > '2020-01-01'))") == "0A000");
+  CHECK(stored_as("CREATE TABLE t (s text CHECK (lpad(s, 3) <> ''))") == "0A000");
+  CHECK(stored_as("CREATE INDEX ON t USING gin (to_tsvector(s))") == "42P17");
+  CHECK(stored_as("CREATE TABLE t (a int CHECK (sum(a) > 0))") == "42803");
+}
+
+TEST_CASE("stored definitions: what would be ignored is refused") {
+  for (const char* const definition :
+       {"CREATE TABLE t (a int UNIQUE NULLS NOT DISTINCT)", "CREATE TABLE t (a int, EXCLUDE (a WITH =))",
+        "CREATE TABLE t OF pair", "CREATE TABLE t (a int REFERENCES u ON DELETE SET NULL (a))",
+        "CREATE VIEW v AS SELECT 1 WITH CHECK OPTION", "CREATE TABLE t (a int OPTIONS (b 'c'))", "ALTER TABLE t INHERIT u"}) {
+    CAPTURE(definition);
+    CHECK(stored_as(definition) == "0A000");
+  }
+}
+
+TEST_CASE("stored definitions: in SQLite's dialect types and DEFAULTs mean the same, and its own clauses stay") {
+  CHECK(
+      stored_as("CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, at timestamptz DEFAULT now(), r real)") ==
+      "CREATE TABLE t (id INTEGER CONSTRAINT int4 NOT NULL PRIMARY KEY AUTOINCREMENT, at timestamptz DEFAULT current_timestamp, "
+      "r float4)");
+  CHECK(
+      stored_as("CREATE TABLE user (x, n INT UNSIGNED, u text UNIQUE ON CONFLICT IGNORE, PRIMARY KEY (x DESC)) WITHOUT ROWID") ==
+      "CREATE TABLE user (x, n int unsigned, u text UNIQUE ON CONFLICT IGNORE, PRIMARY KEY (x DESC)) WITHOUT rowid");
+  CHECK(stored_as("CREATE TABLE t (a INTEGER, b REAL) STRICT") == "CREATE TABLE t (a integer, b real) strict");
+  CHECK(stored_as("CREATE VIEW v AS SELECT a FROM later") == "CREATE VIEW v AS SELECT a FROM later");
+  CHECK(stored_as("CREATE VIEW v AS SELECT a / 2 FROM later") == "42P01");
+  // PostgreSQL's grammar takes these, as other operators.
+  CHECK(stored_as("CREATE TABLE t (a text, CHECK (`a` + 1 > 0), CHECK (a == 'x' || a))") ==
+        "CREATE TABLE t (a text, CHECK (a + 1 > 0), CHECK (a = 'x' || a))");
+  CHECK(stored_as("CREATE TABLE t (a DATETIME DEFAULT (datetime('now')) CHECK (a <> ''), b BLOB CHECK (typeof(b) = 'blob'))") ==
+        "CREATE TABLE t (a datetime DEFAULT (datetime('now')) CHECK (a <> ''), b blob CHECK (typeof(b) = 'blob'))");
+  CHECK(stored_as("ALTER TABLE t ADD q, ADD s integer AS (n + 1), ALTER n COMMENT 'n'") ==
+        "ADD COLUMN q; ADD COLUMN s int AS (n + 1); ALTER n comment 'n'");
+}
+
+TEST_CASE("stored definitions: a trigger of SQLite's has statements of either dialect") {
+  Talk talk;
+  for (const char* const statement :
+       {"CREATE TABLE t (id int PRIMARY KEY, s text)", "CREATE TABLE log (id int PRIMARY KEY, ok bool, p numeric)",
+        "CREATE TRIGGER g AFTER INSERT ON public.t WHEN new.s LIKE 'A%' BEGIN INSERT INTO log VALUES (new.id::int, 't', 1.50); "
+        "INSERT OR IGNORE INTO log (id) VALUES (new.id); SELECT RAISE(ABORT, 'no') WHERE new.id = 9; END",
+        "INSERT INTO t VALUES (1, 'Ada'), (2, 'ada')"})
+    REQUIRE(does(talk, statement));
+  CHECK(talk.sql("SELECT * FROM log").contains("D 1|t|1.50\nC SELECT 1"));
+  CHECK(talk.sql("INSERT INTO t VALUES (9, 'A')").starts_with("E 23000 no"));
+  CHECK(talk.sql("SELECT count(*) FROM sqlite_schema WHERE sql GLOB '*pg_*'").contains("D 0\n"));
+}
