@@ -31,7 +31,7 @@ void regexp(sqlite3_context* context, int, sqlite3_value** arguments) {
   if (sqlite3_value_type(arguments[0]) == SQLITE_NULL || sqlite3_value_type(arguments[1]) == SQLITE_NULL) return;
   const auto* compiled = static_cast<const RegExp*>(sqlite3_get_auxdata(context, 0));
   if (compiled == nullptr) {
-    auto made = RegExp::compile(text_of(arguments[0]), sqlite3_user_data(context) != nullptr);
+    auto made = RegExp::compile(text_of(arguments[0]), {.fold = sqlite3_user_data(context) != nullptr});
     if (!made) return sqlite3_result_error(context, made.error().c_str(), -1);
     const bool matches = made->matches(text_of(arguments[1]));
     sqlite3_set_auxdata(context, 0, new RegExp{*std::move(made)}, [](void* old) { delete static_cast<RegExp*>(old); });

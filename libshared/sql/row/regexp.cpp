@@ -1,22 +1,230 @@
+// Runs the steps of a pattern for all ways through it at once. Once a match is known, its text is divided among the parts of the pattern
+// from the outside in, each as it wishes, which is how PostgreSQL defines what parentheses hold.
 #include "sql/row/regexp.hpp"
 
 #include <algorithm>
+#include <clocale>
+#include <optional>
 #include <utility>
+
+#include "sql/row/regexp_program.hpp"
 
 namespace ddb::sql {
 
+namespace regexps {
+
 namespace {
 
-constexpr size_t steps_max = 50'000;  // {m,n} copies
-constexpr int depth_max = 200;        // of parentheses
+using Span = RegExp::Span;
+constexpr size_t nowhere = std::string_view::npos;
 
-/// The next character of UTF-8, or U+FFFD.
+locale_t letters() {
+  static const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  static const locale_t found = unicode != nullptr ? unicode : newlocale(LC_CTYPE_MASK, "C", nullptr);
+  return found;
+}
+
+/// What steps ask of characters and places.
+class Text {
+ public:
+  Text(const Program& program, std::string_view text) : program_{program}, text_{text} {}
+
+  bool takes(const Step& step, char32_t c) const {
+    if (step.op == Op::any) return true;
+    const auto is_in = [&](char32_t one) { return step.op == Op::set ? has(program_.sets[step.value], one) : one == step.value; };
+    const RegExp::Options& options = program_.options;
+    const bool found = !options.fold       ? is_in(c)
+                       : !options.postgres ? is_in(c >= 'A' && c <= 'Z' ? c + 32 : c)
+                                           : is_in(c) || is_in(towlower_l(c, letters())) || is_in(towupper_l(c, letters()));
+    return found != (step.op == Op::set && program_.sets[step.value].others);
+  }
+
+  bool holds(Op op, size_t at) const {
+    switch (op) {
+      case Op::text_start: return at == 0;
+      case Op::text_end: return at == text_.size();
+      case Op::line_start: return at == 0 || text_[at - 1] == '\n';
+      case Op::line_end: return at == text_.size() || text_[at] == '\n';
+      case Op::word_start: return !is_word_before(at) && is_word_at(at);
+      case Op::word_end: return is_word_before(at) && !is_word_at(at);
+      default: return (is_word_before(at) != is_word_at(at)) == (op == Op::boundary);
+    }
+  }
+
+ private:
+  static bool has(const Set& set, char32_t c) {
+    const auto is_of = [c](const Set::Class& one) {
+      return (iswctype_l(c, one.type, letters()) != 0 || (one.underscore && c == '_')) != one.others;
+    };
+    return std::ranges::any_of(set.ranges, [c](auto range) { return c >= range.first && c <= range.second; }) ||
+           std::ranges::any_of(set.classes, is_of);
+  }
+  bool is_word_at(size_t at) const {
+    const char32_t c = at < text_.size() ? take(text_, at) : 0;
+    if (c >= 0x80) return program_.options.postgres && iswalnum_l(c, letters()) != 0;
+    return c == '_' || (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
+  }
+  bool is_word_before(size_t at) const {
+    for (size_t back = 1; back <= std::min<size_t>(at, 4); ++back)
+      if ((text_[at - back] & 0xc0) != 0x80) return is_word_at(at - back);
+    return false;
+  }
+
+  const Program& program_;
+  std::string_view text_;
+};
+
+/// All ways through some steps. Each knows where in the text it began; of two that meet, the one before the other stays.
+class Ways {
+ public:
+  Ways(const Program& program, const Text& text, Steps steps)
+      : program_{program}, text_{text}, steps_{steps}, seen_(steps.end - steps.first + 1, nowhere) {}
+
+  bool empty() const { return ways_.empty(); }
+  void begin(size_t at, bool before_others = false) { ways_.insert(before_others ? ways_.begin() : ways_.end(), {steps_.first, at}); }
+  void drop_from(size_t began) {
+    std::erase_if(ways_, [began](const Way& way) { return way.began >= began; });
+  }
+
+  /// Takes them to the steps that wait for a character. Returns where the first began that has come to the end; nowhere: none has.
+  size_t settle(size_t at) {
+    size_t matched = nowhere;
+    std::swap(ways_, before_);
+    ways_.clear();
+    for (const auto [first, began] : before_) {
+      for (open_.push_back(first); !open_.empty();) {
+        const size_t i = open_.back();
+        open_.pop_back();
+        if (std::exchange(seen_[i - steps_.first], at) == at) continue;
+        if (i == steps_.end) matched = began;
+        else if (const Step& step = program_.steps[i]; step.op <= Op::set) ways_.push_back({i, began});
+        else go_on(i, step, at);
+      }
+    }
+    return matched;
+  }
+
+  void take(char32_t c) {
+    size_t kept = 0;
+    for (const auto [step, began] : ways_)
+      if (text_.takes(program_.steps[step], c)) ways_[kept++] = {step + 1, began};
+    ways_.resize(kept);
+  }
+
+ private:
+  struct Way {
+    size_t step;
+    size_t began;
+  };
+
+  void go_on(size_t i, const Step& step, size_t at) {
+    if (step.op >= Op::fork) open_.push_back(i + static_cast<size_t>(step.offset));
+    if (step.op == Op::fork || (step.op != Op::jump && text_.holds(step.op, at))) open_.push_back(i + 1);
+  }
+
+  const Program& program_;
+  const Text& text_;
+  Steps steps_;
+  std::vector<size_t> seen_;  // where each step was reached last
+  std::vector<Way> ways_, before_;
+  std::vector<size_t> open_;
+};
+
+class Matcher {
+ public:
+  Matcher(const Program& program, std::string_view text) : program_{program}, text_{text}, asked_{program, text} {}
+
+  /// `any`: it does not matter which.
+  Span search(size_t from, bool any) const {
+    const Step first = program_.steps.empty() ? Step{} : program_.steps.front();
+    const bool skips = first.op == Op::character && first.value < 0x80 && !program_.options.fold;
+    const bool shortest = program_.whole.wants == Part::Wants::shortest;
+    Ways ways{program_, asked_, program_.whole.steps};
+    Span best;
+    for (size_t at = from;; ways.take(take(text_, at))) {
+      if (ways.empty() && skips) at = text_.find(static_cast<char>(first.value), at);
+      if (ways.empty() && (best.end != nowhere || at == nowhere || (first.op == Op::text_start && at > 0))) return best;
+      if (best.end == nowhere) ways.begin(at);
+      if (const size_t began = ways.settle(at); began != nowhere) {
+        best = {began, at};
+        if (any) return best;
+        ways.drop_from(shortest ? began : began + 1);
+      }
+      if (at >= text_.size()) return best;
+    }
+  }
+
+  /// Fills in the groups of a part that matches all of `span`.
+  void divide(const Part& part, Span span, std::vector<Span>& groups) const {
+    if (!part.captures) return;
+    if (part.kind == Part::Kind::repetition) return divide_repeated(part, span, groups);
+    if (part.group > 0) groups[part.group] = span;
+    for (const Part& inner : part.parts) {
+      if (part.kind != Part::Kind::choice) {
+        const bool last = &inner == &part.parts.back();
+        const size_t end = last ? span.end : middle(inner, {inner.steps.end, part.steps.end}, span);
+        divide(inner, {std::exchange(span.begin, end), end}, groups);
+      } else if (longest(inner, span) == span.end) {
+        return divide(inner, span, groups);
+      }
+    }
+  }
+
+ private:
+  /// The end of what the part matches from the beginning of `span` on, within it.
+  size_t longest(const Part& part, Span span) const {
+    Ways ways{program_, asked_, part.steps};
+    size_t end = nowhere;
+    ways.begin(span.begin);
+    for (size_t at = span.begin; !ways.empty(); ways.take(take(text_, at))) {
+      if (ways.settle(at) != nowhere) end = at;
+      if (at >= span.end) break;
+    }
+    return end;
+  }
+
+  /// Where `left` ends, from `least` on and as it wishes, so that `right` matches the rest of `span`.
+  size_t middle(const Part& left, Steps right, Span span, size_t least = 0) const {
+    Ways before{program_, asked_, left.steps}, behind{program_, asked_, right};
+    before.begin(span.begin);
+    for (size_t at = span.begin;;) {
+      if (before.settle(at) != nowhere && at >= least) behind.begin(at, left.wants != Part::Wants::shortest);
+      const size_t began = behind.settle(at);
+      if (at >= span.end) return began;
+      const char32_t c = take(text_, at);
+      before.take(c);
+      behind.take(c);
+    }
+  }
+
+  /// The last round counts. Looking at the rest of the text for each would take quadratic time, and is seldom needed.
+  void divide_repeated(const Part& part, Span span, std::vector<Span>& groups) const {
+    const Part& operand = part.parts.front();
+    const bool lazy = operand.wants == Part::Wants::shortest;
+    if (span.begin == span.end && (lazy || longest(operand, span) == nowhere)) return;
+    size_t last = span.begin;
+    for (bool careful = lazy; part.most != 1 && last < span.end;) {
+      const size_t end = careful ? middle(operand, part.steps, {last, span.end}, last + 1) : longest(operand, {last, span.end});
+      if (end == span.end || (careful && end == nowhere)) break;
+      if (end != nowhere && end > last) last = end;
+      else last = span.begin, careful = true;
+    }
+    divide(operand, {last, span.end}, groups);
+  }
+
+  const Program& program_;
+  std::string_view text_;
+  Text asked_;
+};
+
+}  // namespace
+
 char32_t take(std::string_view text, size_t& at) {
   const auto byte = [&](size_t i) { return i < text.size() ? static_cast<uint8_t>(text[i]) : uint8_t{0}; };
   const uint8_t first = byte(at);
   const size_t more = first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : first < 0xf8 ? 3 : 0;
   char32_t c = more == 0 ? first : first & (0x3fu >> more);
-  ++at;
+  at = std::min(at + 1, text.size());
   for (size_t i = 0; i < more; ++i, ++at) {
     if ((byte(at) & 0xc0) != 0x80) return 0xfffd;
     c = c << 6 | (byte(at) & 0x3f);
@@ -24,282 +232,35 @@ char32_t take(std::string_view text, size_t& at) {
   return first >= 0x80 && more == 0 ? 0xfffd : c;
 }
 
-char32_t folded(char32_t c) { return c >= 'A' && c <= 'Z' ? c + 32 : c; }
-bool is_digit(char32_t c) { return c >= '0' && c <= '9'; }
-bool is_word(char32_t c) { return is_digit(c) || (folded(c) >= 'a' && folded(c) <= 'z') || c == '_'; }
-bool is_space(char32_t c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
+wctype_t class_named(const char* name) { return wctype_l(name, letters()); }
 
-}  // namespace
+}  // namespace regexps
 
-class RegExp::Compiler {
- public:
-  Compiler(std::string_view pattern, RegExp& into) : pattern_{pattern}, into_{into} {}
+bool RegExp::Options::set(char flag) {
+  if (flag == 'c' || flag == 'i') fold = flag == 'i';
+  if (flag == 'q') literal = true;
+  if (std::string_view{"mnpsw"}.contains(flag)) within_lines = flag != 's' && flag != 'w', line_anchors = flag != 's' && flag != 'p';
+  return std::string_view{"cimnpqstw"}.contains(flag);
+}
 
-  /// Empty: it went well.
-  std::string run() {
-    alternatives(0);
-    if (error_.empty() && at_ < pattern_.size()) fail("unrecognized character");
-    add({.op = Op::accept});
-    return std::move(error_);
-  }
-
- private:
-  std::vector<Step>& steps() { return into_.steps_; }
-  int here() { return static_cast<int>(steps().size()); }
-  bool done() const { return at_ >= pattern_.size() || !error_.empty(); }
-  char peek() const { return at_ < pattern_.size() ? pattern_[at_] : '\0'; }
-  char32_t next() {
-    const char32_t c = take(pattern_, at_);
-    return into_.fold_ ? folded(c) : c;
-  }
-  void fail(const char* what) {
-    if (error_.empty()) error_ = what;
-  }
-  void add(Step step) {
-    if (steps().size() >= steps_max) return fail("the regular expression is too large");
-    steps().push_back(step);
-  }
-  void insert(int at, Step step) {
-    if (steps().size() >= steps_max) return fail("the regular expression is too large");
-    steps().insert(steps().begin() + at, step);
-  }
-  void repeat(int from, int size) {
-    for (int i = 0; i < size; ++i) add(Step{steps()[static_cast<size_t>(from + i)]});
-  }
-
-  void alternatives(int depth) {
-    if (depth > depth_max) return fail("too many parentheses in each other");
-    const int first = here();
-    sequence(depth);
-    while (!done() && peek() == '|') {
-      ++at_;
-      const int size = here() - first;
-      insert(first, {.op = Op::fork, .offset = size + 2});
-      const int jump = here();
-      add({.op = Op::jump});
-      sequence(depth);
-      if (error_.empty()) steps()[static_cast<size_t>(jump)].offset = here() - jump;
-    }
-  }
-
-  void sequence(int depth) {
-    int operand = -1;  // where the last one begins
-    while (!done() && peek() != '|' && peek() != ')') {
-      const int first = here();
-      const char c = peek();
-      if (c == '*' || c == '+' || c == '?' || c == '{') {
-        quantify(operand);  // SQLite's takes a second one for the same operand
-        continue;
-      }
-      one(depth);
-      operand = first;
-    }
-  }
-
-  /// One character or group, or a place.
-  void one(int depth) {
-    const char32_t c = next();
-    switch (c) {
-      case '(':
-        alternatives(depth + 1);
-        if (peek() != ')') return fail("unmatched '('");
-        ++at_;
-        return;
-      case '.': return add({.op = Op::any});
-      case '^': return add({.op = Op::start});
-      case '$': return add({.op = Op::end});
-      case '[': return set();
-      case '\\': return escaped();
-      default: return add({.op = Op::character, .value = c});
-    }
-  }
-
-  void escaped() {
-    static constexpr std::pair<char, Op> classes[] = {{'b', Op::boundary}, {'d', Op::digit},     {'D', Op::not_digit},
-                                                      {'s', Op::space},    {'S', Op::not_space}, {'w', Op::word},
-                                                      {'W', Op::not_word}};
-    const auto* const found = std::ranges::find(classes, peek(), &std::pair<char, Op>::first);
-    if (found == std::end(classes)) return add({.op = Op::character, .value = escape()});
-    ++at_;
-    add({.op = found->second});
-  }
-
-  /// Behind a backslash.
-  char32_t escape() {
-    static constexpr std::string_view names = "afnrtv";
-    static constexpr std::string_view values = "\a\f\n\r\t\v";
-    static constexpr std::string_view literal = "\\()*.+?[$^{|}]";
-    const char c = peek();
-    const size_t digits = c == 'u' ? 4 : c == 'x' ? 2 : 0;
-    if (digits > 0 && at_ + digits < pattern_.size()) {
-      char32_t value = 0;
-      size_t i = 1;
-      for (; i <= digits; ++i) {
-        const char digit = pattern_[at_ + i];
-        const bool letter = (digit | 0x20) >= 'a' && (digit | 0x20) <= 'f';
-        if (!letter && !is_digit(static_cast<char32_t>(digit))) break;
-        value = value * 16 + static_cast<char32_t>(letter ? (digit | 0x20) - 'a' + 10 : digit - '0');
-      }
-      if (i > digits) {
-        at_ += digits + 1;
-        return value;
-      }
-    }
-    if (const size_t name = names.find(c); at_ < pattern_.size() && name != names.npos) {
-      ++at_;
-      return static_cast<char32_t>(values[name]);
-    }
-    if (at_ >= pattern_.size() || literal.find(c) == literal.npos) {
-      fail("unknown \\ escape");
-      return 0;
-    }
-    ++at_;
-    return static_cast<char32_t>(c);
-  }
-
-  void set() {
-    const bool other = peek() == '^';
-    if (other) ++at_;
-    std::vector<Range> ranges;
-    const auto value = [&] {
-      const char32_t c = next();
-      return c == '\\' ? escape() : c;
-    };
-    do {
-      if (at_ >= pattern_.size()) return fail("unclosed '['");
-      if (pattern_.substr(at_, 2) == "[:") return fail("POSIX character classes not supported");
-      const char32_t first = value();
-      const bool range = peek() == '-';
-      if (range) ++at_;
-      if (range && at_ >= pattern_.size()) return fail("unclosed '['");
-      ranges.push_back({first, range ? value() : first});
-    } while (error_.empty() && peek() != ']');
-    ++at_;
-    into_.sets_.push_back(std::move(ranges));
-    add({.op = other ? Op::other_than_set : Op::set, .value = static_cast<char32_t>(into_.sets_.size() - 1)});
-  }
-
-  void quantify(int operand) {
-    const char c = pattern_[at_++];
-    const int size = here() - operand;
-    if (operand < 0)
-      return fail(c == '*'   ? "'*' without operand"
-                  : c == '+' ? "'+' without operand"
-                  : c == '?' ? "'?' without operand"
-                             : "'{m,n}' without operand");
-    if (c == '{') return count(operand, size);
-    if (c == '+') return add({.op = Op::fork, .offset = -size});
-    insert(operand, {.op = Op::fork, .offset = size + (c == '*' ? 2 : 1)});
-    if (c == '*') add({.op = Op::jump, .offset = -size - 1});
-  }
-
-  int number() {
-    int value = 0;
-    for (; is_digit(static_cast<char32_t>(peek())); ++at_) value = std::min(value * 10 + (peek() - '0'), 100'000);
-    return value;
-  }
-  /// {m}, {m,} and {m,n}, behind the brace.
-  void count(int operand, int size) {
-    const int least = number();
-    const bool range = peek() == ',';
-    if (range) ++at_;
-    const int most = range ? number() : least;
-    if (peek() != '}') return fail("unmatched '{'");
-    ++at_;
-    if (most > 0 && most < least) return fail("n less than m in '{m,n}'");
-    if (least == 0 && most == 0) return fail("both m and n are zero in '{m,n}'");
-    for (int i = 1; i < least && error_.empty(); ++i) repeat(operand, size);
-    if (most == 0) return add({.op = Op::fork, .offset = -size});
-    if (least == 0) insert(operand++, {.op = Op::fork, .offset = size + 1});
-    for (int i = std::max(least, 1); i < most && error_.empty(); ++i) {
-      add({.op = Op::fork, .offset = size + 1});
-      repeat(operand, size);
-    }
-  }
-
-  std::string_view pattern_;
-  size_t at_ = 0;
-  RegExp& into_;
-  std::string error_;
-};
-
-std::expected<RegExp, std::string> RegExp::compile(std::string_view pattern, bool fold) {
+std::expected<RegExp, std::string> RegExp::compile(std::string_view pattern, Options options) {
+  auto program = regexps::compile(pattern, options);
+  if (!program) return std::unexpected(std::move(program.error()));
   RegExp out;
-  out.fold_ = fold;
-  if (std::string error = Compiler{pattern, out}.run(); !error.empty()) return std::unexpected(std::move(error));
+  out.program_ = std::make_shared<const regexps::Program>(*std::move(program));
   return out;
 }
 
-bool RegExp::takes(const Step& step, char32_t c) const {
-  const auto in_set = [&] {
-    return std::ranges::any_of(sets_[step.value], [&](Range range) { return c >= range.first && c <= range.last; });
-  };
-  switch (step.op) {
-    case Op::character: return c == step.value;
-    case Op::any: return true;
-    case Op::set: return in_set();
-    case Op::other_than_set: return !in_set();
-    case Op::digit: return is_digit(c);
-    case Op::not_digit: return !is_digit(c);
-    case Op::space: return is_space(c);
-    case Op::not_space: return !is_space(c);
-    case Op::word: return is_word(c);
-    case Op::not_word: return !is_word(c);
-    default: return false;
-  }
-}
+bool RegExp::matches(std::string_view text) const { return regexps::Matcher{*program_, text}.search(0, true).end != Span{}.end; }
 
-/// Adds the steps that are waiting for a character, from `at` on; true: the end is reached.
-bool RegExp::reach(int at, const Place& place, std::vector<int>& states, std::vector<bool>& seen) const {
-  std::vector<int> todo{at};
-  while (!todo.empty()) {
-    const int i = todo.back();
-    todo.pop_back();
-    if (seen[static_cast<size_t>(i)]) continue;
-    seen[static_cast<size_t>(i)] = true;
-    const Step& step = steps_[static_cast<size_t>(i)];
-    switch (step.op) {
-      case Op::accept: return true;
-      case Op::fork: todo.push_back(i + step.offset); [[fallthrough]];
-      case Op::jump: todo.push_back(step.op == Op::jump ? i + step.offset : i + 1); break;
-      case Op::start:
-        if (place.at_start) todo.push_back(i + 1);
-        break;
-      case Op::end:
-        if (place.at_end) todo.push_back(i + 1);
-        break;
-      case Op::boundary:
-        if (is_word(place.before) != is_word(place.after)) todo.push_back(i + 1);
-        break;
-      default: states.push_back(i);
-    }
-  }
-  return false;
-}
-
-bool RegExp::matches(std::string_view text) const {
-  std::vector<int> states;
-  std::vector<int> next;
-  std::vector<bool> seen(steps_.size());
-  char32_t before = 0;
-  for (size_t at = 0;;) {
-    size_t behind = at;
-    const bool at_end = at >= text.size();
-    char32_t c = at_end ? 0 : take(text, behind);
-    if (fold_) c = folded(c);
-    const Place place{.before = before, .after = c, .at_start = at == 0, .at_end = at_end};
-    seen.assign(steps_.size(), false);
-    next.clear();
-    for (const int state : states)
-      if (reach(state, place, next, seen)) return true;
-    if (reach(0, place, next, seen)) return true;  // a match may begin here
-    if (at_end) return false;
-    states.clear();
-    for (const int state : next)
-      if (takes(steps_[static_cast<size_t>(state)], c)) states.push_back(state + 1);
-    before = c;
-    at = behind;
-  }
+std::vector<RegExp::Span> RegExp::find(std::string_view text, size_t from) const {
+  const regexps::Matcher matcher{*program_, text};
+  const Span match = from > text.size() ? Span{} : matcher.search(from, false);
+  if (match.end == Span{}.end) return {};
+  std::vector<Span> out(program_->groups + 1);
+  out.front() = match;
+  matcher.divide(program_->whole, match, out);
+  return out;
 }
 
 }  // namespace ddb::sql

@@ -1,60 +1,51 @@
-// Regular expressions as the REGEXP of sqlite3's shell has them: . * + ? {m,n} | () ^ $ [a-z] \d \w \s \b and their like, and nothing
-// that would need to go back, so that a match takes time by the length of text and pattern.
+// Regular expressions, as the REGEXP of sqlite3's shell has them or as PostgreSQL does. There is nothing that would need to go back, neither
+// back references nor lookahead, so that a match takes time by the length of the text times that of the pattern.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <expected>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ddb::sql {
 
+namespace regexps {
+struct Program;
+}
+
+/// Texts and patterns are UTF-8. Any thread may use one.
 class RegExp {
  public:
-  /// The error says what is wrong with the pattern. `fold`: ASCII letters match without case.
-  static std::expected<RegExp, std::string> compile(std::string_view pattern, bool fold);
-  /// Anywhere in the text, which is UTF-8.
+  struct Options {
+    /// Its syntax, and letters of all of Unicode. Otherwise . * + ? {m,n} | () ^ $ [a-z] \d \w \s \b and their like, and ASCII letters.
+    bool postgres = false;
+    bool fold = false;          // letters match without case
+    bool within_lines = false;  // . and [^a] take no newline
+    bool line_anchors = false;  // ^ and $ hold at newlines, too
+    bool literal = false;       // no character has a meaning
+
+    /// Sets them by one of PostgreSQL's flags. False: it is none of c i m n p q s t w.
+    bool set(char flag);
+  };
+  /// In bytes; both npos: the parentheses took no part in the match.
+  struct Span {
+    size_t begin = std::string_view::npos;
+    size_t end = std::string_view::npos;
+  };
+
+  /// The error says what is wrong with the pattern.
+  static std::expected<RegExp, std::string> compile(std::string_view pattern, Options options);
+
+  /// Anywhere in the text.
   bool matches(std::string_view text) const;
+  /// The first match from byte `from` on, and then what each pair of parentheses holds, by PostgreSQL's rules (its documentation, 9.7.3.5).
+  /// Empty: there is none.
+  std::vector<Span> find(std::string_view text, size_t from = 0) const;
 
  private:
-  enum class Op : uint8_t {
-    character,
-    any,
-    set,
-    other_than_set,
-    digit,
-    not_digit,
-    space,
-    not_space,
-    word,
-    not_word,  // take one
-    start,
-    end,
-    boundary,
-    fork,
-    jump,
-    accept
-  };
-  struct Step {
-    Op op = Op::accept;
-    char32_t value = 0;  // of character; of set: its place in sets_
-    int offset = 0;      // of fork and jump, from here
-  };
-  struct Range {
-    char32_t first, last;
-  };
-  class Compiler;
-  struct Place {  // between two characters
-    char32_t before, after;
-    bool at_start, at_end;
-  };
-  bool takes(const Step& step, char32_t c) const;
-  bool reach(int at, const Place& place, std::vector<int>& states, std::vector<bool>& seen) const;
-
-  std::vector<Step> steps_;
-  std::vector<std::vector<Range>> sets_;
-  bool fold_ = false;
+  std::shared_ptr<const regexps::Program> program_;
 };
 
 }  // namespace ddb::sql

@@ -1,0 +1,339 @@
+// From a pattern to its parts, and from these to steps (Thompson's construction).
+#include <algorithm>
+#include <charconv>
+
+#include "sql/parse/lexer.hpp"
+#include "sql/row/regexp_program.hpp"
+
+namespace ddb::sql::regexps {
+
+namespace {
+
+constexpr size_t steps_max = 50'000;  // {m,n} copies
+constexpr int depth_max = 200;        // of parentheses and quantifiers
+constexpr const char* too_large = "the regular expression is too large";
+
+using Kind = Part::Kind;
+using Wants = Part::Wants;
+
+class PatternReader {
+ public:
+  PatternReader(std::string_view pattern, Program& into) : pattern_{pattern}, into_{into}, options_{into.options} {}
+
+  /// Empty: it went well.
+  std::string run() {
+    if (options_.postgres) embedded_options();
+    into_.whole = choice(0);
+    if (at_ < pattern_.size()) fail(options_.postgres ? "parentheses () not balanced" : "unrecognized character");
+    return std::move(error_);
+  }
+
+ private:
+  bool done() const { return at_ >= pattern_.size() || !error_.empty(); }
+  char peek(size_t ahead = 0) const { return at_ + ahead < pattern_.size() ? pattern_[at_ + ahead] : '\0'; }
+  bool accept(std::string_view text) { return pattern_.substr(at_).starts_with(text) && (at_ += text.size()) > 0; }
+  /// SQLite's shell folds the pattern, also the ends of ranges.
+  char32_t next() {
+    const char32_t c = take(pattern_, at_);
+    return options_.fold && !options_.postgres && c >= 'A' && c <= 'Z' ? c + 32 : c;
+  }
+  void fail(const char* what) {
+    if (error_.empty()) error_ = what;
+  }
+  static Part step(Op op, char32_t value = 0) { return {.step = {op, value}}; }
+  Part of_set(Set set) {
+    if (set.others && options_.within_lines) set.ranges.emplace_back('\n', '\n');
+    into_.sets.push_back(std::move(set));
+    return step(Op::set, static_cast<char32_t>(into_.sets.size() - 1));
+  }
+  /// The first part with a wish decides.
+  static void add(Part& whole, Part part) {
+    whole.captures = whole.captures || part.captures;
+    if (whole.wants == Wants::anything) whole.wants = part.wants;
+    whole.parts.push_back(std::move(part));
+  }
+
+  /// (?i) and ***=
+  void embedded_options() {
+    while (!options_.literal && !done()) {
+      options_.literal = accept("***=");
+      if (options_.literal || peek() != '(' || peek(1) != '?' || peek(2) < 'a' || peek(2) > 'z') return;
+      for (at_ += 2; !accept(")"); ++at_)
+        if (!options_.set(peek())) return fail("this embedded option is not supported");
+    }
+  }
+
+  Part choice(int depth) {
+    if (depth > depth_max) fail("too many parentheses in each other");
+    Part first = sequence(depth);
+    if (done() || peek() != '|') return first;
+    Part out{.kind = Kind::choice, .wants = Wants::longest};
+    add(out, std::move(first));
+    while (!done() && accept("|")) add(out, sequence(depth));
+    return out;
+  }
+
+  Part sequence(int depth) {
+    Part out{.kind = Kind::sequence};
+    while (!done() && (options_.literal || (peek() != '|' && peek() != ')'))) {
+      if (out.parts.size() > steps_max) fail(too_large);
+      if (at_quantifier()) fail(without_operand());
+      Part part = options_.literal ? step(Op::character, next()) : one(depth);
+      for (int count = depth; !done() && at_quantifier(); ++count) {  // SQLite's takes several for one operand
+        if (count > depth_max) fail(too_large);
+        part = quantified(std::move(part));
+      }
+      add(out, std::move(part));
+    }
+    return out;
+  }
+
+  /// A character, a group or a place.
+  Part one(int depth) {
+    switch (const char32_t c = next()) {
+      case '(': return group(depth);
+      case '.': return options_.within_lines ? of_set({.others = true}) : step(Op::any);
+      case '^': return step(options_.line_anchors ? Op::line_start : Op::text_start);
+      case '$': return step(options_.line_anchors ? Op::line_end : Op::text_end);
+      case '[': return options_.postgres ? brackets() : plain_brackets();
+      case '\\': return escaped();
+      default: return step(Op::character, c);
+    }
+  }
+
+  Part group(int depth) {
+    const bool counts = options_.postgres && !accept("?:");
+    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1))) fail("lookahead and lookbehind are not supported");
+    Part out{.kind = Kind::group, .group = counts ? ++into_.groups : 0, .captures = counts};
+    add(out, choice(depth + 1));
+    if (!accept(")")) fail(options_.postgres ? "parentheses () not balanced" : "unmatched '('");
+    return out;
+  }
+
+  // Quantifiers.
+
+  bool at_quantifier() const {
+    const char c = options_.literal ? '\0' : peek();
+    return c == '*' || c == '+' || c == '?' || (c == '{' && (!options_.postgres || is_digit(peek(1))));
+  }
+  const char* without_operand() const {
+    return options_.postgres ? "quantifier operand invalid"
+           : peek() == '*'   ? "'*' without operand"
+           : peek() == '+'   ? "'+' without operand"
+           : peek() == '?'   ? "'?' without operand"
+                             : "'{m,n}' without operand";
+  }
+  int number() {
+    int value = 0;
+    for (; is_digit(peek()); ++at_) value = std::min(value * 10 + (peek() - '0'), 100'000);
+    return value;
+  }
+  /// Behind the brace. False: it is {m}, which has no wish of its own.
+  bool bounds(Part& out) {
+    out.least = out.most = number();
+    const bool range = accept(","), open = range && !is_digit(peek());
+    if (range) out.most = number();
+    if (!accept("}")) fail(options_.postgres ? "braces {} not balanced" : "unmatched '{'");
+    if (!options_.postgres && out.least == 0 && out.most == 0) fail("both m and n are zero in '{m,n}'");
+    if (options_.postgres ? open : out.most == 0) out.most = Part::unbounded;
+    else if (out.most < out.least) fail(options_.postgres ? "invalid repetition count(s)" : "n less than m in '{m,n}'");
+    return range;
+  }
+  Part quantified(Part operand) {
+    const char c = pattern_[at_++];
+    Part out{.kind = Kind::repetition, .least = c == '+' ? 1 : 0, .most = c == '?' ? 1 : Part::unbounded};
+    const bool wishes = c != '{' || bounds(out);
+    const bool lazy = options_.postgres && accept("?");
+    out.wants = !wishes ? operand.wants : lazy ? Wants::shortest : Wants::longest;
+    if (out.most == 0) operand.captures = false;
+    if (!operand.captures || out.least == 0) {
+      add(out, std::move(operand));
+      return out;
+    }
+    // A group holds what it has matched last: x+ is x* x.
+    Part both{.kind = Kind::sequence};
+    copied_ += size_of(operand);
+    if (copied_ > steps_max) return fail(too_large), Part{};
+    out.least -= 1;
+    out.most -= out.most > 0 ? 1 : 0;
+    out.parts.push_back(operand);
+    operand.wants = out.wants;
+    if (out.most != 0) add(both, std::move(out));
+    add(both, std::move(operand));
+    return both;
+  }
+  static size_t size_of(const Part& part) {
+    size_t out = 1;
+    for (const Part& inner : part.parts) out += size_of(inner);
+    return out;
+  }
+
+  // Escapes, behind their backslash.
+
+  /// \d, \s, \w and their opposites.
+  bool class_escape(Set& set) {
+    const char c = peek(), small = lower(c);
+    if (small != 'd' && small != 's' && small != 'w') return false;
+    ++at_;
+    if (options_.postgres) {
+      set.classes.push_back({class_named(small == 'd' ? "digit" : small == 's' ? "space" : "alnum"), small == 'w', c != small});
+      return true;
+    }
+    set.others = c != small;
+    if (small == 's') set.ranges = {{' ', ' '}, {'\t', '\r'}};
+    else set.ranges = {{'0', '9'}};
+    if (small == 'w') set.ranges.insert(set.ranges.end(), {{'a', 'z'}, {'A', 'Z'}, {'_', '_'}});
+    return true;
+  }
+
+  Part escaped() {
+    static constexpr std::pair<char, Op> places[] = {{'y', Op::boundary},   {'Y', Op::no_boundary}, {'m', Op::word_start},
+                                                     {'M', Op::word_end},   {'A', Op::text_start},  {'Z', Op::text_end}};
+    if (Set set; class_escape(set)) return of_set(std::move(set));
+    if (!options_.postgres && accept("b")) return step(Op::boundary);
+    for (const auto& [letter, op] : places)
+      if (options_.postgres && accept({&letter, 1})) return step(op);
+    return step(Op::character, character_escape());
+  }
+
+  char32_t character_escape() {
+    const std::string_view names = options_.postgres ? "afnrtvbBe" : "afnrtv", values = "\a\f\n\r\t\v\b\\\x1b";
+    const char c = peek();
+    if (c == 'u' || c == 'x' || (c == 'U' && options_.postgres)) {
+      const bool any_number = c == 'x' && options_.postgres;
+      const size_t wanted = c == 'u' ? 4 : c == 'U' || any_number ? 8 : 2;
+      const std::string_view digits = pattern_.substr(at_ + 1, wanted);
+      uint32_t value = 0;
+      const auto read = static_cast<size_t>(std::from_chars(digits.begin(), digits.end(), value, 16).ptr - digits.begin());
+      if (read == wanted || (any_number && read > 0)) return at_ += read + 1, value;
+    }
+    if (const size_t name = names.find(c); name != std::string_view::npos) return ++at_, static_cast<char32_t>(values[name]);
+    const bool word = is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z');
+    if (!done() && (options_.postgres ? !word : std::string_view{"\\()*.+?[$^{|}]"}.contains(c))) return take(pattern_, at_);
+    fail(!options_.postgres ? "unknown \\ escape"
+         : is_digit(c)      ? "back references and octal escapes are not supported"
+                            : "invalid escape \\ sequence");
+    return 0;
+  }
+
+  // Brackets, behind the first one.
+
+  char32_t member() {
+    if (done()) return fail(options_.postgres ? "brackets [] not balanced" : "unclosed '['"), 0;
+    if (options_.postgres && (accept("[.") || accept("[="))) {
+      const char32_t c = next();
+      if (!accept(".]") && !accept("=]")) fail("names of characters are not supported");
+      return c;
+    }
+    const char32_t c = next();
+    return c == '\\' ? character_escape() : c;
+  }
+
+  Part plain_brackets() {
+    Set set{.others = accept("^")};
+    do {
+      if (accept("[:")) fail("POSIX character classes not supported");
+      const char32_t first = member();
+      set.ranges.emplace_back(first, accept("-") ? member() : first);
+    } while (error_.empty() && !accept("]"));
+    return of_set(std::move(set));
+  }
+
+  Part brackets() {
+    if (accept("[:<:]]")) return step(Op::word_start);
+    if (accept("[:>:]]")) return step(Op::word_end);
+    Set set{.others = accept("^")};
+    do {
+      const bool of_class = peek() == '\\' && std::string_view{"dsw"}.contains(lower(peek(1)));
+      if (accept("[:")) named_class(set);
+      else if (of_class) (void)(accept("\\") && class_escape(set));
+      else range(set);
+    } while (error_.empty() && !accept("]"));
+    return of_set(std::move(set));
+  }
+  void range(Set& set) {
+    const char32_t first = member();
+    const char32_t last = peek() == '-' && peek(1) != ']' && accept("-") ? member() : first;
+    if (last < first) fail("invalid character range");
+    set.ranges.emplace_back(first, last);
+  }
+  void named_class(Set& set) {
+    const size_t end = std::min(pattern_.find(":]", at_), pattern_.size());
+    const std::string name{pattern_.substr(at_, end - at_)};
+    at_ = end;
+    const bool letters = options_.fold && (name == "upper" || name == "lower");
+    const wctype_t type = class_named(name == "word" ? "alnum" : letters ? "alpha" : name.c_str());
+    if (name == "ascii") set.ranges.emplace_back(0, 127);
+    else if (type == 0) fail("invalid character class");
+    else set.classes.push_back({type, name == "word"});
+    if (!accept(":]")) fail("brackets [] not balanced");
+  }
+
+  std::string_view pattern_;
+  size_t at_ = 0;
+  Program& into_;
+  RegExp::Options& options_;
+  size_t copied_ = 0;  // parts
+  std::string error_;
+};
+
+class StepWriter {
+ public:
+  explicit StepWriter(std::vector<Step>& steps) : steps_{steps} {}
+  bool is_full() const { return steps_.size() >= steps_max || parts_ > 8 * steps_max; }
+
+  void write(Part& part) {
+    if (++parts_, is_full()) return;
+    const size_t first = steps_.size();
+    if (part.kind == Kind::step) steps_.push_back(part.step);
+    else if (part.kind == Kind::choice) choice(part.parts);
+    else if (part.kind == Kind::repetition) repetition(part);
+    else
+      for (Part& inner : part.parts) write(inner);
+    part.steps = {first, steps_.size()};
+  }
+
+ private:
+  size_t add(Op op) { return steps_.push_back({op}), steps_.size() - 1; }
+  void aim(size_t from, size_t to) { steps_[from].offset = static_cast<int>(to) - static_cast<int>(from); }
+
+  void choice(std::vector<Part>& parts) {
+    std::vector<size_t> exits;
+    for (size_t i = 0; i + 1 < parts.size(); ++i) {
+      const size_t fork = add(Op::fork);
+      write(parts[i]);
+      exits.push_back(add(Op::jump));
+      aim(fork, steps_.size());
+    }
+    write(parts.back());
+    for (const size_t exit : exits) aim(exit, steps_.size());
+  }
+
+  void repetition(Part& part) {
+    Part& operand = part.parts.front();
+    const bool loops = part.most == Part::unbounded;
+    std::vector<size_t> exits;
+    for (int i = 0; i < (loops ? std::max(part.least, 1) : part.most) && !is_full(); ++i) {
+      if (i >= part.least) exits.push_back(add(Op::fork));
+      write(operand);
+    }
+    if (loops) aim(add(Op::fork), operand.steps.first);
+    for (const size_t exit : exits) aim(exit, steps_.size());
+  }
+
+  std::vector<Step>& steps_;
+  size_t parts_ = 0;  // written so far: an empty one takes time, but no steps
+};
+
+}  // namespace
+
+std::expected<Program, std::string> compile(std::string_view pattern, RegExp::Options options) {
+  Program out{options};
+  if (std::string error = PatternReader{pattern, out}.run(); !error.empty()) return std::unexpected(std::move(error));
+  StepWriter writer{out.steps};
+  writer.write(out.whole);
+  if (writer.is_full()) return std::unexpected(too_large);
+  return out;
+}
+
+}  // namespace ddb::sql::regexps
