@@ -5,6 +5,7 @@
 #include "pg/block_run.hpp"
 #include "pg/translate/scan.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/record.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -123,7 +124,7 @@ SqlResult<RoutineRows> Backend::returned_by(BlockRun& run, const Routine& routin
     if (auto done = run.run_statements(routine.body); !done) return std::unexpected(done.error());
     return std::move(run.returned());
   }
-  const auto block = block_of(routine.body);
+  const auto block = decoded(routine.body, [&] { return block_of(routine.body); });
   if (!block) return std::unexpected(block.error());
   if (const auto flow = run.run(**block); !flow) return std::unexpected(flow.error());
   RoutineRows out = std::move(run.returned());

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "pg/translate/scan.hpp"
+#include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -27,10 +28,12 @@ bool draws(std::string_view value) {
 
 std::optional<Domain> Domain::of(const sql::View& view) {
   if (!view.sql.contains(definition_column)) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  if (s.tokens.size() < 8 || s.name(4) != definition_column || s.tokens.back().kind != sql::TokenKind::string)
-    return std::nullopt;
-  return Domain{view.name, s.name(s.tokens.size() - 1)};
+  return decoded(view.sql, [&]() -> std::optional<Domain> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    if (s.tokens.size() < 8 || s.name(4) != definition_column || s.tokens.back().kind != sql::TokenKind::string)
+      return std::nullopt;
+    return Domain{view.name, s.name(s.tokens.size() - 1)};
+  });
 }
 
 std::optional<Domain> Domain::find(const sql::Schema& schema, std::string_view name) {

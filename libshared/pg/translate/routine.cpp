@@ -9,6 +9,7 @@
 #include "pg/translate/scan.hpp"
 #include "pg/translate/source.hpp"
 #include "pg/translate/spelling.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -235,10 +236,12 @@ bool Routine::minds_settings() const {
 
 std::optional<Routine> Routine::of(const sql::View& view) {
   if (!view.name.ends_with(')') || !view.sql.contains(text_column)) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  if (s.tokens.empty() || s.tokens.back().kind != TokenKind::string) return std::nullopt;
-  auto routine = read(s.name(s.tokens.size() - 1));
-  return routine ? std::optional{*std::move(routine)} : std::nullopt;
+  return decoded(view.sql, [&]() -> std::optional<Routine> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    if (s.tokens.empty() || s.tokens.back().kind != TokenKind::string) return std::nullopt;
+    auto routine = read(s.name(s.tokens.size() - 1));
+    return routine ? std::optional{*std::move(routine)} : std::nullopt;
+  });
 }
 
 std::vector<Routine> Routine::all(const sql::Schema& schema, std::string_view name, size_t arguments) {
@@ -285,8 +288,10 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   const size_t begin = trigger.sql.find("BEGIN /* ");
   const size_t end = begin == std::string::npos ? begin : trigger.sql.find(" */", begin);
   if (end == std::string::npos) return std::nullopt;
-  auto command = TriggerCommand::read(trigger.sql.substr(begin + 9, end - begin - 9));
-  return command ? std::optional{*std::move(command)} : std::nullopt;
+  return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {
+    auto command = TriggerCommand::read(trigger.sql.substr(begin + 9, end - begin - 9));
+    return command ? std::optional{*std::move(command)} : std::nullopt;
+  });
 }
 
 }  // namespace ddb::pg

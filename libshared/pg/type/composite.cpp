@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/type/array.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/range_type.hpp"
@@ -39,14 +40,16 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
 
 std::optional<Composite> Composite::of(const sql::View& view) {
   if (!view.sql.contains(type_column)) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  size_t i = 0;
-  while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-  if (i + 6 >= s.tokens.size() || s.name(i + 1) != name_column || s.name(i + 3) != type_column) return std::nullopt;
-  Composite out{.name = view.name, .attributes = {}};
-  for (i += 7; i + 3 < s.tokens.size(); i += 6)  // VALUES ('a', 'integer'), ('b', 'text')
-    if (s.symbol(i, "(")) out.attributes.push_back({s.name(i + 1), s.name(i + 3)});
-  return out;
+  return decoded(view.sql, [&]() -> std::optional<Composite> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    size_t i = 0;
+    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
+    if (i + 6 >= s.tokens.size() || s.name(i + 1) != name_column || s.name(i + 3) != type_column) return std::nullopt;
+    Composite out{.name = view.name, .attributes = {}};
+    for (i += 7; i + 3 < s.tokens.size(); i += 6)  // VALUES ('a', 'integer'), ('b', 'text')
+      if (s.symbol(i, "(")) out.attributes.push_back({s.name(i + 1), s.name(i + 3)});
+    return out;
+  });
 }
 
 std::optional<Composite> Composite::find(const sql::Schema& schema, std::string_view name) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pg/type/definitions.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 
@@ -15,14 +16,16 @@ constexpr std::string_view label_column = "enum_label";
 
 std::optional<Enumeration> Enumeration::of(const sql::View& view) {
   if (!view.sql.contains(label_column)) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  size_t i = 0;
-  while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-  if (i + 4 >= s.tokens.size() || s.name(i + 1) != label_column || !s.is(i + 3, "AS")) return std::nullopt;
-  Enumeration out{.name = view.name, .labels = {}};
-  for (i += 5; i + 1 < s.tokens.size(); i += 4)  // VALUES ('a'), ('b')
-    if (s.symbol(i, "(")) out.labels.push_back(s.name(i + 1));
-  return out;
+  return decoded(view.sql, [&]() -> std::optional<Enumeration> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    size_t i = 0;
+    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
+    if (i + 4 >= s.tokens.size() || s.name(i + 1) != label_column || !s.is(i + 3, "AS")) return std::nullopt;
+    Enumeration out{.name = view.name, .labels = {}};
+    for (i += 5; i + 1 < s.tokens.size(); i += 4)  // VALUES ('a'), ('b')
+      if (s.symbol(i, "(")) out.labels.push_back(s.name(i + 1));
+    return out;
+  });
 }
 
 std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, std::string_view name) {

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -18,15 +19,17 @@ std::string declared(std::string_view word, const RangeType& type) {
 
 std::optional<RangeType> RangeType::of(const sql::View& view) {
   if (!view.sql.contains(element_column)) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  size_t i = 0;
-  while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-  if (i + 5 >= s.tokens.size() || s.name(i + 1) != element_column || !s.is(i + 4, "SELECT"))
-    return std::nullopt;  // (...) AS SELECT 25
-  const std::string_view number = s.at(i + 5);
-  RangeType out{.name = view.name};
-  const bool read = std::from_chars(number.data(), number.data() + number.size(), out.element).ec == std::errc{};
-  return read ? std::optional{out} : std::nullopt;
+  return decoded(view.sql, [&]() -> std::optional<RangeType> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    size_t i = 0;
+    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
+    if (i + 5 >= s.tokens.size() || s.name(i + 1) != element_column || !s.is(i + 4, "SELECT"))
+      return std::nullopt;  // (...) AS SELECT 25
+    const std::string_view number = s.at(i + 5);
+    RangeType out{.name = view.name};
+    const bool read = std::from_chars(number.data(), number.data() + number.size(), out.element).ec == std::errc{};
+    return read ? std::optional{out} : std::nullopt;
+  });
 }
 
 std::optional<RangeType> RangeType::find(const sql::Schema& schema, std::string_view name) {

@@ -1,0 +1,44 @@
+// Types, domains, routines and their triggers are stored as texts, in views and triggers of the schema, and statements ask for them all the time.
+// Each text is decoded once. That outlasts versions of the schema, so a change decodes only what it has changed, and holds for all schemas
+// that sessions see: with a transaction's own definitions, with temporary ones, or those of a migration.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+namespace ddb::pg {
+
+/// What texts of one kind mean. Not thread-safe: see decoded().
+template <class Decoded>
+class Definitions {
+ public:
+  static constexpr size_t text_bytes_max = size_t{16} << 20;  // beyond that it forgets all
+
+  /// `decode()` must depend on nothing but the text.
+  template <class Decode>
+  Decoded of(std::string_view text, const Decode& decode) {
+    if (const auto found = known_.find(text); found != known_.end()) return found->second;
+    if (bytes_ + text.size() > text_bytes_max) known_.clear(), bytes_ = 0;
+    bytes_ += text.size();
+    return known_.emplace(text, decode()).first->second;
+  }
+
+ private:
+  struct Hash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+  std::unordered_map<std::string, Decoded, Hash, std::equal_to<>> known_;
+  size_t bytes_ = 0;
+};
+
+/// By the Definitions that this thread has for the lambda. It must not suspend the fiber.
+template <class Decode>
+auto decoded(std::string_view text, const Decode& decode) {
+  thread_local Definitions<decltype(decode())> definitions;
+  return definitions.of(text, decode);
+}
+
+}  // namespace ddb::pg
