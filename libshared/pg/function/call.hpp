@@ -3,7 +3,6 @@
 
 #include <sqlite3.h>
 
-#include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
@@ -74,17 +73,32 @@ void strict(sqlite3_context* context, int count, sqlite3_value** values) {
   run<body>(call);
 }
 
+/// A body under the name by which SQL calls it.
 struct Function {
+  using Entry = void (*)(sqlite3_context*, int, sqlite3_value**);
+  static constexpr int as_in_table = -2;
+
+  /// It takes the arguments of those lines of ../query/function_table.cpp whose SQL is this name.
+  constexpr Function(const char* called, Entry body) : Function{called, as_in_table, body} {}
+  /// One that translations or stored views call in other ways.
+  constexpr Function(const char* called, int count, Entry body) : name{called}, arguments{count}, entry{body} {}
+  constexpr Function steadily() const {
+    Function out = *this;
+    out.steady = true;
+    return out;
+  }
+
   const char* name;
   int arguments;  // -1: any number
-  void (*entry)(sqlite3_context*, int, sqlite3_value**);
+  Entry entry;
+  bool steady = false;  // within a statement it makes the same of the same arguments: a constant's is computed once, and not for each row
 };
 
-/// Those of several files as one group.
-std::vector<Function> joined(std::initializer_list<std::span<const Function>> groups);
+/// All of them, once for each number of arguments. Made once; any thread.
+std::span<const Function> scalar_functions();
 
-/// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: it is not supported.
-std::optional<bool> matches_pattern(const Call& call, const std::string& text, std::string pattern, std::string_view flags);
+/// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: the call has failed.
+std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern, std::string_view flags);
 
 /// "+01" stands behind a time.
 bool has_zone(std::string_view moment);
@@ -95,7 +109,7 @@ std::optional<int64_t> wall_time(const Call& call, std::string_view moment);
 std::span<const Function> text_functions();
 std::span<const Function> pattern_functions();
 std::span<const Function> array_functions();
-std::span<const Function> made_json_functions();  // with those of the two below
+std::span<const Function> made_json_functions();
 std::span<const Function> json_path_functions();
 std::span<const Function> json_operator_functions();
 std::span<const Function> format_functions();
@@ -109,6 +123,7 @@ std::span<const Function> answer_functions();
 std::span<const Function> client_functions();
 std::span<const Function> range_functions();
 std::span<const Function> composite_functions();
+std::span<const Function> enumeration_functions();
 std::span<const Function> search_functions();
 std::span<const Function> catalog_functions();
 std::span<const Function> query_functions();

@@ -7,10 +7,12 @@
 #include <charconv>
 #include <chrono>
 
+#include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/function/call.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/translate/names.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/translate/view_source.hpp"
@@ -119,46 +121,6 @@ void to_inet(const Call& call) { cast(call, oid::inet); }
 void to_cidr(const Call& call) { cast(call, oid::cidr); }
 void to_macaddr(const Call& call) { cast(call, oid::macaddr); }
 
-/// 'now', 'today' and their like.
-std::optional<std::string> named_moment(const Call& call, std::string_view word, bool zone) {
-  static constexpr std::array<std::pair<std::string_view, int32_t>, 3> days{{{"yesterday", -1}, {"today", 0}, {"tomorrow", 1}}};
-  const std::string name = sql::to_lower(word);
-  if (name == "epoch") return zone ? "1970-01-01 00:00:00+00" : "1970-01-01";
-  const std::string now = name == "now" ? local_now(call) : "";
-  if (name == "now") return now;
-  const auto* const day = std::ranges::find(days, name, &std::pair<std::string_view, int32_t>::first);
-  if (day == days.end()) return std::nullopt;
-  const auto today = date_number(local_now(call).substr(0, 10));
-  return today ? date_text(static_cast<int32_t>(*today) + day->second) : std::nullopt;
-}
-
-/// Dates and times are text: what begins as one is cut or completed, nothing else passes.
-void to_moment(const Call& call, bool date, bool zone) {
-  if (call.null(0)) return;
-  std::string text = call.text(0);
-  const std::string word = sql::to_lower(trimmed(text));
-  if (word == "infinity" || word == "-infinity") return call.give(word);
-  if (const auto named = named_moment(call, word, zone)) text = *named;
-  if (!timestamp_number(text)) text = spelled_out(text, call.environment().settings->zone().day_first());
-  const auto wall = wall_time(call, text);
-  const auto moment = !zone || !wall ? wall : has_zone(text) ? timestamp_number(text) : call.environment().settings->zone().to_moment(*wall);
-  if (!moment) return call.fail("invalid input syntax for type " + std::string{date ? "date" : "timestamp"} + ": \"" + text + "\"");
-  constexpr int64_t day = 86'400'000'000;
-  const auto out = date ? date_text(static_cast<int32_t>((*moment - ((*moment % day) + day) % day) / day)) : timestamp_text(*moment, zone);
-  if (out) call.give(*out);
-}
-void to_time(const Call& call) {
-  if (call.null(0)) return;
-  const std::string text = call.text(0);
-  if (sql::equal_nocase(text, "now")) return call.give(local_now(call).substr(11));
-  if (sql::equal_nocase(text, "allballs")) return call.give("00:00:00");
-  if (const auto zoned = zoned_time_text(text, "")) return call.give(zoned->substr(0, zoned->find_first_of("+-")));
-  const auto time = time_number(text);
-  const auto moment = time ? std::nullopt : wall_time(call, text);
-  if (!time && !moment) return call.fail("invalid input syntax for type time: \"" + text + "\"");
-  constexpr int64_t day = 86'400'000'000;
-  call.give(time_text(time ? *time : (*moment % day + day) % day));
-}
 std::string zoned_wall_time(const Call& call, int64_t moment) {
   constexpr int64_t day = 86'400'000'000;
   const Zone& zone = call.environment().settings->zone();
@@ -166,24 +128,6 @@ std::string zoned_wall_time(const Call& call, int64_t moment) {
 }
 void current_time(const Call& call) { call.give(zoned_wall_time(call, call.environment().transaction_microseconds - since_1970)); }
 void local_time(const Call& call) { call.give(local_now(call).substr(11)); }
-void to_timetz(const Call& call) {
-  if (call.null(0)) return;
-  const std::string text = call.text(0);
-  const int64_t now = call.environment().transaction_microseconds - since_1970;
-  const auto moment = timestamp_number(text);
-  if (moment && has_zone(text)) return call.give(zoned_wall_time(call, *moment));
-  const auto time = zoned_time_text(without_date(trimmed(text)), call.environment().settings->zone().offset(moment.value_or(now)));
-  time ? call.give(*time) : call.fail("invalid input syntax for type time with time zone: \"" + text + "\"");
-}
-/// A zone in a text says nothing to a type that has none, where it does in a value.
-void without_zone(const Call& call) {
-  if (call.null(0)) return;
-  const std::string text = call.text(0);
-  call.give(timestamp_number(text) && has_zone(text) ? std::string{trimmed(text.substr(0, text.find_first_of("+-Z", 10)))} : text);
-}
-void to_date(const Call& call) { to_moment(call, true, false); }
-void to_timestamp(const Call& call) { to_moment(call, false, false); }
-void to_timestamptz(const Call& call) { to_moment(call, false, true); }
 
 // Arrays.
 
@@ -660,133 +604,134 @@ void interval_final(sqlite3_context* context) {
 }
 
 constexpr std::array functions{
-    Function{"version", 0, entry<version>},
-    Function{"current_database", 0, entry<current_database>},
+    Function{"version", entry<version>},
+    Function{"current_database", entry<current_database>},
     Function{"current_catalog", 0, entry<current_database>},
-    Function{"current_schema", 0, entry<current_schema>},
-    Function{"current_schemas", 1, entry<current_schemas>},
+    Function{"current_schema", entry<current_schema>},
+    Function{"current_schemas", entry<current_schemas>},
     Function{"current_user", 0, entry<current_user>},
     Function{"session_user", 0, entry<session_user>},
     Function{"current_role", 0, entry<current_user>},
-    Function{"pg_backend_pid", 0, entry<backend_pid>},
-    Function{"pg_is_in_recovery", 0, entry<no>},
-    Function{"now", 0, entry<now>},
-    Function{"transaction_timestamp", 0, entry<now>},
-    Function{"statement_timestamp", 0, entry<now>},
+    Function{"pg_backend_pid", entry<backend_pid>},
+    Function{"pg_is_in_recovery", entry<no>},
+    Function{"now", entry<now>},
+    Function{"transaction_timestamp", entry<now>},
+    Function{"statement_timestamp", entry<now>},
     Function{"pg_current_timestamp", 0, entry<now>},
     Function{"pg_localtimestamp", 0, entry<local_timestamp>},
     Function{"pg_current_date", 0, entry<current_date>},
     Function{"pg_current_time", 0, entry<current_time>},
     Function{"pg_localtime", 0, entry<local_time>},
-    Function{"pg_without_zone", 1, entry<without_zone>},
-    Function{"clock_timestamp", 0, entry<clock_timestamp>},
-    Function{"current_setting", -1, entry<current_setting>},
-    Function{"set_config", 3, entry<set_config>},
-    Function{"pg_bool", 1, entry<to_bool>},
-    Function{"pg_bytea", 1, entry<to_bytea>},
-    Function{"pg_uuid", 1, entry<to_uuid>},
-    Function{"pg_inet", 1, entry<to_inet>},
-    Function{"pg_cidr", 1, entry<to_cidr>},
-    Function{"pg_macaddr", 1, entry<to_macaddr>},
-    Function{"pg_date", 1, entry<to_date>},
-    Function{"pg_time", 1, entry<to_time>},
-    Function{"pg_timetz", 1, entry<to_timetz>},
-    Function{"pg_timestamp", 1, entry<to_timestamp>},
-    Function{"pg_timestamptz", 1, entry<to_timestamptz>},
+    Function{"clock_timestamp", entry<clock_timestamp>},
+    Function{"current_setting", entry<current_setting>},
+    Function{"set_config", entry<set_config>},
+    Function{"pg_bool", 1, entry<to_bool>}.steadily(),
+    Function{"pg_bytea", 1, entry<to_bytea>}.steadily(),
+    Function{"pg_uuid", 1, entry<to_uuid>}.steadily(),
+    Function{"pg_inet", 1, entry<to_inet>}.steadily(),
+    Function{"pg_cidr", 1, entry<to_cidr>}.steadily(),
+    Function{"pg_macaddr", 1, entry<to_macaddr>}.steadily(),
     Function{"raise_error", -1, entry<raise_error>},
-    Function{"pg_regclass", 1, entry<regclass>},
-    Function{"pg_regnamespace", 1, entry<regnamespace>},
-    Function{"pg_relation", 1, strict<relation>},
-    Function{"pg_vector", 1, strict<vector>},
-    Function{"pg_type_words", 1, strict<type_words>},
-    Function{"pg_regtype", 1, entry<regtype>},
-    Function{"to_regclass", 1, entry<regclass_or_null>},
+    Function{"pg_regclass", 1, entry<regclass>}.steadily(),
+    Function{"pg_regnamespace", 1, entry<regnamespace>}.steadily(),
+    Function{"pg_relation", 1, strict<relation>}.steadily(),
+    Function{"pg_vector", 1, strict<vector>}.steadily(),
+    Function{"pg_type_words", 1, strict<type_words>}.steadily(),
+    Function{"pg_regtype", 1, entry<regtype>}.steadily(),
+    Function{"to_regclass", entry<regclass_or_null>}.steadily(),
     Function{"pg_array", -1, entry<array>},
     Function{"pg_arrays", -1, entry<array_of_arrays>},
     Function{"pg_record", -1, entry<record>},
-    Function{"array_dims", 1, strict<array_dims>},
-    Function{"pg_subscripts", -1, strict<subscripts>},
+    Function{"array_dims", strict<array_dims>},
+    Function{"pg_subscripts", strict<subscripts>},
     Function{"pg_array_of", 1, entry<array_of_rows>},
     Function{"pg_array_json", 1, entry<array_json_of>},
     Function{"pg_array_texts", 1, entry<array_texts>},
     Function{"pg_path", 1, entry<json_path>},
     Function{"pg_element", 2, entry<array_element>},
-    Function{"array_ndims", 1, strict<array_dimensions>},
-    Function{"array_length", 2, entry<array_length>},
-    Function{"array_upper", 2, strict<array_upper>},
-    Function{"array_lower", 2, strict<array_lower>},
-    Function{"array_position", -1, entry<array_position>},
-    Function{"array_to_string", -1, entry<array_to_string>},
-    Function{"format_type", 2, entry<format_type>},
-    Function{"pg_get_userbyid", 1, entry<owner_name>},
-    Function{"pg_encoding_to_char", 1, entry<encoding>},
-    Function{"pg_table_is_visible", 1, entry<is_visible>},
-    Function{"pg_type_is_visible", 1, strict<is_visible_object>},
-    Function{"pg_function_is_visible", 1, strict<is_visible_object>},
-    Function{"pg_relation_is_publishable", 1, entry<no>},
-    Function{"has_schema_privilege", -1, entry<yes>},
-    Function{"has_database_privilege", -1, entry<yes>},
-    Function{"pg_get_expr", -1, entry<expression>},
-    Function{"pg_get_indexdef", -1, entry<index_definition>},
-    Function{"pg_index_column_has_property", 3, entry<index_property>},
-    Function{"pg_get_constraintdef", -1, entry<constraint_definition>},
-    Function{"pg_get_viewdef", -1, entry<view_definition>},
-    Function{"pg_get_serial_sequence", 2, entry<serial_sequence>},
-    Function{"pg_get_statisticsobjdef_columns", 1, entry<nothing>},
-    Function{"pg_get_function_result", 1, entry<routine_result>},
-    Function{"pg_get_function_arguments", 1, entry<routine_arguments>},
-    Function{"pg_get_function_identity_arguments", 1, entry<routine_identity>},
-    Function{"pg_get_functiondef", 1, entry<routine_definition>},
-    Function{"pg_get_function_sqlbody", 1, entry<nothing>},
-    Function{"pg_get_triggerdef", -1, entry<trigger_definition>},
-    Function{"pg_get_ruledef", -1, entry<nothing>},
+    Function{"array_ndims", strict<array_dimensions>},
+    Function{"array_length", entry<array_length>},
+    Function{"array_upper", strict<array_upper>},
+    Function{"array_lower", strict<array_lower>},
+    Function{"array_position", entry<array_position>},
+    Function{"array_to_string", entry<array_to_string>},
+    Function{"format_type", entry<format_type>}.steadily(),
+    Function{"pg_get_userbyid", entry<owner_name>},
+    Function{"pg_encoding_to_char", entry<encoding>},
+    Function{"pg_table_is_visible", entry<is_visible>},
+    Function{"pg_type_is_visible", strict<is_visible_object>},
+    Function{"pg_function_is_visible", strict<is_visible_object>},
+    Function{"pg_relation_is_publishable", entry<no>},
+    Function{"has_schema_privilege", entry<yes>},
+    Function{"has_database_privilege", entry<yes>},
+    Function{"pg_get_expr", entry<expression>},
+    Function{"pg_get_indexdef", entry<index_definition>},
+    Function{"pg_index_column_has_property", entry<index_property>},
+    Function{"pg_get_constraintdef", entry<constraint_definition>},
+    Function{"pg_get_viewdef", entry<view_definition>},
+    Function{"pg_get_serial_sequence", entry<serial_sequence>},
+    Function{"pg_get_statisticsobjdef_columns", entry<nothing>},
+    Function{"pg_get_function_result", entry<routine_result>},
+    Function{"pg_get_function_arguments", entry<routine_arguments>},
+    Function{"pg_get_function_identity_arguments", entry<routine_identity>},
+    Function{"pg_get_functiondef", entry<routine_definition>},
+    Function{"pg_get_function_sqlbody", entry<nothing>},
+    Function{"pg_get_triggerdef", entry<trigger_definition>},
+    Function{"pg_get_ruledef", entry<nothing>},
     Function{"pg_partition_ancestors", 1, entry<nothing>},
-    Function{"pg_size_pretty", 1, strict<size_words>},
-    Function{"pg_notify", 2, entry<notify>},
-    Function{"pg_tablespace_location", 1, entry<nothing>},
-    Function{"pg_advisory_lock", 1, strict<lock_when_free<false>>},
-    Function{"pg_advisory_lock", 2, strict<lock_when_free<false>>},
-    Function{"pg_advisory_xact_lock", 1, strict<lock_when_free<true>>},
-    Function{"pg_advisory_xact_lock", 2, strict<lock_when_free<true>>},
-    Function{"pg_try_advisory_lock", 1, strict<lock_now<false>>},
-    Function{"pg_try_advisory_lock", 2, strict<lock_now<false>>},
-    Function{"pg_try_advisory_xact_lock", 1, strict<lock_now<true>>},
-    Function{"pg_try_advisory_xact_lock", 2, strict<lock_now<true>>},
-    Function{"pg_advisory_unlock", 1, strict<unlock>},
-    Function{"pg_advisory_unlock", 2, strict<unlock>},
-    Function{"pg_advisory_unlock_all", 0, entry<unlock_all>},
-    Function{"pg_sleep", 1, strict<sleep>},
-    Function{"txid_current", 0, entry<transaction_number>},
-    Function{"pg_current_xact_id", 0, entry<transaction_number>},
-    Function{"inet_server_addr", 0, entry<nothing>},
-    Function{"inet_client_addr", 0, entry<nothing>},
-    Function{"pg_postmaster_start_time", 0, entry<now>},
-    Function{"has_function_privilege", -1, entry<yes>},
-    Function{"obj_description", -1, entry<comment<false>>},
-    Function{"col_description", 2, entry<comment<true>>},
-    Function{"shobj_description", 2, entry<nothing>},
+    Function{"pg_size_pretty", strict<size_words>},
+    Function{"pg_notify", entry<notify>},
+    Function{"pg_tablespace_location", entry<nothing>},
+    Function{"pg_advisory_lock", strict<lock_when_free<false>>},
+    Function{"pg_advisory_xact_lock", strict<lock_when_free<true>>},
+    Function{"pg_try_advisory_lock", strict<lock_now<false>>},
+    Function{"pg_try_advisory_xact_lock", strict<lock_now<true>>},
+    Function{"pg_advisory_unlock", strict<unlock>},
+    Function{"pg_advisory_unlock_all", entry<unlock_all>},
+    Function{"pg_sleep", strict<sleep>},
+    Function{"txid_current", entry<transaction_number>},
+    Function{"pg_current_xact_id", entry<transaction_number>},
+    Function{"inet_server_addr", entry<nothing>},
+    Function{"inet_client_addr", entry<nothing>},
+    Function{"pg_postmaster_start_time", entry<now>},
+    Function{"has_function_privilege", entry<yes>},
+    Function{"obj_description", entry<comment<false>>},
+    Function{"col_description", entry<comment<true>>},
+    Function{"shobj_description", entry<nothing>},
     Function{"pg__range", 2, entry<to_array>},
     Function{"pg_function_number", 1, strict<function_number>},
 };
 
 }  // namespace
 
-/// Within a statement they make the same of the same text: a constant's is computed once, and not for each row.
-constexpr std::array<std::string_view, 37> casts{"pg_int2", "pg_int4", "pg_int8", "pg_without_zone", "pg_bool",      "pg_bytea",       "pg_uuid",     "pg_inet",         "pg_cidr",     "pg_macaddr",  "pg_date",
-                                                 "pg_time",      "pg_timetz",      "pg_timestamp", "pg_timestamptz", "pg_interval", "pg_regclass", "pg_regnamespace",
-                                                 "pg_regtype",   "pg_relation",    "pg_vector",   "pg_type_words",   "to_regclass", "pg_numeric",  "format_type",
-                                                 "get_current_ts_config", "to_tsvector", "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery",
-                                                 "md5", "sha224", "sha256", "sha384", "sha512", "digest"};
+std::span<const Function> scalar_functions() {
+  static const std::vector<Function> all = [] {
+    std::vector<Function> out;
+    for (const std::span<const Function> group :
+         {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), json_path_functions(),
+          json_operator_functions(), format_functions(), byte_functions(), bit_functions(), numeric_functions(), real_functions(),
+          answer_functions(), client_functions(), range_functions(), composite_functions(), enumeration_functions(), search_functions(),
+          catalog_functions(), query_functions(), std::span<const Function>{functions}}) {
+      for (Function one : group) {
+        const std::set<int> counts = one.arguments == Function::as_in_table ? queries::argument_counts(one.name) : std::set{one.arguments};
+        DDB_ASSERT(!counts.empty());  // it lacks its line in the table
+        for (const int count : counts) one.arguments = count, out.push_back(one);
+      }
+    }
+    return out;
+  }();
+  return all;
+}
 
-bool is_steady_cast(std::string_view function) { return function.starts_with("pg_") && std::ranges::count(casts, function) > 0; }
+bool is_steady_cast(std::string_view function) {
+  return function.starts_with("pg_") && std::ranges::any_of(scalar_functions(), [&](const Function& one) { return one.steady && one.name == function; });
+}
 
 Result<void> add_functions(sqlite3* db, Environment* environment) {
-  for (const std::span<const Function> group : {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), format_functions(), byte_functions(), bit_functions(), numeric_functions(), real_functions(), answer_functions(), client_functions(), range_functions(), composite_functions(), search_functions(), catalog_functions(), query_functions(), std::span<const Function>{functions}}) {  // of two of a name the later one stays
-    for (const auto& [name, arguments, function] : group) {
-      const int steady = std::ranges::count(casts, std::string_view{name}) > 0 ? SQLITE_DETERMINISTIC : 0;
-      const int rc = sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8 | steady, environment, function, nullptr, nullptr, nullptr);
-      if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
-    }
+  for (const Function& one : scalar_functions()) {
+    const int flags = SQLITE_UTF8 | (one.steady ? SQLITE_DETERMINISTIC : 0);
+    const int rc = sqlite3_create_function_v2(db, one.name, one.arguments, flags, environment, one.entry, nullptr, nullptr, nullptr);
+    if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
   }
   for (const Type& type : types()) {  // casts to arrays
     const int rc = type.element == oid::unknown ? SQLITE_OK : sqlite3_create_function_v2(db, ("pg_" + std::string{type.name}).c_str(), -1, SQLITE_UTF8, environment, entry<to_array>, nullptr, nullptr, nullptr);

@@ -217,14 +217,12 @@ void varchar(const Call& call) {
 // Doubles.
 
 constexpr std::array of_answers{
-    Function{"pg_lower", 1, strict<to_lower>},
-    Function{"pg_upper", 1, strict<to_upper>},
-    Function{"pg_initcap", 1, strict<to_capitals>},
+    Function{"pg_lower", strict<to_lower>},
+    Function{"pg_upper", strict<to_upper>},
+    Function{"pg_initcap", strict<to_capitals>},
     Function{"initcap", 1, strict<to_capitals>},
-    Function{"pg_substr", 2, strict<substring_of>},
-    Function{"pg_substr", 3, strict<substring_of>},
-    Function{"pg_overlay", 3, strict<overlay>},
-    Function{"pg_overlay", 4, strict<overlay>},
+    Function{"pg_substr", strict<substring_of>},
+    Function{"pg_overlay", strict<overlay>},
     Function{"pg_like", 2, strict<like_case>},
     Function{"pg_like", 3, strict<like_case>},
     Function{"pg_ilike", 2, strict<like_nocase>},

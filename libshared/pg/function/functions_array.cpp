@@ -136,10 +136,6 @@ void array_slice(const Call& call) {
   const int64_t last = call.null(2) ? size : std::min(call.integer(2), size);
   call.give(first > last ? "{}" : array_text({all.begin() + first - 1, all.begin() + last}));
 }
-void one(const Call& call) {
-  if (!array_of(call.text(0)).empty()) call.give(int64_t{1});
-}
-
 /// array_fill(x, '{2,3}'): two arrays of three each.
 void array_fill(const Call& call) {
   if (call.null(1) || (call.count() > 2 && call.null(2))) return call.fail("dimension array or low bound array cannot be null");
@@ -205,28 +201,25 @@ void real(const Call& call) { call.give_value(written_real(call.real(0))); }
 constexpr std::array of_arrays{
     Function{"pg_formed", 2, strict<formed>},
     Function{"pg_real", 1, strict<real>},
-    Function{"array_fill", 2, entry<array_fill>},
-    Function{"array_fill", 3, entry<array_fill>},
-    Function{"trim_array", 2, strict<trim_array>},
+    Function{"array_fill", entry<array_fill>},
+    Function{"trim_array", strict<trim_array>},
     Function{"width_bucket", 2, strict<bucket_in>},
-    Function{"array_replace", 3, entry<array_replace>},
-    Function{"array_positions", 2, entry<array_positions>},
+    Function{"array_replace", entry<array_replace>},
+    Function{"array_positions", entry<array_positions>},
     Function{"pg_slice", 3, entry<array_slice>},
-    Function{"array_lower", 2, strict<one>},
-    Function{"string_to_array", 2, entry<string_to_array>},
-    Function{"string_to_array", 3, entry<string_to_array>},
-    Function{"cardinality", 1, entry<cardinality>},
-    Function{"array_remove", 2, entry<array_remove>},
+    Function{"string_to_array", entry<string_to_array>},
+    Function{"cardinality", entry<cardinality>},
+    Function{"array_remove", entry<array_remove>},
     Function{"array_append", 2, entry<array_join>},
     Function{"array_prepend", 2, entry<array_join>},
     Function{"array_cat", 2, entry<array_join>},
-    Function{"pg_array_join", 2, entry<array_join>},
+    Function{"pg_array_join", entry<array_join>},
     Function{"pg_array_alone", 1, strict<array_of_one>},
-    Function{"pg_array_append", 2, entry<array_add<false>>},
-    Function{"pg_array_prepend", 2, entry<array_add<true>>},
-    Function{"pg_array_contains", 2, entry<array_contains<0>>},
-    Function{"pg_array_within", 2, entry<array_contains<1>>},
-    Function{"pg_array_overlaps", 2, entry<array_overlaps>},
+    Function{"pg_array_append", entry<array_add<false>>},
+    Function{"pg_array_prepend", entry<array_add<true>>},
+    Function{"pg_array_contains", entry<array_contains<0>>},
+    Function{"pg_array_within", entry<array_contains<1>>},
+    Function{"pg_array_overlaps", entry<array_overlaps>},
 };
 
 }  // namespace

@@ -53,22 +53,20 @@ void is_other_temporary(const Call& call) { call.give(int64_t{0}); }
 void unknown_port(const Call&) {}  // NULL, as of a local socket, like inet_server_addr()
 
 constexpr std::array of_clients{
-    Function{"pg_table_size", 1, strict<no_bytes>},
-    Function{"pg_indexes_size", 1, strict<no_bytes>},
-    Function{"pg_relation_size", 1, strict<no_bytes>},
-    Function{"pg_relation_size", 2, strict<no_bytes>},
-    Function{"pg_total_relation_size", 1, strict<no_bytes>},
-    Function{"pg_database_size", 1, strict<no_bytes>},
-    Function{"pg_tablespace_size", 1, strict<no_bytes>},
-    Function{"pg_my_temp_schema", 0, entry<temporary_namespace_oid>},
-    Function{"pg_is_other_temp_schema", 1, strict<is_other_temporary>},
-    Function{"inet_server_port", 0, entry<unknown_port>},
-    Function{"inet_client_port", 0, entry<unknown_port>},
-    Function{"pg_stat_statements_reset", 0, entry<reset_statements>},
-    Function{"pg_blocking_pids", 1, strict<blocking_pids>},
-    Function{"pg_cancel_backend", 1, strict<cancel>},
-    Function{"pg_terminate_backend", 1, strict<terminate>},
-    Function{"pg_terminate_backend", 2, strict<terminate>},
+    Function{"pg_table_size", strict<no_bytes>},
+    Function{"pg_indexes_size", strict<no_bytes>},
+    Function{"pg_relation_size", strict<no_bytes>},
+    Function{"pg_total_relation_size", strict<no_bytes>},
+    Function{"pg_database_size", strict<no_bytes>},
+    Function{"pg_tablespace_size", strict<no_bytes>},
+    Function{"pg_my_temp_schema", entry<temporary_namespace_oid>},
+    Function{"pg_is_other_temp_schema", strict<is_other_temporary>},
+    Function{"inet_server_port", entry<unknown_port>},
+    Function{"inet_client_port", entry<unknown_port>},
+    Function{"pg_stat_statements_reset", entry<reset_statements>},
+    Function{"pg_blocking_pids", strict<blocking_pids>},
+    Function{"pg_cancel_backend", strict<cancel>},
+    Function{"pg_terminate_backend", strict<terminate>},
 };
 
 }  // namespace

@@ -54,9 +54,11 @@ void domain(const Call& call) {
 }
 
 constexpr std::array of_composites{
-    Function{"pg_domain", 3, entry<domain>},        Function{"pg_domain", 4, entry<domain>},
-    Function{"pg_composite", 2, strict<composite>}, Function{"pg__composite", 2, strict<composite_array>},
-    Function{"pg_field", 2, strict<field>},         Function{"pg_record_is", 2, entry<record_is>},
+    Function{"pg_domain", entry<domain>},
+    Function{"pg_composite", 2, strict<composite>},
+    Function{"pg__composite", 2, strict<composite_array>},
+    Function{"pg_field", 2, strict<field>},
+    Function{"pg_record_is", 2, entry<record_is>},
 };
 
 }  // namespace

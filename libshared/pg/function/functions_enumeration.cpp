@@ -85,13 +85,17 @@ void enumerated_array(const Call& call) {
   call.give(array_text(labels));
 }
 
+constexpr std::array of_enumerations{
+    Function{"pg_enum", 2, strict<enumerated>},
+    Function{"pg__enum", 2, strict<enumerated_array>},
+};
+
 }  // namespace
 
+std::span<const Function> enumeration_functions() { return of_enumerations; }
+
 int add_enumerations(sqlite3* db, Environment* environment) {
-  int rc = sqlite3_create_function_v2(db, "pg_enum", 2, SQLITE_UTF8, environment, strict<enumerated>, nullptr, nullptr, nullptr);
-  rc |= sqlite3_create_function_v2(db, "pg__enum", 2, SQLITE_UTF8, environment, strict<enumerated_array>, nullptr, nullptr,
-                                   nullptr);
-  return rc == SQLITE_OK ? sqlite3_collation_needed(db, environment, add_order) : rc;
+  return sqlite3_collation_needed(db, environment, add_order);
 }
 
 }  // namespace ddb::pg

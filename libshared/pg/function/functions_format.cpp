@@ -98,10 +98,10 @@ void read_moment(const Call& call) {
 }
 
 constexpr std::array by_patterns{
-    Function{"pg_format", -1, entry<format>},
+    Function{"pg_format", entry<format>},
     Function{"pg_number_text", -1, entry<number_text>},
-    Function{"to_number", 2, strict<text_number>},
-    Function{"to_date", 2, strict<read_moment<true>>},
+    Function{"to_number", strict<text_number>},
+    Function{"to_date", strict<read_moment<true>>},
     Function{"to_timestamp", 2, strict<read_moment<false>>},
 };
 

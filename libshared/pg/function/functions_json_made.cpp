@@ -122,34 +122,25 @@ constexpr std::array of_made{
     Function{"pg_json_object", -1, entry<built_object>},
     Function{"pg_json_row", -1, entry<row>},
     Function{"pg_json_row_or_null", -1, entry<row_or_null>},
-    Function{"pg_json_list", -1, entry<built_array>},
-    Function{"pg_json_keys", 1, strict<pieces<Piece::name, true>>},
+    Function{"pg_json_list", entry<built_array>},
+    Function{"pg_json_keys", strict<pieces<Piece::name, true>>},
     Function{"pg_json_values", 1, strict<pieces<Piece::value, true>>},
-    Function{"pg_json_value_texts", 1, strict<pieces<Piece::text, true>>},
-    Function{"pg_json_each_keys", 1, strict<each<Piece::name>>},
-    Function{"pg_json_each_values", 1, strict<each<Piece::value>>},
-    Function{"pg_json_elements", 1, strict<pieces<Piece::value, false>>},
+    Function{"pg_json_value_texts", strict<pieces<Piece::text, true>>},
+    Function{"pg_json_each_keys", strict<each<Piece::name>>},
+    Function{"pg_json_each_values", strict<each<Piece::value>>},
+    Function{"pg_json_elements", strict<pieces<Piece::value, false>>},
     Function{"pg_jsonb_elements", 1, strict<pieces<Piece::value, false>>},
-    Function{"pg_json_element_texts", 1, strict<pieces<Piece::text, false>>},
-    Function{"json_typeof", 1, strict<kind>},
-    Function{"jsonb_typeof", 1, strict<kind>},
-    Function{"jsonb_pretty", 1, strict<pretty>},
-    Function{"json_strip_nulls", 1, strict<strip>},
-    Function{"jsonb_strip_nulls", 1, strict<strip>},
+    Function{"pg_json_element_texts", strict<pieces<Piece::text, false>>},
+    Function{"json_typeof", strict<kind>},
+    Function{"jsonb_typeof", strict<kind>},
+    Function{"jsonb_pretty", strict<pretty>},
+    Function{"json_strip_nulls", strict<strip>},
+    Function{"jsonb_strip_nulls", strict<strip>},
 };
 
 }  // namespace
 
-std::vector<Function> joined(std::initializer_list<std::span<const Function>> groups) {
-  std::vector<Function> out;
-  for (const auto group : groups) out.insert(out.end(), group.begin(), group.end());
-  return out;
-}
-
-std::span<const Function> made_json_functions() {
-  static const auto all = joined({of_made, json_path_functions(), json_operator_functions()});
-  return all;
-}
+std::span<const Function> made_json_functions() { return of_made; }
 
 int add_json_aggregates(sqlite3* db) {
   return sqlite3_create_function_v2(db, "pg_json_object_agg", 2, SQLITE_UTF8, nullptr, nullptr, member_step, member_final,

@@ -204,21 +204,20 @@ void count_nulls(const Call& call) {
 }
 
 constexpr std::array of_paths{
-    Function{"num_nulls", -1, entry<count_nulls<true>>},
-    Function{"num_nonnulls", -1, entry<count_nulls<false>>},
-    Function{"jsonb_object", 1, strict<object_of_texts<true>>},
-    Function{"jsonb_object", 2, strict<object_of_texts<true>>},
-    Function{"pg_json_object_of", -1, strict<object_of_texts<false>>},
-    Function{"jsonb_path_exists", -1, strict<path_exists<false>>},
-    Function{"jsonb_path_match", -1, strict<path_matches<false>>},
-    Function{"jsonb_path_query_array", -1, strict<path_items>},
-    Function{"jsonb_path_query_first", -1, strict<path_first>},
-    Function{"pg_json_path_rows", -1, strict<path_rows>},
-    Function{"pg_json_path_exists", 2, strict<path_exists<true>>},
-    Function{"pg_json_path_match", 2, strict<path_matches<true>>},
-    Function{"jsonb_set", -1, strict<set_at>},
-    Function{"jsonb_insert", -1, strict<insert_at>},
-    Function{"pg_json_remove", 2, strict<remove_at>},
+    Function{"num_nulls", entry<count_nulls<true>>},
+    Function{"num_nonnulls", entry<count_nulls<false>>},
+    Function{"jsonb_object", strict<object_of_texts<true>>},
+    Function{"pg_json_object_of", strict<object_of_texts<false>>},
+    Function{"jsonb_path_exists", strict<path_exists<false>>},
+    Function{"jsonb_path_match", strict<path_matches<false>>},
+    Function{"jsonb_path_query_array", strict<path_items>},
+    Function{"jsonb_path_query_first", strict<path_first>},
+    Function{"pg_json_path_rows", strict<path_rows>},
+    Function{"pg_json_path_exists", strict<path_exists<true>>},
+    Function{"pg_json_path_match", strict<path_matches<true>>},
+    Function{"jsonb_set", strict<set_at>},
+    Function{"jsonb_insert", strict<insert_at>},
+    Function{"pg_json_remove", strict<remove_at>},
 };
 
 }  // namespace

@@ -255,7 +255,7 @@ constexpr std::array of_queries{
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},
     Function{"pg_array_cast", -1, strict<array_cast>},
-    Function{"pg_places_in", 1, strict<places_in>},
+    Function{"pg_places_in", strict<places_in>},
     Function{"pg_record_json", 2, entry<record_json>},
     Function{"pg_json_scalar", 2, strict<json_scalar>},
     Function{"pg_json_array_text", 1, strict<json_array_text>},
@@ -263,7 +263,7 @@ constexpr std::array of_queries{
     Function{"pg_citext_pattern", 1, strict<citext_pattern>},
     Function{"pg_bytes_text", 1, strict<bytes_text>},
     Function{"pg_address_text", 1, strict<address_text>},
-    Function{"make_interval", -1, strict<interval_of_parts>},
+    Function{"make_interval", strict<interval_of_parts>},
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 
 #include "base/assert.hpp"
@@ -197,6 +198,21 @@ bool is_operator(std::string_view name) { return name.front() < 'a' || name.fron
 std::span<const Signature> signatures() {
   static const std::vector<Signature> all = read_table(function_table());
   return all;
+}
+
+std::set<int> argument_counts(std::string_view sql_function) {
+  static const auto all = [] {
+    std::map<std::string_view, std::set<int>> out;
+    for (const Signature& one : signatures()) {
+      for (std::string_view calls = one.sql; !calls.empty();) {
+        std::set<int>& counts = out[take_until(calls, "; ")];
+        for (size_t count = one.required; count <= one.takes.size(); ++count) counts.insert(one.variadic ? -1 : static_cast<int>(count));
+      }
+    }
+    return out;
+  }();
+  const auto found = all.find(sql_function);
+  return found == all.end() ? std::set<int>{} : found->second;
 }
 
 std::span<const Signature> signatures_of(std::string_view name) {

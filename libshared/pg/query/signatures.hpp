@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,6 +47,9 @@ bool is_operator(std::string_view name);
 std::span<const Signature> signatures();
 std::span<const Signature> signatures_of(std::string_view name);
 std::span<const Signature> sqlite_signatures_of(std::string_view name);
+
+/// With how many arguments lines call the SQL function of this name, where that is all their SQL; -1: with any number.
+std::set<int> argument_counts(std::string_view sql_function);
 
 /// A call whose arguments have been converted for the signature that fits them best.
 struct Resolved {

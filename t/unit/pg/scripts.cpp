@@ -45,6 +45,7 @@ TEST_CASE("script: policies choose and check rows, and no error tells of a hidde
 TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_script("returning"); }
 TEST_CASE("script: commands, and definitions of types and routines") { run_script("commands"); }
 TEST_CASE("script: tables, indexes and sequences mean what their trees say") { run_script("tables"); }
+TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
