@@ -91,14 +91,16 @@ struct Function {
   const char* name;
   int arguments;  // -1: any number
   Entry entry;
-  bool steady = false;  // within a statement it makes the same of the same arguments: a constant's is computed once, and not for each row
+  bool steady =
+      false;  // within a statement it makes the same of the same arguments: a constant's is computed once, and not for each row
 };
 
 /// All of them, once for each number of arguments. Made once; any thread.
 std::span<const Function> scalar_functions();
 
 /// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: the call has failed.
-std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern, std::string_view flags);
+std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
+                                    std::string_view flags);
 
 /// "+01" stands behind a time.
 bool has_zone(std::string_view moment);

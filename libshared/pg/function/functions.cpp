@@ -12,19 +12,19 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/function/call.hpp"
+#include "pg/query/lateral.hpp"
 #include "pg/query/signatures.hpp"
+#include "pg/translate/materialized.hpp"
 #include "pg/translate/names.hpp"
 #include "pg/translate/translate.hpp"
 #include "pg/translate/view_source.hpp"
-#include "pg/query/lateral.hpp"
-#include "pg/translate/materialized.hpp"
-#include "pg/type/namespaces.hpp"
 #include "pg/type/array.hpp"
-#include "pg/type/datetime.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/record.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
@@ -65,7 +65,8 @@ void current_schema(const Call& call) {
 }
 void current_schemas(const Call& call) {
   std::string out = call.integer(0) != 0 ? "{pg_catalog" : "{";
-  for (const std::string& schema : search_path(call.environment(), *call.environment().schema())) out += (out.size() > 1 ? "," : "") + schema;
+  for (const std::string& schema : search_path(call.environment(), *call.environment().schema()))
+    out += (out.size() > 1 ? "," : "") + schema;
   call.give(out + "}");
 }
 /// As PostgreSQL: in the unit that leaves less than 10240 of it, rounded.
@@ -73,7 +74,8 @@ void size_words(const Call& call) {
   int64_t size = call.integer(0);
   static constexpr const char* units[] = {" bytes", " kB", " MB", " GB", " TB", " PB"};
   size_t unit = 0;
-  for (; unit < 5 && std::abs(size) >= (unit == 0 ? 10'240 : 20'479); ++unit) size = unit == 0 ? size >> 9 : size >> 10;  // half of it counts
+  for (; unit < 5 && std::abs(size) >= (unit == 0 ? 10'240 : 20'479); ++unit)
+    size = unit == 0 ? size >> 9 : size >> 10;  // half of it counts
   call.give(std::to_string(unit == 0 ? size : (size + (size < 0 ? -1 : 1)) / 2) + units[unit]);
 }
 void notify(const Call& call) {
@@ -82,7 +84,9 @@ void notify(const Call& call) {
   noted ? call.give("") : call.fail(noted.error().error.message);
 }
 void current_user(const Call& call) { call.give(call.environment().user); }
-void session_user(const Call& call) { call.give(call.environment().login.empty() ? call.environment().user : call.environment().login); }
+void session_user(const Call& call) {
+  call.give(call.environment().login.empty() ? call.environment().user : call.environment().login);
+}
 void backend_pid(const Call& call) { call.give(int64_t{call.environment().process}); }
 void now(const Call& call) { give_moment(call, call.environment().transaction_microseconds); }
 void local_timestamp(const Call& call) { call.give(local_now(call)); }
@@ -99,7 +103,8 @@ void current_setting(const Call& call) {
 void set_config(const Call& call) {
   call.environment().note_effect();
   const std::string value = call.text(1);
-  if (auto set = call.environment().settings->set(call.text(0), value, call.integer(2) != 0); !set) return call.fail(set.error().error.message);
+  if (auto set = call.environment().settings->set(call.text(0), value, call.integer(2) != 0); !set)
+    return call.fail(set.error().error.message);
   call.give(value);
 }
 
@@ -126,7 +131,9 @@ std::string zoned_wall_time(const Call& call, int64_t moment) {
   const Zone& zone = call.environment().settings->zone();
   return time_text((zone.to_wall(moment) % day + day) % day) + zone.offset(moment);
 }
-void current_time(const Call& call) { call.give(zoned_wall_time(call, call.environment().transaction_microseconds - since_1970)); }
+void current_time(const Call& call) {
+  call.give(zoned_wall_time(call, call.environment().transaction_microseconds - since_1970));
+}
 void local_time(const Call& call) { call.give(local_now(call).substr(11)); }
 
 // Arrays.
@@ -159,7 +166,8 @@ void subscripts(const Call& call) {
   const std::string text = call.text(0);
   const int64_t first = text.starts_with('{') ? 1 : 0;
   Array out;
-  for (size_t i = 0; i < array_of(text).size() && call.integer(1) == 1; ++i) out.emplace_back(std::to_string(first + static_cast<int64_t>(i)));
+  for (size_t i = 0; i < array_of(text).size() && call.integer(1) == 1; ++i)
+    out.emplace_back(std::to_string(first + static_cast<int64_t>(i)));
   if (call.integer(2) != 0) std::ranges::reverse(out);
   call.give(array_text(out));
 }
@@ -184,7 +192,8 @@ void array_element(const Call& call) {
   const std::string text = call.text(0);
   const Array elements = array_of(text);
   const auto at = static_cast<size_t>(call.integer(1)) - (text.starts_with('{') ? 1 : 0);  // int2vector counts from 0
-  if (elements.empty() && !text.starts_with('{') && at < text.size()) return call.give(text.substr(at, 1));  // and a name's letters
+  if (elements.empty() && !text.starts_with('{') && at < text.size())
+    return call.give(text.substr(at, 1));  // and a name's letters
   if (at < elements.size() && elements[at]) call.give(*elements[at]);
 }
 /// In a dimension from 1; NULL: there is none.
@@ -302,19 +311,23 @@ int compare_arrays(void*, int size_a, const void* a, int size_b, const void* b) 
       continue;
     }
     // A long double holds every integer that there is.
-    const long double difference = numbers ? std::strtold(left[i]->c_str(), nullptr) - std::strtold(right[i]->c_str(), nullptr) : left[i]->compare(*right[i]);
+    const long double difference = numbers ? std::strtold(left[i]->c_str(), nullptr) - std::strtold(right[i]->c_str(), nullptr)
+                                           : left[i]->compare(*right[i]);
     if (difference != 0) return difference < 0 ? -1 : 1;
   }
   return left.size() < right.size() ? -1 : left.size() > right.size() ? 1 : 0;
 }
 
 int compare_without_case(void*, int size_a, const void* a, int size_b, const void* b) {
-  const auto lower = [](const void* text, int size) { return sql::tsearch::lower_case({static_cast<const char*>(text), static_cast<size_t>(size)}); };
+  const auto lower = [](const void* text, int size) {
+    return sql::tsearch::lower_case({static_cast<const char*>(text), static_cast<size_t>(size)});
+  };
   return lower(a, size_a).compare(lower(b, size_b));
 }
 
 int compare_jsons(void*, int size_a, const void* a, int size_b, const void* b) {
-  const auto order = compare_json({static_cast<const char*>(a), static_cast<size_t>(size_a)}, {static_cast<const char*>(b), static_cast<size_t>(size_b)});
+  const auto order = compare_json({static_cast<const char*>(a), static_cast<size_t>(size_a)},
+                                  {static_cast<const char*>(b), static_cast<size_t>(size_b)});
   return order < 0 ? -1 : order > 0 ? 1 : 0;
 }
 
@@ -335,12 +348,16 @@ std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) 
   if (!made) return type_words(type, modifier);
   const Place place = place_of(*schema, made->name);
   const std::string name = shown_identifier(place.name) + (made->array ? "[]" : "");
-  const bool bare = place.schema == "public" ? looks_in_public(call) : shown_name(*schema, made->name, search_path(call.environment(), *schema)) == place.name;
+  const bool bare = place.schema == "public"
+                        ? looks_in_public(call)
+                        : shown_name(*schema, made->name, search_path(call.environment(), *schema)) == place.name;
   return bare ? name : std::string{place.schema} + "." + name;
 }
 
 void format_type(const Call& call) {
-  if (!call.null(0)) call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)), call.null(1) ? -1 : static_cast<int32_t>(call.integer(1))));
+  if (!call.null(0))
+    call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)),
+                               call.null(1) ? -1 : static_cast<int32_t>(call.integer(1))));
 }
 int64_t number_of_type(const sql::Schema& schema, std::string_view written) {
   const std::string name = unqualified(std::string{written});
@@ -410,10 +427,12 @@ void constraint_definition(const Call& call) {
 void view_definition(const Call& call) {
   const auto schema = call.environment().schema();
   for (const auto& [id, view] : schema->views) {
-    if (oid_of(id) == call.integer(0)) return give_definition(call, view_query(view, *schema, call.environment().settings->zone()));
+    if (oid_of(id) == call.integer(0))
+      return give_definition(call, view_query(view, *schema, call.environment().settings->zone()));
   }
   const auto name = relation_name(*schema, call.integer(0));
-  if (const sql::View* const query = name ? find_query(*schema, *name) : nullptr) give_definition(call, view_query(*query, *schema, call.environment().settings->zone()));
+  if (const sql::View* const query = name ? find_query(*schema, *name) : nullptr)
+    give_definition(call, view_query(*query, *schema, call.environment().settings->zone()));
 }
 /// By a name that may have its schema, or else is looked for.
 std::optional<int64_t> find_relation(const Environment& environment, const sql::Schema& schema, std::string_view name) {
@@ -430,10 +449,12 @@ std::optional<std::string> shown_relation(const Call& call, const sql::Schema& s
   return shown_place(place_of(schema, *name), !bare);
 }
 void is_visible(const Call& call) {
-  if (const SystemRelation* const system = find_system_relation(call.integer(0))) return call.give(int64_t{system->schema == "pg_catalog"});
+  if (const SystemRelation* const system = find_system_relation(call.integer(0)))
+    return call.give(int64_t{system->schema == "pg_catalog"});
   const auto schema = call.environment().schema();
   const auto name = relation_name(*schema, call.integer(0));
-  call.give(int64_t{!name || shown_name(*schema, *name, search_path(call.environment(), *schema)) == place_of(*schema, *name).name});
+  call.give(
+      int64_t{!name || shown_name(*schema, *name, search_path(call.environment(), *schema)) == place_of(*schema, *name).name});
 }
 /// The same of a type or a function, which is a view to SQL; PostgreSQL's own are always seen.
 void is_visible_object(const Call& call) {
@@ -442,7 +463,8 @@ void is_visible_object(const Call& call) {
   const auto made = made_type(*schema, type);
   const auto routine = made ? std::nullopt : find_routine(*schema, call.integer(0));
   const std::string name = made ? made->name : routine ? routine->name : std::string{};
-  call.give(int64_t{name.empty() || shown_name(*schema, name, search_path(call.environment(), *schema)) == place_of(*schema, name).name});
+  call.give(int64_t{name.empty() ||
+                    shown_name(*schema, name, search_path(call.environment(), *schema)) == place_of(*schema, name).name});
 }
 void function_number(const Call& call) { call.give(type_function_number(call.text(0))); }
 /// A relation's name for its number, and its number for its name.
@@ -465,7 +487,8 @@ void regclass(const Call& call) {
 void regnamespace(const Call& call) {
   const auto schema = call.environment().schema();
   const std::string text = call.text(0);
-  constexpr std::array<std::pair<std::string_view, int64_t>, 3> others{{{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}}};
+  constexpr std::array<std::pair<std::string_view, int64_t>, 3> others{
+      {{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}}};
   for (const auto& [name, oid] : others) {
     if (text == name) return call.give(oid);
     if (call.type(0) == SQLITE_INTEGER && call.integer(0) == oid) return call.give(name);
@@ -481,18 +504,23 @@ void routine_arguments(const Call& call) {
 }
 /// Those that tell it from others of its name.
 void routine_identity(const Call& call) {
-  if (const auto routine = find_routine(*call.environment().schema(), call.integer(0))) call.give(shown_columns(routine->arguments));
+  if (const auto routine = find_routine(*call.environment().schema(), call.integer(0)))
+    call.give(shown_columns(routine->arguments));
 }
 void routine_result(const Call& call) {
   const auto routine = find_routine(*call.environment().schema(), call.integer(0));
   if (!routine || routine->procedure) return;
-  call.give(!routine->table ? (routine->rows ? "SETOF " : "") + shown_columns({{"", routine->returns}}) : "TABLE(" + shown_columns(routine->columns) + ")");
+  call.give(!routine->table ? (routine->rows ? "SETOF " : "") + shown_columns({{"", routine->returns}})
+                            : "TABLE(" + shown_columns(routine->columns) + ")");
 }
 void routine_definition(const Call& call) {
   if (const auto routine = find_routine(*call.environment().schema(), call.integer(0))) call.give(routine->definition);
 }
 void trigger_definition(const Call& call) {
-  if (const std::string text = trigger_text_of(*call.environment().schema(), call.integer(0), parentheses_for(call.integer(1) != 0)); !text.empty()) call.give(text);
+  if (const std::string text =
+          trigger_text_of(*call.environment().schema(), call.integer(0), parentheses_for(call.integer(1) != 0));
+      !text.empty())
+    call.give(text);
 }
 /// RAISE EXCEPTION: a text, and its SQLSTATE.
 void raise_error(const Call& call) {
@@ -521,7 +549,9 @@ void serial_sequence(const Call& call) {
   const auto table = call.null(0) ? std::nullopt : find_relation(call.environment(), *schema, call.text(0));
   if (!table) return call.null(0) ? void() : call.fail("relation \"" + call.text(0) + "\" does not exist");
   for (const SequenceView& one : sequences_in(*schema)) {
-    if (one.table == nullptr || oid_of(one.table->id) != *table || !sql::same_name(one.table->columns[one.position - 1].name, call.text(1))) continue;
+    if (one.table == nullptr || oid_of(one.table->id) != *table ||
+        !sql::same_name(one.table->columns[one.position - 1].name, call.text(1)))
+      continue;
     return call.give(shown_place(place_of(*schema, one.name), true));
   }
 }
@@ -532,7 +562,8 @@ void comment(const Call& call) {
   const auto schema = call.environment().schema();
   const int64_t position = column ? call.integer(1) : 0;
   for (const auto& [id, table] : schema->tables) {
-    if (oid_of(id) != call.integer(0) || position < (column ? 1 : 0) || position > static_cast<int64_t>(table.columns.size())) continue;
+    if (oid_of(id) != call.integer(0) || position < (column ? 1 : 0) || position > static_cast<int64_t>(table.columns.size()))
+      continue;
     if (const std::string said = description(table, static_cast<size_t>(position)); !said.empty()) call.give(said);
   }
 }
@@ -540,16 +571,20 @@ void regtype(const Call& call) {
   if (call.null(0)) return;
   if (call.type(0) == SQLITE_INTEGER) return call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)), -1));
   const std::string text = call.text(0);
-  text.starts_with('{') ? call.give(numbers_of_types(*call.environment().schema(), text)) : call.give(number_of_type(*call.environment().schema(), text));
+  text.starts_with('{') ? call.give(numbers_of_types(*call.environment().schema(), text))
+                        : call.give(number_of_type(*call.environment().schema(), text));
 }
 void type_words(const Call& call) {
-  call.type(0) == SQLITE_INTEGER ? call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)), -1)) : call.give(call.text(0));
+  call.type(0) == SQLITE_INTEGER ? call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)), -1))
+                                 : call.give(call.text(0));
 }
 
 // Advisory locks.
 
 /// 42, or 4,2 of two numbers, which are others than those of one.
-std::string lock_name(const Call& call) { return std::to_string(call.integer(0)) + (call.count() > 1 ? "," + std::to_string(call.integer(1)) : ""); }
+std::string lock_name(const Call& call) {
+  return std::to_string(call.integer(0)) + (call.count() > 1 ? "," + std::to_string(call.integer(1)) : "");
+}
 template <bool until_commit>
 void lock_now(const Call& call) {
   if (!until_commit) call.environment().note_effect();  // these are counted
@@ -559,7 +594,8 @@ void lock_now(const Call& call) {
 template <bool until_commit>
 void lock_when_free(const Call& call) {
   if (!until_commit) call.environment().note_effect();
-  const auto taken = call.environment().locks->wait_for(lock_name(call), until_commit, call.environment().settings->lock_timeout());
+  const auto taken =
+      call.environment().locks->wait_for(lock_name(call), until_commit, call.environment().settings->lock_timeout());
   taken ? call.give("") : call.fail(taken.error().message);
 }
 void unlock(const Call& call) {
@@ -575,7 +611,8 @@ void unlock_all(const Call& call) {
 
 void sleep(const Call& call) {
   const double seconds = std::clamp(call.real(0), 0.0, 1e9);
-  const auto slept = call.environment().locks->sleep(std::chrono::duration_cast<Duration>(std::chrono::duration<double>{seconds}));
+  const auto slept =
+      call.environment().locks->sleep(std::chrono::duration_cast<Duration>(std::chrono::duration<double>{seconds}));
   slept ? call.give("") : call.fail(slept.error().message);
 }
 
@@ -708,12 +745,16 @@ std::span<const Function> scalar_functions() {
   static const std::vector<Function> all = [] {
     std::vector<Function> out;
     for (const std::span<const Function> group :
-         {text_functions(), time_functions(), pattern_functions(), array_functions(), made_json_functions(), json_path_functions(),
-          json_operator_functions(), format_functions(), byte_functions(), bit_functions(), numeric_functions(), real_functions(),
-          answer_functions(), client_functions(), range_functions(), composite_functions(), enumeration_functions(), search_functions(),
-          catalog_functions(), query_functions(), std::span<const Function>{functions}}) {
+         {text_functions(),          time_functions(),        pattern_functions(),
+          array_functions(),         made_json_functions(),   json_path_functions(),
+          json_operator_functions(), format_functions(),      byte_functions(),
+          bit_functions(),           numeric_functions(),     real_functions(),
+          answer_functions(),        client_functions(),      range_functions(),
+          composite_functions(),     enumeration_functions(), search_functions(),
+          catalog_functions(),       query_functions(),       std::span<const Function>{functions}}) {
       for (Function one : group) {
-        const std::set<int> counts = one.arguments == Function::as_in_table ? queries::argument_counts(one.name) : std::set{one.arguments};
+        const std::set<int> counts =
+            one.arguments == Function::as_in_table ? queries::argument_counts(one.name) : std::set{one.arguments};
         DDB_ASSERT(!counts.empty());  // it lacks its line in the table
         for (const int count : counts) one.arguments = count, out.push_back(one);
       }
@@ -724,17 +765,22 @@ std::span<const Function> scalar_functions() {
 }
 
 bool is_steady_cast(std::string_view function) {
-  return function.starts_with("pg_") && std::ranges::any_of(scalar_functions(), [&](const Function& one) { return one.steady && one.name == function; });
+  return function.starts_with("pg_") &&
+         std::ranges::any_of(scalar_functions(), [&](const Function& one) { return one.steady && one.name == function; });
 }
 
 Result<void> add_functions(sqlite3* db, Environment* environment) {
   for (const Function& one : scalar_functions()) {
     const int flags = SQLITE_UTF8 | (one.steady ? SQLITE_DETERMINISTIC : 0);
-    const int rc = sqlite3_create_function_v2(db, one.name, one.arguments, flags, environment, one.entry, nullptr, nullptr, nullptr);
+    const int rc =
+        sqlite3_create_function_v2(db, one.name, one.arguments, flags, environment, one.entry, nullptr, nullptr, nullptr);
     if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
   }
   for (const Type& type : types()) {  // casts to arrays
-    const int rc = type.element == oid::unknown ? SQLITE_OK : sqlite3_create_function_v2(db, ("pg_" + std::string{type.name}).c_str(), -1, SQLITE_UTF8, environment, entry<to_array>, nullptr, nullptr, nullptr);
+    const int rc = type.element == oid::unknown
+                       ? SQLITE_OK
+                       : sqlite3_create_function_v2(db, ("pg_" + std::string{type.name}).c_str(), -1, SQLITE_UTF8, environment,
+                                                    entry<to_array>, nullptr, nullptr, nullptr);
     if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
   }
   struct Aggregation {
@@ -742,14 +788,18 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
     void (*step)(sqlite3_context*, int, sqlite3_value**);
     void (*final)(sqlite3_context*);
   };
-  for (const auto& [name, step, final] : {Aggregation{"array_agg", array_agg_step, array_agg_final}, Aggregation{"bool_and", truth_step, truth_final<&Truth::all>},
-                                          Aggregation{"every", truth_step, truth_final<&Truth::all>}, Aggregation{"bool_or", truth_step, truth_final<&Truth::any>}}) {
+  for (const auto& [name, step, final] :
+       {Aggregation{"array_agg", array_agg_step, array_agg_final}, Aggregation{"bool_and", truth_step, truth_final<&Truth::all>},
+        Aggregation{"every", truth_step, truth_final<&Truth::all>},
+        Aggregation{"bool_or", truth_step, truth_final<&Truth::any>}}) {
     const int rc = sqlite3_create_function_v2(db, name, 1, SQLITE_UTF8, nullptr, nullptr, step, final, nullptr);
     if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
   }
-  int rc = sqlite3_create_window_function(db, "pg_sum", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<false>, interval_final<false>, interval_step<true>, nullptr);
+  int rc = sqlite3_create_window_function(db, "pg_sum", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<false>,
+                                          interval_final<false>, interval_step<true>, nullptr);
   if (rc == SQLITE_OK) {
-    rc = sqlite3_create_window_function(db, "pg_avg", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<true>, interval_final<true>, interval_step<true>, nullptr);
+    rc = sqlite3_create_window_function(db, "pg_avg", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<true>,
+                                        interval_final<true>, interval_step<true>, nullptr);
   }
   if (rc == SQLITE_OK) rc = add_enumerations(db, environment);
   if (rc == SQLITE_OK) rc = add_sorted_aggregates(db);

@@ -73,12 +73,9 @@ void shifted_bits(const Call& call) {
 }
 
 constexpr std::array of_bits{
-    Function{"pg_bits", 1, strict<bits_of_text>},
-    Function{"pg_fitted_bits", 3, strict<bits_for_column>},
-    Function{"pg_stored_bits", 1, entry<bits_as_number>},
-    Function{"pg_bits_number", 2, strict<number_of_bits>},
-    Function{"pg_number_bits", 2, strict<bits_of_number>},
-    Function{"pg_combined_bits", 3, strict<combined_bits>},
+    Function{"pg_bits", 1, strict<bits_of_text>},          Function{"pg_fitted_bits", 3, strict<bits_for_column>},
+    Function{"pg_stored_bits", 1, entry<bits_as_number>},  Function{"pg_bits_number", 2, strict<number_of_bits>},
+    Function{"pg_number_bits", 2, strict<bits_of_number>}, Function{"pg_combined_bits", 3, strict<combined_bits>},
     Function{"pg_shifted_bits", strict<shifted_bits>},
 };
 

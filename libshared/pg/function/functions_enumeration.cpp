@@ -94,8 +94,6 @@ constexpr std::array of_enumerations{
 
 std::span<const Function> enumeration_functions() { return of_enumerations; }
 
-int add_enumerations(sqlite3* db, Environment* environment) {
-  return sqlite3_collation_needed(db, environment, add_order);
-}
+int add_enumerations(sqlite3* db, Environment* environment) { return sqlite3_collation_needed(db, environment, add_order); }
 
 }  // namespace ddb::pg

@@ -30,7 +30,8 @@ std::optional<RegExp> compiled(const Call& call, int slot, const std::string& pa
   }
   const auto made = RegExp::compile(pattern, options);
   if (!made)
-    return call.fail((made.error().ends_with("not supported") ? "" : "invalid regular expression: ") + made.error()), std::nullopt;
+    return call.fail((made.error().ends_with("not supported") ? "" : "invalid regular expression: ") + made.error()),
+           std::nullopt;
   sqlite3_set_auxdata(call.context(), slot, new Kept{pattern, flags, *made}, [](void* old) { delete static_cast<Kept*>(old); });
   return *made;
 }
@@ -63,7 +64,8 @@ void regexp(const Call& call) {
   if (const auto expression = compiled(call, 0, call.text(0), "")) call.give(int64_t{expression->matches(call.text(1))});
 }
 void is_like(const Call& call) {
-  if (const auto expression = compiled(call, 1, call.text(1), call.text(2))) call.give(int64_t{expression->matches(call.text(0))});
+  if (const auto expression = compiled(call, 1, call.text(1), call.text(2)))
+    call.give(int64_t{expression->matches(call.text(0))});
 }
 
 /// What its first parentheses match, or all of it.
@@ -139,7 +141,9 @@ std::optional<int64_t> quantity(const Call& call, int i, const char* name, int64
 void count_matches(const Call& call) {
   int64_t count = 0;
   const auto start = quantity(call, 2, "start", 1);
-  if (start && each_match(call, call.text(0), call.text(3), [&](const Match&) { return ++count > 0; }, *start)) call.give(count);
+  if (start && each_match(
+                   call, call.text(0), call.text(3), [&](const Match&) { return ++count > 0; }, *start))
+    call.give(count);
 }
 
 /// Of (text, pattern [, start [, n ... [, flags [, group]]]]): that part of the n-th match. nullopt: the call has failed.
@@ -218,7 +222,8 @@ constexpr std::array of_patterns{
 
 }  // namespace
 
-std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern, std::string_view flags) {
+std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
+                                    std::string_view flags) {
   std::string own{flags.contains('s') ? flags.contains('m') ? 'w' : 's' : flags.contains('m') ? 'n' : 'p'};
   for (const char flag : flags)
     if (flag != 's' && flag != 'm') own += flag;

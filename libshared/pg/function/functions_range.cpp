@@ -119,12 +119,9 @@ int compare(void* texts, int size_a, const void* a, int size_b, const void* b) {
 }
 
 constexpr std::array functions{
-    Function{"pg_range", 2, strict<range>},
-    Function{"pg_range_of", -1, entry<range_of_ends>},
-    Function{"pg_range_end", 3, strict<range_end>},
-    Function{"pg_range_is", 3, strict<range_is>},
-    Function{"pg_range_test", 4, strict<range_test>},
-    Function{"pg_range_join", 4, strict<range_join>},
+    Function{"pg_range", 2, strict<range>},           Function{"pg_range_of", -1, entry<range_of_ends>},
+    Function{"pg_range_end", 3, strict<range_end>},   Function{"pg_range_is", 3, strict<range_is>},
+    Function{"pg_range_test", 4, strict<range_test>}, Function{"pg_range_join", 4, strict<range_join>},
 };
 
 }  // namespace

@@ -11,8 +11,8 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/row/query.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/query.hpp"
 #include "sql/slt.hpp"
 
 namespace ddb::pg {
@@ -141,7 +141,8 @@ void split_part(const Call& call) {
   }
   parts.push_back(rest);
   if (wanted < 0) wanted += static_cast<int64_t>(parts.size()) + 1;
-  call.give(wanted > 0 && wanted <= static_cast<int64_t>(parts.size()) ? parts[static_cast<size_t>(wanted) - 1] : std::string_view{});
+  call.give(wanted > 0 && wanted <= static_cast<int64_t>(parts.size()) ? parts[static_cast<size_t>(wanted) - 1]
+                                                                       : std::string_view{});
 }
 
 /// position(part IN text); strpos(text, part)
@@ -198,7 +199,8 @@ void chr(const Call& call) {
   const int64_t code = call.integer(0);
   if (code == 0) return call.fail("null character not permitted");
   if (code < 0) return call.fail("character number must be positive");
-  if ( code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) return call.fail("requested character not valid for encoding: " + std::to_string(code));
+  if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000))
+    return call.fail("requested character not valid for encoding: " + std::to_string(code));
   std::string out;
   append_utf8(out, static_cast<uint32_t>(code));
   call.give(out);
@@ -272,7 +274,8 @@ void random_uuid(const Call& call) {
   bytes[6] = static_cast<unsigned char>((bytes[6] & 0x0f) | 0x40);
   bytes[8] = static_cast<unsigned char>((bytes[8] & 0x3f) | 0x80);
   std::string out;
-  for (size_t i = 0; i < bytes.size(); ++i) out += fmt::format("{}{:02x}", i == 4 || i == 6 || i == 8 || i == 10 ? "-" : "", bytes[i]);
+  for (size_t i = 0; i < bytes.size(); ++i)
+    out += fmt::format("{}{:02x}", i == 4 || i == 6 || i == 8 || i == 10 ? "-" : "", bytes[i]);
   call.give(out);
 }
 /// At least 0, below 1.

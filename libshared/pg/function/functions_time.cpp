@@ -28,7 +28,8 @@ constexpr sys_days day_zero = year{2000} / 1 / 1;
 
 /// A moment taken apart.
 struct Parts {
-  explicit Parts(int64_t moment) : days{moment / day_length - (moment % day_length < 0 ? 1 : 0)}, time{moment - days * day_length} {}
+  explicit Parts(int64_t moment)
+      : days{moment / day_length - (moment % day_length < 0 ? 1 : 0)}, time{moment - days * day_length} {}
   sys_days date() const { return day_zero + std::chrono::days{days}; }
   year_month_day calendar() const { return year_month_day{date()}; }
   int year() const { return static_cast<int>(calendar().year()); }
@@ -91,7 +92,8 @@ std::optional<double> part(std::string_view field, const Interval& interval) {
   if (field == "decade") return static_cast<double>(interval.months / 120);
   if (field == "century") return static_cast<double>(interval.months / 1200);
   if (field == "epoch") {  // a year is 365.25 days there
-    const auto days = static_cast<double>(interval.months / 12) * 365.25 + static_cast<double>(interval.months % 12 * 30 + interval.days);
+    const auto days =
+        static_cast<double>(interval.months / 12) * 365.25 + static_cast<double>(interval.months % 12 * 30 + interval.days);
     return days * 86'400 + static_cast<double>(interval.microseconds) / 1e6;
   }
   return std::nullopt;
@@ -106,7 +108,8 @@ void date_part(const Call& call) {
   const bool absolute = field == "epoch" || field.starts_with("timezone");
   const auto moment = absolute ? timestamp_number(text) : wall_time(call, text);
   const auto interval = moment ? std::nullopt : interval_of(text);
-  const int64_t ahead = moment && field.starts_with("timezone") ? (call.environment().settings->zone().to_wall(*moment) - *moment) / 1'000'000 : 0;
+  const int64_t ahead =
+      moment && field.starts_with("timezone") ? (call.environment().settings->zone().to_wall(*moment) - *moment) / 1'000'000 : 0;
   if (moment && field == "timezone") return call.give(ahead);
   if (moment && field == "timezone_hour") return call.give(ahead / 3600);
   if (moment && field == "timezone_minute") return call.give(ahead / 60 % 60);
@@ -132,11 +135,16 @@ std::optional<int64_t> truncated(std::string_view field, int64_t moment) {
   if (field == "decade") return start_of_year(std::max(parts.year() / 10 * 10, 1));
   if (field == "century") return start_of_year((parts.year() - 1) / 100 * 100 + 1);
   if (field == "millennium") return start_of_year((parts.year() - 1) / 1000 * 1000 + 1);
-  if (field == "quarter") return since(sys_days{parts.calendar().year() / std::chrono::month{(parts.month() - 1) / 3 * 3 + 1} / 1});
+  if (field == "quarter")
+    return since(sys_days{parts.calendar().year() / std::chrono::month{(parts.month() - 1) / 3 * 3 + 1} / 1});
   if (field == "month") return since(sys_days{parts.calendar().year() / parts.calendar().month() / 1});
   if (field == "week") return since(parts.monday());
   if (field == "day") return parts.days * day_length;
-  for (const auto& [name, length] : {std::pair{"hour", 3'600'000'000}, {"minute", 60'000'000}, {"second", 1'000'000}, {"milliseconds", 1000}, {"microseconds", 1}}) {
+  for (const auto& [name, length] : {std::pair{"hour", 3'600'000'000},
+                                     {"minute", 60'000'000},
+                                     {"second", 1'000'000},
+                                     {"milliseconds", 1000},
+                                     {"microseconds", 1}}) {
     if (field == name) return moment - parts.time % length;
   }
   return std::nullopt;
@@ -144,10 +152,15 @@ std::optional<int64_t> truncated(std::string_view field, int64_t moment) {
 
 /// Of months a year has 12, and so on; weeks are none of its units.
 std::optional<Interval> truncated(std::string_view field, const Interval& interval) {
-  for (const auto& [name, months] : {std::pair{"millennium", 12'000}, {"century", 1200}, {"decade", 120}, {"year", 12}, {"quarter", 3}, {"month", 1}})
+  for (const auto& [name, months] :
+       {std::pair{"millennium", 12'000}, {"century", 1200}, {"decade", 120}, {"year", 12}, {"quarter", 3}, {"month", 1}})
     if (field == name) return Interval{interval.months / months * months, 0, 0};
   if (field == "day") return Interval{interval.months, interval.days, 0};
-  for (const auto& [name, length] : {std::pair{"hour", 3'600'000'000}, {"minute", 60'000'000}, {"second", 1'000'000}, {"milliseconds", 1000}, {"microseconds", 1}})
+  for (const auto& [name, length] : {std::pair{"hour", 3'600'000'000},
+                                     {"minute", 60'000'000},
+                                     {"second", 1'000'000},
+                                     {"milliseconds", 1000},
+                                     {"microseconds", 1}})
     if (field == name) return Interval{interval.months, interval.days, interval.microseconds / length * length};
   return std::nullopt;
 }
@@ -184,9 +197,11 @@ void date_trunc(const Call& call) {
 void date_bin(const Call& call) {
   const auto length = interval_of(call.text(0));
   const auto moment = timestamp_number(call.text(1)), origin = timestamp_number(call.text(2));
-  if (!length || !moment || !origin) return call.fail("invalid input syntax for type timestamp: \"" + call.text(moment ? 2 : 1) + "\"");
+  if (!length || !moment || !origin)
+    return call.fail("invalid input syntax for type timestamp: \"" + call.text(moment ? 2 : 1) + "\"");
   const int64_t step = length->days * day_length + length->microseconds;
-  if (length->months != 0) return call.fail("timestamps cannot be binned into intervals containing months or years: not supported");
+  if (length->months != 0)
+    return call.fail("timestamps cannot be binned into intervals containing months or years: not supported");
   if (step <= 0) return call.fail("stride must be greater than zero: out of range");
   const int64_t behind = ((*moment - *origin) % step + step) % step;
   give_moment(call, *moment - behind, has_zone(call.text(1)));
@@ -205,7 +220,8 @@ void overlaps(const Call& call) {
     const auto moment = time || told ? time : wall_time(call, text);
     const auto length = moment || i % 2 == 0 ? std::nullopt : interval_of(text);
     auto end = length ? moved(at[static_cast<size_t>(i) - 1], *length) : moment;
-    if (length && end && time_number(call.text(i - 1))) end = (*end % day_length + day_length) % day_length;  // the clock goes round
+    if (length && end && time_number(call.text(i - 1)))
+      end = (*end % day_length + day_length) % day_length;  // the clock goes round
     if (!end) return call.fail("invalid input syntax for type timestamp: \"" + text + "\"");
     at[static_cast<size_t>(i)] = *end;
   }
@@ -232,7 +248,8 @@ void to_char(const Call& call) {
   const Zone& zone = call.environment().settings->zone();
   const int64_t moment = date ? zone.to_moment(*written) : *written;
   const int64_t wall = zone.to_wall(moment);
-  call.give(time_by_pattern({.wall = wall, .zone = zone.abbreviation(moment), .ahead = static_cast<int32_t>((wall - moment) / 1'000'000)}, format));
+  call.give(time_by_pattern(
+      {.wall = wall, .zone = zone.abbreviation(moment), .ahead = static_cast<int32_t>((wall - moment) / 1'000'000)}, format));
 }
 
 /// Of seconds since 1970.
@@ -264,7 +281,10 @@ void moment_sum(const Call& call, bool minus) {
   Operand a{call, 0};
   Operand b{call, 1};
   if (!minus && b.moment) std::swap(a, b);
-  if (a.number && b.number) return call.give(static_cast<int64_t>(static_cast<uint64_t>(*a.number) + static_cast<uint64_t>(minus ? -*b.number : *b.number)));  // days between dates, and more
+  if (a.number && b.number)
+    return call.give(
+        static_cast<int64_t>(static_cast<uint64_t>(*a.number) +
+                             static_cast<uint64_t>(minus ? -*b.number : *b.number)));  // days between dates, and more
   if (b.interval && minus) b.interval = times(*b.interval, -1);
   if (a.date && b.number) {
     constexpr int64_t days_max = 4'000'000;
@@ -276,7 +296,11 @@ void moment_sum(const Call& call, bool minus) {
   if (a.moment && b.interval) {  // days and months are the session's: one may have 23 hours
     const Zone& zone = call.environment().settings->zone();
     const auto day = moved(zone.to_wall(*a.moment), {b.interval->months, b.interval->days, 0});
-    return give_moment(call, day ? moved(b.interval->months == 0 && b.interval->days == 0 ? *a.moment : zone.to_moment(*day), {0, 0, b.interval->microseconds}) : day, true);
+    return give_moment(call,
+                       day ? moved(b.interval->months == 0 && b.interval->days == 0 ? *a.moment : zone.to_moment(*day),
+                                   {0, 0, b.interval->microseconds})
+                           : day,
+                       true);
   }
   if (a.date && b.date && minus) return call.give((*a.moment - *b.moment) / day_length);
   const auto give_interval = [&](const std::optional<Interval>& interval) {
@@ -318,7 +342,8 @@ void interval_quotient(const Call& call) {
 /// age(a, b): years, months and days as a calendar counts them, from the earlier one on.
 void age(const Call& call) {
   const auto a = wall_time(call, call.text(0));
-  const int64_t today = call.environment().settings->zone().to_wall(call.environment().transaction_microseconds - 946'684'800'000'000);
+  const int64_t today =
+      call.environment().settings->zone().to_wall(call.environment().transaction_microseconds - 946'684'800'000'000);
   const auto b = call.count() > 1 ? wall_time(call, call.text(1)) : Parts{today}.days * day_length;
   if (!a || !b) return call.fail("invalid input syntax for type timestamp: \"" + call.text(a ? 1 : 0) + "\"");
   const int64_t end = call.count() > 1 ? *a : *b;
@@ -326,7 +351,8 @@ void age(const Call& call) {
   const bool back = end < start;
   const Parts late{std::max(end, start)};
   const Parts early{std::min(end, start)};
-  Interval out{(late.year() - early.year()) * 12 + static_cast<int>(late.month()) - static_cast<int>(early.month()), int64_t{late.day()} - early.day(), late.time - early.time};
+  Interval out{(late.year() - early.year()) * 12 + static_cast<int>(late.month()) - static_cast<int>(early.month()),
+               int64_t{late.day()} - early.day(), late.time - early.time};
   if (out.microseconds < 0) out.microseconds += day_length, --out.days;
   if (out.days < 0) {
     const year_month_day of = early.calendar();  // whose month is the one that is not whole
@@ -344,8 +370,10 @@ void justify(const Call& call, bool hours, bool days) {
   if (hours) interval->days += interval->microseconds / day_length, interval->microseconds %= day_length;
   if (days) interval->months += interval->days / 30, interval->days %= 30;
   if (hours && days) {  // all of one sign
-    if (interval->months > 0 && (interval->days < 0 || (interval->days == 0 && interval->microseconds < 0))) interval->days += 30, --interval->months;
-    if (interval->months < 0 && (interval->days > 0 || (interval->days == 0 && interval->microseconds > 0))) interval->days -= 30, ++interval->months;
+    if (interval->months > 0 && (interval->days < 0 || (interval->days == 0 && interval->microseconds < 0)))
+      interval->days += 30, --interval->months;
+    if (interval->months < 0 && (interval->days > 0 || (interval->days == 0 && interval->microseconds > 0)))
+      interval->days -= 30, ++interval->months;
   }
   if (hours) {
     if (interval->days > 0 && interval->microseconds < 0) interval->microseconds += day_length, --interval->days;
@@ -365,21 +393,28 @@ void time_of_day(const Call& call) {
 }
 
 void make_date(const Call& call) {
-  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))}, std::chrono::day{static_cast<unsigned>(call.integer(2))}};
+  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))},
+                            std::chrono::day{static_cast<unsigned>(call.integer(2))}};
   const auto text = date.ok() ? date_text(static_cast<int32_t>((sys_days{date} - day_zero).count())) : std::nullopt;
   text ? call.give(*text) : call.fail("date field value out of range");
 }
 void make_time(const Call& call) {
   const double seconds = call.real(2);
-  if (call.integer(0) < 0 || call.integer(0) > 24 || call.integer(1) < 0 || call.integer(1) > 59 || !(seconds >= 0 && seconds <= 60)) return call.fail("time field value out of range");
+  if (call.integer(0) < 0 || call.integer(0) > 24 || call.integer(1) < 0 || call.integer(1) > 59 ||
+      !(seconds >= 0 && seconds <= 60))
+    return call.fail("time field value out of range");
   call.give(time_text((call.integer(0) * 60 + call.integer(1)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6))));
 }
 template <bool zone>
 void make_timestamp(const Call& call) {
-  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))}, std::chrono::day{static_cast<unsigned>(call.integer(2))}};
+  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))},
+                            std::chrono::day{static_cast<unsigned>(call.integer(2))}};
   const double seconds = call.real(5);
-  if (!date.ok() || call.integer(3) < 0 || call.integer(3) > 23 || call.integer(4) < 0 || call.integer(4) > 59 || !(seconds >= 0 && seconds < 60)) return call.fail("date/time field value out of range");
-  const int64_t wall = (sys_days{date} - day_zero).count() * day_length + (call.integer(3) * 60 + call.integer(4)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6));
+  if (!date.ok() || call.integer(3) < 0 || call.integer(3) > 23 || call.integer(4) < 0 || call.integer(4) > 59 ||
+      !(seconds >= 0 && seconds < 60))
+    return call.fail("date/time field value out of range");
+  const int64_t wall = (sys_days{date} - day_zero).count() * day_length + (call.integer(3) * 60 + call.integer(4)) * 60'000'000 +
+                       static_cast<int64_t>(std::round(seconds * 1e6));
   const auto there = call.count() > 6 ? Zone::find(call.text(6)) : std::nullopt;
   if (call.count() > 6 && !there) return call.fail("time zone \"" + call.text(6) + "\" not recognized");
   give_moment(call, zone ? (there ? *there : call.environment().settings->zone()).to_moment(wall) : wall, zone);
@@ -415,8 +450,10 @@ void at_time_zone(const Call& call) {
   const auto zone = Zone::find(call.text(1));
   if (!zone) return call.fail("time zone \"" + call.text(1) + "\" not recognized");
   const std::string text = call.text(0);
-  if (text.size() == 10) return give_moment(call, zone->to_wall(call.environment().settings->zone().to_moment(*moment)), false);  // a date
-  const bool absolute = has_zone(text) || (call.count() > 2 && call.type(2) == SQLITE_INTEGER) || column_has_zone(call, 2).value_or(false);
+  if (text.size() == 10)
+    return give_moment(call, zone->to_wall(call.environment().settings->zone().to_moment(*moment)), false);  // a date
+  const bool absolute =
+      has_zone(text) || (call.count() > 2 && call.type(2) == SQLITE_INTEGER) || column_has_zone(call, 2).value_or(false);
   give_moment(call, absolute ? zone->to_wall(*moment) : zone->to_moment(*moment), !absolute);
 }
 

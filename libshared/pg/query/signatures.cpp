@@ -206,7 +206,8 @@ std::set<int> argument_counts(std::string_view sql_function) {
     for (const Signature& one : signatures()) {
       for (std::string_view calls = one.sql; !calls.empty();) {
         std::set<int>& counts = out[take_until(calls, "; ")];
-        for (size_t count = one.required; count <= one.takes.size(); ++count) counts.insert(one.variadic ? -1 : static_cast<int>(count));
+        for (size_t count = one.required; count <= one.takes.size(); ++count)
+          counts.insert(one.variadic ? -1 : static_cast<int>(count));
       }
     }
     return out;

@@ -81,7 +81,9 @@ class Ways {
       : program_{program}, text_{text}, steps_{steps}, seen_(steps.end - steps.first + 1, nowhere) {}
 
   bool empty() const { return ways_.empty(); }
-  void begin(size_t at, bool before_others = false) { ways_.insert(before_others ? ways_.begin() : ways_.end(), {steps_.first, at}); }
+  void begin(size_t at, bool before_others = false) {
+    ways_.insert(before_others ? ways_.begin() : ways_.end(), {steps_.first, at});
+  }
   void drop_from(size_t began) {
     std::erase_if(ways_, [began](const Way& way) { return way.began >= began; });
   }
@@ -239,7 +241,8 @@ wctype_t class_named(const char* name) { return wctype_l(name, letters()); }
 bool RegExp::Options::set(char flag) {
   if (flag == 'c' || flag == 'i') fold = flag == 'i';
   if (flag == 'q') literal = true;
-  if (std::string_view{"mnpsw"}.contains(flag)) within_lines = flag != 's' && flag != 'w', line_anchors = flag != 's' && flag != 'p';
+  if (std::string_view{"mnpsw"}.contains(flag))
+    within_lines = flag != 's' && flag != 'w', line_anchors = flag != 's' && flag != 'p';
   return std::string_view{"cimnpqstw"}.contains(flag);
 }
 

@@ -187,8 +187,8 @@ class PatternReader {
   }
 
   Part escaped() {
-    static constexpr std::pair<char, Op> places[] = {{'y', Op::boundary},   {'Y', Op::no_boundary}, {'m', Op::word_start},
-                                                     {'M', Op::word_end},   {'A', Op::text_start},  {'Z', Op::text_end}};
+    static constexpr std::pair<char, Op> places[] = {{'y', Op::boundary}, {'Y', Op::no_boundary}, {'m', Op::word_start},
+                                                     {'M', Op::word_end}, {'A', Op::text_start},  {'Z', Op::text_end}};
     if (Set set; class_escape(set)) return of_set(std::move(set));
     if (!options_.postgres && accept("b")) return step(Op::boundary);
     for (const auto& [letter, op] : places)

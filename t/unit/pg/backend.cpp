@@ -607,7 +607,7 @@ TEST_CASE("regular expressions, and what they replace") {
             "D a<1>b22|a-b-|b|.a.b.\n"));
   CHECK(has(talk.sql("SELECT substring('nextval(''a_seq'')' from '''(.+)'''), substring('abc' from 'b'), substring('abc' from 'x')"), "D a_seq|b|NULL\n"));
   CHECK(has(talk.sql(R"(SELECT regexp_replace('a-b.c]d', '[\-\]\.]', '', 'g'), regexp_replace(E'a\nb\tc', '[\n\t]', '', 'g'), 'ab cd' ~ '\mcd\M', 'abcd' ~ '\ycd', 'a\' ~ '\\$')"), "D abcd|abc|t|f|t\n"));
-  for (const std::string_view refused : {"'a+?'", "'(a)\\1'", "'(a{99}){99}b{99}'", "'\\A'"}) CHECK(has(talk.sql("SELECT regexp_replace('aab', " + std::string{refused} + ", '')"), "not supported"));
+  for (const std::string_view refused : {"'(a)\\1'", "'a(?=b)'", "'(?x)a'"}) CHECK(has(talk.sql("SELECT regexp_replace('aab', " + std::string{refused} + ", '')"), "not supported"));
 }
 
 TEST_CASE("catalogs know CHECKs and foreign keys") {

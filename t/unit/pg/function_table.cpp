@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "pg/catalog/catalog.hpp"
 #include "pg/function/call.hpp"
 #include "pg/query/signatures.hpp"
 #include "sql/row/functions.hpp"
@@ -33,6 +34,7 @@ TEST_CASE("each line of the table of functions has a body, for every number of a
   Environment environment;
   sql::add_functions(db);
   REQUIRE(add_functions(db, &environment));
+  REQUIRE(add_access_functions(db, &environment));
   for (const queries::Signature& line : queries::signatures()) {
     if (of_sessions.contains(line.name)) continue;
     for (size_t count = line.required; count <= line.takes.size(); ++count) {
