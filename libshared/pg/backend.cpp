@@ -10,7 +10,7 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/dispatch.hpp"
 #include "pg/translate/escaped_strings.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "pg/wording.hpp"

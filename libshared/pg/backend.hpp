@@ -33,7 +33,7 @@
 #include "pg/translate/changing_with.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/locking_query.hpp"
-#include "pg/translate/prepared.hpp"
+#include "pg/translate/statement.hpp"
 #include "pg/translate/table_functions.hpp"
 #include "pg/wire/message.hpp"
 #include "pg/wire/reply.hpp"

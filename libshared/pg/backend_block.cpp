@@ -6,7 +6,7 @@
 #include <iterator>
 
 #include "pg/block_run.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/array.hpp"
 #include "pg/wire/reply.hpp"
 #include "pg/wording.hpp"

@@ -178,7 +178,7 @@ SqlResult<RoutineRows> Backend::BlockRun::rows_of(std::string_view text, const s
   changes_ = changes_of(*tag);
   RoutineRows out{std::move(sink.kept.columns), {}, std::move(sink.kept.rows)};
   out.types.resize(out.columns.size());
-  const auto& known = bound->statement->translation.columns();
+  const auto& known = bound->statement->written.columns;
   for (size_t i = 0; known.size() == out.types.size() && i < known.size(); ++i) {
     const Kind& kind = known[i].kind;
     out.types[i] = words_of({kind.type, kind.modifier}, *backend_.with_temporaries());

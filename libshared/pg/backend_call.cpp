@@ -3,7 +3,7 @@
 #include <charconv>
 
 #include "pg/block_run.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/record.hpp"

@@ -18,7 +18,7 @@ SqlResult<std::shared_ptr<Statement>> Backend::inner_query(const Statement& whol
   auto made = make_statement(query);
   if (!made && made.error().position) made.error().position->offset += whole.text.rfind(query);
   if (!made) return made;
-  if ((*made)->translation.minds_locks())
+  if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
   if (std::holds_alternative<CallsCommand>((*made)->command))
     return refuse("0A000", "functions that run statements are not supported here", "put their rows into a temporary table");
@@ -31,7 +31,7 @@ Backend::Tag Backend::declare(const Statement& declaration, const DeclareCommand
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
   const auto query = inner_query(declaration, command.query);
   if (!query) return std::unexpected(query.error());
-  auto statement = Statement::of_sql((*query)->sql(), (*query)->translation.columns());
+  auto statement = Statement::of_sql((*query)->sql(), (*query)->written.columns);
   if (auto described = describe_statement(*statement); !described) return std::unexpected(described.error());
   Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
   if (command.hold) {

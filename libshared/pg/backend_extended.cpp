@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "pg/backend_inside.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -68,7 +68,7 @@ SqlResult<void> Backend::bind(Bind message) {
     if (!message.values[i]) continue;
     const auto& formats = message.parameter_formats;
     const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
-    const bool exact = types[i] == oid::numeric && statement.translation.exact_parameters().contains(i + 1);
+    const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
     auto value = exact ? take_digits(*message.values[i], format) : take_value(*message.values[i], types[i], format, settings_.zone());
     if (!value) {
       value.error().error.hint = fmt::format("it is the value of ${}", i + 1);

@@ -5,6 +5,8 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
@@ -180,9 +182,9 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
   const sql::Table& stored = partition ? *known->find_table(partition->parent) : query.table();
   const size_t own = parameters.size();
   const size_t size = query.key_size();
-  auto candidates = Statement::make(query.candidates(), *known, settings_.zone(), search_path(*known));
+  auto candidates = make_statement(query.candidates());
   if (!candidates) return std::unexpected(candidates.error());
-  auto check = Statement::make(query.check(own + 1), *known, settings_.zone(), search_path(*known));
+  auto check = make_statement(query.check(own + 1));
   if (!check) return std::unexpected(check.error());
 
   std::vector<sql::Parameter> keys;
@@ -295,7 +297,7 @@ Backend::Tag Backend::run_minding_locks(const Statement& statement, std::span<co
       if (!query) return std::unexpected(query.error());
       if (!*query) query = found_first(text, *known), waits = true;
       if (!*query) break;
-      auto chosen = choose_rows(**query, statement.translation.lock_mode(), all);
+      auto chosen = choose_rows(**query, statement.written.lock_mode, all);
       if (!chosen) return std::unexpected(chosen.error());
       if (chosen->empty()) break;
       text = *std::move(chosen);

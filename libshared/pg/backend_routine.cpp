@@ -10,10 +10,10 @@
 #include "pg/block_run.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/plpgsql.hpp"
-#include "pg/translate/scan.hpp"
-#include "pg/translate/translate.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -96,9 +96,9 @@ SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) 
   const std::vector<std::string_view> statements = split(routine.body);
   if (statements.empty() || !gives_rows(statements.back()))
     return wrong("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
-  const auto last = Translation::of(statements.back(), &schema);
-  if (!last || last->columns().empty()) return {};
-  const std::vector<NamedKind>& given = last->columns();
+  const auto last = read_query({.text = statements.back(), .schema = schema});
+  if (!last || last->columns.empty()) return {};
+  const std::vector<NamedKind>& given = last->columns;
   const bool counted = !statements.back().contains('*');
   if (sole != oid::unknown) {
     if (counted && given.size() != 1) return wrong("Final statement must return exactly one column.");

@@ -1,10 +1,10 @@
-// Statements of the simple protocol that come again with other numbers: translate/lifted.hpp.
+// Statements of the simple protocol that come again with other numbers: translate/lifted_numbers.hpp.
 #include <algorithm>
 #include <functional>
 
 #include "pg/backend_inside.hpp"
-#include "pg/translate/lifted.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/translate/lifted_numbers.hpp"
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {

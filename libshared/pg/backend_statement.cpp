@@ -175,7 +175,7 @@ SqlResult<void> Backend::ready_to_run(const Statement& statement) {
   const bool ends = std::holds_alternative<EndCommand>(statement.command) || statement.kind == StatementKind::rollback_to;
   if (failed_ && !ends && !statement.text.empty()) return aborted();
   const bool plans = statement.is_sql() || std::holds_alternative<ExecuteCommand>(statement.command) || std::holds_alternative<PrepareCommand>(statement.command);
-  if (statement.translation.minds_locks() && !plans) return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
+  if (statement.written.minds_locks && !plans) return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
   if (settings_.parsed().read_only && writes(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
@@ -186,6 +186,12 @@ SqlResult<void> Backend::ready_to_run(const Statement& statement) {
 }
 
 sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows) {
+  if (const auto ordered = parameters.size() > 100 ? ParametersInOrder::of(statement.sql()) : std::nullopt;
+      ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
+    std::vector<sql::Parameter> values;
+    for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
+    return execute_sql(*Statement::of(statement.text, {.sql = ordered->sql, .lock_mode = statement.written.lock_mode}), values, rows);
+  }
   if (auto added = add_functions_for(statement.sql()); !added) return std::unexpected(added.error());
   if (materialized_ && statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase) {
     const std::string table = sql::parse_statement(statement.sql()).head.dml.table;
@@ -195,7 +201,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   if (statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase && relieves()) {
     if (auto minded = mind(sql::parse_statement(statement.sql()).head.dml.table); !minded) return std::unexpected(minded.error());
   }
-  if (statement.translation.locks()) session_->lock_reads(statement.translation.lock_mode());
+  if (statement.locks()) session_->lock_reads(statement.written.lock_mode);
   const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
   const StatementTriggers around = changes ? triggers_around(statement.sql()) : StatementTriggers{};
   if (auto fired = fire_all(around.before); !fired) return std::unexpected(fired.error());
@@ -204,7 +210,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   PlanLines lines{rows};
   auto* const pausing = dynamic_cast<sql::PausingRows*>(&rows);
   const auto owned = pausing == nullptr ? nullptr : pausing->weak_from_this().lock();
-  const bool may_wait = owned != nullptr && statement.kind == StatementKind::select && !statement.translation.locks();
+  const bool may_wait = owned != nullptr && statement.kind == StatementKind::select && !statement.locks();
   auto result = [&]() -> sql::SqlResult<sql::StatementResult> {
     const Firings::Pass pass{firings_, around};
     if (may_wait) {
@@ -222,7 +228,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   SqlError& error = result.error();
   if (error.sqlstate == "40001" && !block_ && !implicit_) (void)locks_.has_lost();  // reported once: the next statement runs without them
   changed_ = sql::parse_statement(statement.sql()).head.dml.table;
-  if (error.position) error.position->offset = statement.translation.original_offset(error.position->offset);
+  error = statement.placed(std::move(error));
   reword(error, late_);
   if (statement.kind == StatementKind::create && error.error.message.starts_with("no such function: pg_"))
     return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
@@ -260,17 +266,14 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
     if (!rest) return std::unexpected(rest.error());
     sql = *std::move(rest);
   }
+  if (auto ordered = ParametersInOrder::of(sql)) sql = std::move(ordered->sql);
   auto description = describe_sql(sql);
-  if (!description) {
-    SqlError& error = description.error();
-    if (error.position) error.position->offset = statement.translation.original_offset(error.position->offset);
-    return std::unexpected(error);
-  }
+  if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
   if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
-  // Parts of WITH that change rows were left out, with their parameters.
+  // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
   statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size() : sql::parameter_names(sql::parse_statement(statement.sql())).size());
-  for (const auto& [number, type] : statement.translation.parameter_types()) {
+  for (const auto& [number, type] : statement.written.parameters) {
     if (number <= statement.parameter_types.size() && statement.parameter_types[number - 1] == oid::unknown) statement.parameter_types[number - 1] = type;
   }
   return {};
@@ -387,8 +390,8 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
 
 Backend::Tag Backend::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone) {
   const bool begins = statement.kind == StatementKind::select && !block_ && !implicit_;  // only a transaction waits for locks
-  const bool finds_first = statement.translation.minds_locks() ||
-                           (statement.translation.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
+  const bool finds_first = statement.written.minds_locks ||
+                           (statement.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
   if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
   const auto changing = ChangingWith::of(statement.sql());
   const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;

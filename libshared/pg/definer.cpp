@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/composite.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/row_security.hpp"

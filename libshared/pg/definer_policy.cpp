@@ -6,7 +6,9 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/definer.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/translate/materialized.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"

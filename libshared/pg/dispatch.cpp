@@ -3,6 +3,7 @@
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/translate/query_reader.hpp"
+#include "pg/translate/respelling.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -18,7 +19,10 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
     if (auto read = respelled_command(reading, tree.error()); !read || *read) return read;
   if (!tree)
     if (auto read = definition_in_dialect(reading, tree.error()); !read || *read) return read;
-  return Statement::make(reading.text, reading.schema, reading.zone, reading.path, reading.parameters, reading.describe);
+  if (tree && tree->root().is("MergeStmt")) return refuse("0A000", "MERGE is not supported", "write INSERT ... ON CONFLICT");
+  auto sql = in_sqlite(reading.text);  // PRAGMA and its like
+  if (!sql) return std::unexpected(sql.error());
+  return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
 }
 
 }  // namespace ddb::pg

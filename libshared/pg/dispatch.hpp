@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "pg/translate/prepared.hpp"
 #include "pg/translate/reading.hpp"
+#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 

@@ -7,8 +7,7 @@
 #include <vector>
 
 #include "pg/catalog/catalog.hpp"
-#include "pg/translate/names.hpp"
-#include "pg/translate/translate.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/row_security.hpp"
 
@@ -46,8 +45,7 @@ bool reaches_definer(std::string_view text, bool within, const sql::Schema& sche
     for (const auto& [id, view] : schema.views) {
       if (!is_named(view.name)) continue;
       const auto routine = Routine::of(view);
-      if (reaches_definer(routine ? routine->body : view.sql, within || (routine && routine->definer), schema, seen))
-        return true;
+      if (reaches_definer(routine ? routine->body : view.sql, within || (routine && routine->definer), schema, seen)) return true;
     }
   }
   return false;
@@ -78,19 +76,18 @@ std::string policy_query(const sql::Schema& schema, const std::string& table, st
 SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, const sql::Table& table,
                                                    std::string_view expression, std::string_view prefix) {
   const auto trusted = trusted_part(schema, table, roles_of(environment_));
-  std::string text = folded(policy_query(schema, table.name, expression));
-  if (auto edits = qualified_names(text, *trusted, {})) text = edits->apply();
-  const auto query = Translation::of(text, trusted.get(), {.alias_prefix = prefix});
-  const std::string why = !query                              ? query.error().error.message
-                          : !query->parameter_types().empty() ? "it has parameters"
-                                                              : query->by_tree()                  ? ""
-                                                              : "it is in SQLite's dialect";
-  const sql::ParsedStatement s = sql::parse_statement(query ? std::string_view{query->sql()} : std::string_view{});
+  const auto query =
+      read_query({.text = policy_query(schema, table.name, expression), .schema = *trusted, .alias_prefix = prefix});
+  const std::string why = !query                       ? query.error().error.message
+                          : !query->parameters.empty() ? "it has parameters"
+                          : !query->by_tree            ? "PostgreSQL's grammar refuses it"
+                                                       : "";
+  const sql::ParsedStatement s = sql::parse_statement(query ? std::string_view{query->sql} : std::string_view{});
   const size_t where = sql::find_word(s, {0, s.tokens.size()}, "WHERE");
   if (!why.empty() || where == s.tokens.size() || !sql::parameter_names(s).empty())
     return refuse("0A000", fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, why),
                   "it can call functions of a single SELECT that belong to a superuser or to the table's owner");
-  will_run_(query->sql());
+  will_run_(query->sql);
   return Condition{.sql = std::string{s.cut({where + 1, s.tokens.size()})},
                    .alias = std::string{s.at(where - 1)},
                    .by_definer = reaches_definer(expression, *trusted)};

@@ -88,7 +88,7 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
 std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns,
                              const Formats& formats, std::span<const sql::ValueView> first_row) {
   const bool told = statement.types.size() == columns.size();
-  const auto& typed = statement.translation.columns();
+  const auto& typed = statement.written.columns;
   const bool read = typed.size() == columns.size();
   std::vector<Field> fields;
   fields.reserve(columns.size());

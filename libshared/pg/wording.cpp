@@ -44,7 +44,7 @@ std::string worded(std::string message, std::string_view rest) {
     const bool second = said.contains("$2");
     if (!second && behind != message.size()) continue;
     std::string name = sql::unquote(std::string_view{message}.substr(first, end - first));
-    // A word of the statement's was told in lower case (see names.hpp).
+    // A word of the statement's was told in lower case (see folding.hpp).
     if (sql::equal_nocase(name, rest.substr(0, name.size()))) name = rest.substr(0, name.size());
     std::string out{said};
     if (const size_t at = out.find("$1"); at != out.npos) out.replace(at, 2, name);

@@ -3,8 +3,9 @@
 #include "pg/copy.hpp"
 #include "pg/dispatch.hpp"
 #include "pg/translate/command.hpp"
-#include "pg/translate/prepared.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/translate/statement.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/values.hpp"
 
 using namespace ddb;
@@ -13,12 +14,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const BytesView text = fuzz::view(data, size);
   for (const std::string_view statement : pg::split(text)) {
     DDB_ASSERT(!statement.empty());
-    (void)pg::read_statement({.text = statement, .schema = sql::Schema{}});
-    const auto translation = pg::Translation::of(statement);
-    if (!translation) continue;
-    for (size_t i = 0; i <= translation->sql().size(); ++i) DDB_ASSERT(translation->original_offset(i) <= statement.size());
-    const std::vector<sql::ColumnInfo> columns(3);
-    DDB_ASSERT(pg::static_columns(translation->sql(), columns, sql::Schema{}).size() == 3);
+    const auto read = pg::read_statement({.text = statement, .schema = sql::Schema{}});
+    DDB_ASSERT(read || !read.error().position || read.error().position->offset <= statement.size());
+    (void)pg::with_public(statement, sql::Schema{});
   }
   (void)pg::bytea_of(text);
   for (const bool csv : {false, true}) {

@@ -12,7 +12,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/dispatch.hpp"
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/deferred_unique.hpp"

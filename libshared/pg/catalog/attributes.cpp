@@ -1,10 +1,12 @@
 #include "pg/catalog/attributes.hpp"
 
+#include <sqlite3.h>
+
 #include <algorithm>
 #include <iterator>
 
 #include "pg/catalog/catalog.hpp"
-#include "pg/translate/translate.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/parse/lexer.hpp"
@@ -31,10 +33,19 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
                    .type = shown_type(query->text(2)),
                    .position = query->integer(0) + 1,
                    .of_view = true});
-  const auto read = Translation::of("SELECT * FROM " + sql::quote_name(view.name), &schema);
-  for (size_t i = 0; read && read->columns().size() == out.size() && i < out.size(); ++i)
-    if (const Kind& kind = read->columns()[i].kind; kind.type != oid::unknown)
-      out[i].type = {kind.type, kind.modifier, kind.exact};
+  const auto describe = [db](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
+    const auto planned = sql::Query::prepare(db, sql);
+    if (!planned) return refuse("42000", planned.error().message);
+    std::vector<sql::ColumnInfo> columns;
+    for (int i = 0; i < planned->columns(); ++i) {
+      const char* const type = sqlite3_column_decltype(planned->get(), i);
+      columns.push_back({sqlite3_column_name(planned->get(), i), type == nullptr ? "" : type});
+    }
+    return columns;
+  };
+  const auto read = read_query({.text = "SELECT * FROM " + sql::quote_name(view.name), .schema = schema, .describe = describe});
+  for (size_t i = 0; read && read->columns.size() == out.size() && i < out.size(); ++i)
+    if (const Kind& kind = read->columns[i].kind; kind.type != oid::unknown) out[i].type = {kind.type, kind.modifier, kind.exact};
   return out;
 }
 

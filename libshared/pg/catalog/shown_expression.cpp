@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "pg/query/type_rules.hpp"
-#include "pg/translate/pattern.hpp"
+#include "pg/translate/stored_pattern.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"

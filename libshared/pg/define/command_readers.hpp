@@ -5,8 +5,8 @@
 
 #include "pg/parse/tree.hpp"
 #include "pg/translate/command.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/source.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg::commands {

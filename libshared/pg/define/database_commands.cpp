@@ -3,7 +3,7 @@
 #include <array>
 
 #include "pg/define/command_readers.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
 

@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "pg/parse/tree.hpp"
-#include "pg/translate/source.hpp"
-#include "pg/translate/translate.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/alter_table.hpp"

@@ -1,7 +1,7 @@
 // COPY, cursors and prepared statements. A query within them stays a text, and is read when the command runs.
 #include "pg/define/command_readers.hpp"
 #include "pg/query/type_rules.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/encoding.hpp"
 

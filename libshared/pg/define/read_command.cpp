@@ -4,7 +4,7 @@
 #include <array>
 
 #include "pg/define/command_readers.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -161,7 +161,7 @@ SqlResult<std::string> created_name(const Node& names, const Reading& reading) {
 }  // namespace commands
 
 SqlResult<std::shared_ptr<Statement>> command_statement(const Node& root, const Reading& reading) {
-  if (root["savepoint_name"]) return Statement::of(reading.text, Translation::none(commands::savepoint_sql(root)));
+  if (root["savepoint_name"]) return Statement::of(reading.text, {.sql = commands::savepoint_sql(root)});
   const auto* const kind = commands::kind_of_command(root);
   if (kind == nullptr) return nullptr;
   if (kind->read == nullptr) return commands::unsupported(kind->refused, kind->remedy);

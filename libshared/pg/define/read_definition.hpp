@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "pg/translate/prepared.hpp"
 #include "pg/translate/reading.hpp"
+#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 

@@ -1,6 +1,6 @@
 // Transactions, settings, locks, notifications and upkeep.
 #include "pg/define/command_readers.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
 
 namespace ddb::pg::commands {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "pg/query/portable.hpp"
-#include "pg/translate/calling.hpp"
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/routine_calls.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "pg/query/query.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/source.hpp"
 
 namespace ddb::pg::define {
 

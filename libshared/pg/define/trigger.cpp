@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "pg/define/readers.hpp"
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "sql/parse/rewriter.hpp"
 

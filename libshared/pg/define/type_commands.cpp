@@ -5,8 +5,8 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/query/type_rules.hpp"
-#include "pg/translate/names.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
+#include "pg/translate/folding.hpp"
 
 namespace ddb::pg::commands {
 

@@ -42,7 +42,8 @@ std::vector<std::string> take_long_names(std::string& text) {
   if (text.size() <= name_max || std::ranges::none_of(text, is_long)) return names;
   for (const Token& token : scan(text)) {
     const std::string_view word = std::string_view{text}.substr(token.offset, token.size);
-    if (token.size <= name_max || (token.kind != sql::TokenKind::word && (token.kind != sql::TokenKind::quoted || word[0] != '"')))
+    if (token.size <= name_max ||
+        (token.kind != sql::TokenKind::word && (token.kind != sql::TokenKind::quoted || word[0] != '"')))
       continue;
     names.push_back(token.kind == sql::TokenKind::word ? sql::to_lower(word) : sql::unquote(word));
     std::string mark = '"' + (long_name_mark + std::to_string(names.size() - 1)) + '"';

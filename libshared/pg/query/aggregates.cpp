@@ -175,7 +175,8 @@ std::string Writer::range_offset(const Value& offset, const Kind& key) {
                                                                           : key.type);
   if (is_integer(key.type) || is_real(key.type) || key.type == dynamic) return operand(checked(given));
   // SQLite takes only operators and parameters there.
-  if (key.type == oid::numeric && given.form != Form::constant && !(is_integer(offset.type()) ? offset : given).sql.contains("pg_"))
+  if (key.type == oid::numeric && given.form != Form::constant &&
+      !(is_integer(offset.type()) ? offset : given).sql.contains("pg_"))
     return fmt::format("{} * {}", operand(is_integer(offset.type()) ? offset : given), range_units);
   if (given.form != Form::constant || (key.type != oid::numeric && !is_time(key.type)))
     unsupported("this offset of a RANGE", offset.offset, "write a constant");

@@ -22,7 +22,8 @@ std::string_view function_name(const Node& call) {
 
 Value Writer::call(const Node& node, Scope& scope) {
   const Node& names = node["funcname"];
-  const std::string own = context_.path.empty() ? "" : context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
+  const std::string own =
+      context_.path.empty() ? "" : context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
   const auto made = own.contains('.') ? made_type(context_.schema, own) : std::nullopt;  // a range of another schema
   const std::string_view name = made && is_range(made->type) ? own : function_name(node);
   const auto known = signatures_of(name).empty() ? sqlite_signatures_of(name) : signatures_of(name);
@@ -58,11 +59,13 @@ std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
   // SQLite's functions take for JSON only what one of them has returned. Its json_object() has keys where PostgreSQL's has arrays.
   if (name == "json_object" && !out.empty() && out.front().form == Form::untyped && !out.front().said.starts_with('{'))
     out.front() = text_constant(std::move(out.front().said));
-  const bool makes_json = name.starts_with("json_") && signatures_of(name).empty() && !name.contains("_build_") && !name.contains("_record");
+  const bool makes_json =
+      name.starts_with("json_") && signatures_of(name).empty() && !name.contains("_build_") && !name.contains("_record");
   for (Value& value : out)
-    if ((makes_json || name == "json_object") && is_json(value.type()) && value.form != Form::column) value = called("json", value, dynamic);
-  const bool names_relation = of_sequence || name == "to_regclass" || name == "pg_get_serial_sequence";
-  if (names_relation && !out.empty() && out.front().form == Form::untyped) out.front() = text_constant(context_.stored_text(out.front().said));
+    if ((makes_json || name == "json_object") && is_json(value.type()) && value.form != Form::column)
+      value = called("json", value, dynamic);
+  if (names_relation_first(name) && !out.empty() && out.front().form == Form::untyped)
+    out.front() = text_constant(context_.stored_text(out.front().said));
   return out;
 }
 

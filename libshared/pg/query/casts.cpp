@@ -158,15 +158,23 @@ Value Conversions::first_use(Value value, uint32_t type) {
 
 Kind Conversions::named(const Node& type) const {
   static constexpr std::array<std::pair<std::string_view, uint32_t>, 17> others{{{"regclass", regclass},
-                                                                                {"regnamespace", regnamespace},
-                                                                                {"regproc", regproc},
-                                                                                {"jsonpath", jsonpath},
-                                                                                {"char", oid::character},
-                                                                                {"bit", oid::bit},
-                                                                                {"varbit", oid::varbit},
- {"regprocedure", oid::text}, {"regrole", oid::text},
- // SQLite's
- {"blob", oid::bytea}, {"clob", oid::text}, {"nvarchar", oid::varchar}, {"string", oid::text}, {"double", oid::float8}, {"tinyint", oid::int8}, {"mediumint", oid::int8}, {"unsigned", oid::int8}}};
+                                                                                 {"regnamespace", regnamespace},
+                                                                                 {"regproc", regproc},
+                                                                                 {"jsonpath", jsonpath},
+                                                                                 {"char", oid::character},
+                                                                                 {"bit", oid::bit},
+                                                                                 {"varbit", oid::varbit},
+                                                                                 {"regprocedure", oid::text},
+                                                                                 {"regrole", oid::text},
+                                                                                 // SQLite's
+                                                                                 {"blob", oid::bytea},
+                                                                                 {"clob", oid::text},
+                                                                                 {"nvarchar", oid::varchar},
+                                                                                 {"string", oid::text},
+                                                                                 {"double", oid::float8},
+                                                                                 {"tinyint", oid::int8},
+                                                                                 {"mediumint", oid::int8},
+                                                                                 {"unsigned", oid::int8}}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
   const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
@@ -322,7 +330,8 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
   if (is_plain(from) && type == oid::bytea) return called("CAST", value, type, " AS BLOB");
-  if (is_plain(from) && type == oid::boolean) return truth(operand(as_number(std::move(value)), Level::bits) + " <> 0", Level::equality);
+  if (is_plain(from) && type == oid::boolean)
+    return truth(operand(as_number(std::move(value)), Level::bits) + " <> 0", Level::equality);
   const bool related =
       (is_time(from) && is_time(type)) || (is_json(from) && is_json(type)) || (from == oid::cidr && type == oid::inet);
   if (!related || !is_assignable(from, type)) no_cast(value, type);
@@ -376,7 +385,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   }
   if (type == oid::unknown && holds_bits(column)) return called("pg_stored_bits", checked(std::move(value)), type);
   if (type == oid::unknown || from == dynamic) return as_number(std::move(value));  // SQLite stores anything there
-  if (is_bits(type) && from == oid::bytea && value.form == Form::constant)  // X'1f'
+  if (is_bits(type) && from == oid::bytea && value.form == Form::constant)          // X'1f'
     return stored(called("pg_bits", text_constant("x" + value.sql.substr(2, value.sql.size() - 3)), oid::bit), kind, column);
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;
   if (mismatch || (!is_assignable(from, type) && !is_convertible(from, type)))

@@ -158,7 +158,8 @@ Select Writer::change(const Node& node, Scope* outer) {
       unsupported("RETURNING of another table's column or of changed rows, where a subquery sets several columns,",
                   node["returningList"].at(0).offset());
     changes.front().second = keeping(changes.front().second);
-    out.body = fmt::format("UPDATE{} {} SET {}{}{}{}", conflict_policy(node["relation"]), name, set_list(changes), others.empty() ? "" : " FROM ", others, where);
+    out.body = fmt::format("UPDATE{} {} SET {}{}{}{}", conflict_policy(node["relation"]), name, set_list(changes),
+                           others.empty() ? "" : " FROM ", others, where);
   } else if (!inserts && others.empty()) {
     out.body = fmt::format("DELETE FROM {}{}", name, where);
   } else if (!inserts && has_single_key(table)) {
@@ -179,7 +180,8 @@ const sql::Table& Writer::changed_table(const Node& relation, Scope& scope) {
   const std::string_view name = relation["relname"].text();
   const std::string own = context_.stored_name(has_space ? relation["schemaname"].text() : "", name);
   const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
-  const sql::Table* const table = view != nullptr && !context_.schema.find_table(own) ? &changed_view(*view) : context_.schema.find_table(own);
+  const sql::Table* const table =
+      view != nullptr && !context_.schema.find_table(own) ? &changed_view(*view) : context_.schema.find_table(own);
   if (table == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
   (void)new_alias(table->name), (void)new_alias("excluded");
   Source source = source_of(*table, sql_name(table->name));
@@ -228,7 +230,9 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   // In a trigger both tables may get more columns.
   const bool grows = context_.portable && !node["cols"] && count == table.columns.size() && rows.contains(".*");
   return fmt::format("INSERT{} INTO {} {}{}", conflict_policy(node["relation"]), sql_name(table.name),
-                     names.empty() ? "DEFAULT VALUES" : grows ? rows : fmt::format("({}) {}", names, rows),
+                     names.empty() ? "DEFAULT VALUES"
+                     : grows       ? rows
+                                   : fmt::format("({}) {}", names, rows),
                      on_conflict(node["onConflictClause"], table, scope));
 }
 
@@ -307,9 +311,8 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
     const std::string name = sql_name(column.name);
     const auto earlier = std::ranges::find(out, name, &Assignments::value_type::first);
     const Node& subscripts = list.at(i)["indirection"];
-    if (earlier != out.end() && !subscripts)
-      stop("42601", fmt::format("multiple assignments to same column \"{}\"", column.name), list.at(i).offset());
     if (node.is("SetToDefault") && !has_star) {
+      if (earlier != out.end()) out.erase(earlier);  // the last one counts, as in SQLite
       out.emplace_back(name, default_of(table, column, node, false));
     } else {
       const Kind kind = stored_kind(table, column);
@@ -330,6 +333,13 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
 /// SET whole[subscript] = element
 Value Writer::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
   const Node& subscript = subscripts.at(0);
+  if (whole.type() == oid::jsonb && subscripts.size() == 1 && subscript["uidx"] && !subscript["is_slice"]) {
+    const Value key = conversions_.resolved(expression(subscript["uidx"], scope));
+    if (is_string(key.type()))  // an array would have to be filled up
+      return {.sql = fmt::format("jsonb_set(coalesce({}, '{{}}'), pg_array({}), coalesce({}, 'null'))", whole.sql, key.sql,
+                                 conversions_.convert(std::move(element), oid::jsonb).sql),
+              .kind = whole.kind};
+  }
   if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
     unsupported("assignment to this part of a value", element.offset, "assign the whole value");
   const auto bound = [&](const Node& node) {

@@ -101,16 +101,19 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
 /// TY3. False: PostgreSQL has a comparison for them, or SQLite's would be false whatever the values are.
 bool Conversions::compare_as_sqlite(Value& left, Value& right, bool equality) {
   const auto is_month = [&](const Value& moment, const Value& literal) {  // at >= '2024-01'
-    return !equality && is_time(moment.type()) && literal.form == Form::untyped && literal.said.size() == 7 && literal.said[4] == '-';
+    return !equality && is_time(moment.type()) && literal.form == Form::untyped && literal.said.size() == 7 &&
+           literal.said[4] == '-';
   };
   const auto is_text_for = [](const Value& text, const Value& other) {
     const bool converts = text.form != Form::computed || other.form == Form::column;  // by the affinity of a column
     return is_string(text.type()) && (converts || (!is_number(other.type()) && other.type() != oid::boolean));
   };
-  const auto is_truth_for = [](const Value& truth, const Value& other) { return truth.type() == oid::boolean && is_number(other.type()); };
+  const auto is_no_number_for = [](const Value& one, const Value& other) {
+    return (one.type() == oid::boolean || one.type() == oid::bytea) && is_number(other.type());
+  };
   const auto fits = [&](const Value& one, const Value& other) {
     return one.type() == dynamic || is_month(one, other) ||
-           (!shared_type(one.type(), other.type()) && (is_text_for(one, other) || is_truth_for(one, other)));
+           (!shared_type(one.type(), other.type()) && (is_text_for(one, other) || is_no_number_for(one, other)));
   };
   if (!fits(left, right) && !fits(right, left)) return false;
   left = convert(std::move(left), dynamic), right = convert(std::move(right), dynamic);

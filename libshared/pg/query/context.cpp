@@ -9,6 +9,11 @@
 
 namespace ddb::pg::queries {
 
+bool names_relation_first(std::string_view function) {
+  return function == "nextval" || function == "currval" || function == "setval" || function == "to_regclass" ||
+         function == "pg_get_serial_sequence";
+}
+
 std::string Context::stored_name(std::string_view space, std::string_view name) const {
   const auto is_temporary = [&] { return place_of(schema, name).schema == temporary_schema; };
   if (space.empty() && (path.empty() || is_temporary())) return std::string{name};

@@ -19,6 +19,9 @@ namespace ddb::pg::queries {
 /// The columns of a statement in SQLite's words, or why SQLite refuses it. Nothing runs.
 using Describe = std::function<SqlResult<std::vector<sql::ColumnInfo>>(const std::string& sql)>;
 
+/// nextval() and its like, whose first argument is the name of a relation.
+bool names_relation_first(std::string_view function);
+
 struct Context {
   const sql::Schema& schema;
   Zone zone = {};                             // in which literals are read

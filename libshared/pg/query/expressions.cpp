@@ -165,7 +165,8 @@ Value Writer::column(const Node& node, Scope& scope) {
   const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
   auto found = names.back().is("A_Star") ? scope.row(table) : scope.column(table, name, node.offset());
   const Source* const named = found || !table.empty() ? nullptr : scope.source(name).second;
-  if (named != nullptr && (named->alias.empty() || named->table != 0 || !context_.schema.find_table(name))) found = scope.row(name);
+  if (named != nullptr && (named->alias.empty() || named->table != 0 || !context_.schema.find_table(name)))
+    found = scope.row(name);
   if (!found && !names.back().is("A_Star")) found = sqlite_column(table, name, scope);
   if (!found && !table.empty() && scope.source(table).second == nullptr)
     stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), node.offset());

@@ -692,6 +692,7 @@ constexpr std::string_view sqlite_lines[]{
     "||(totext, totext) text = $1 || $2", "~~(dynamic, dynamic) bool = pg_like", "~~*(dynamic, dynamic) bool = pg_ilike",
     "->(plain, plain) json = ($1 -> $2)", "->>(plain, plain) dynamic = ($1 ->> $2)",
     "abs(plain) dynamic", "round(plain...) float8", "length(dynamic) int4", "substr(dynamic...) text",
+    "lower(plain) text", "upper(plain) text",
     "typeof(dynamic) text", "quote(dynamic) text", "hex(dynamic) text", "printf(dynamic...) text", "char(dynamic?...) text",
     "instr(dynamic...) int8", "unicode(dynamic) int8", "randomblob(dynamic) bytea", "zeroblob(dynamic) bytea",
     "glob(dynamic...) bool", "like(dynamic...) bool", "regexp(dynamic...) bool",

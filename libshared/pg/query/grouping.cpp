@@ -14,8 +14,7 @@ using KeySets = std::vector<std::vector<size_t>>;
 constexpr size_t key_sets_max = 64;  // each is a query of its own
 
 void check_count(size_t sets) {
-  if (sets > key_sets_max)
-    stop("54001", fmt::format("more than {} groupings are not supported", key_sets_max));
+  if (sets > key_sets_max) stop("54001", fmt::format("more than {} groupings are not supported", key_sets_max));
 }
 
 /// Each of one with each of the other.

@@ -6,8 +6,8 @@
 
 namespace ddb::pg::queries {
 
-/// `a GLOB b` is `a BETWEEN pg_sqlite."GLOB" AND b`, which binds as strongly.
-constexpr std::string_view match_mark = "pg_sqlite";
+/// `a GLOB b` is `a BETWEEN pg_sqlite."GLOB" AND b`, which binds as strongly. `t NOT INDEXED` is `t TABLESAMPLE pg_sqlite(0)`.
+constexpr std::string_view sqlite_mark = "pg_sqlite";
 constexpr std::array<std::string_view, 3> match_words{"GLOB", "REGEXP", "MATCH"};
 
 /// `INSERT OR IGNORE INTO t` is `INSERT INTO "OR IGNORE".t`.

@@ -193,8 +193,8 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
 /// Its result is the first value, as its comparison has converted it.
 Value Writer::null_if(const Node& node, Scope& scope) {
   Value first = expression(node["lexpr"], scope), second = expression(node["rexpr"], scope);
-  const bool keeps_type =
-      (is_integer(first.type()) && is_integer(second.type())) || first.type() == dynamic || is_real(first.type()) || is_time(first.type());
+  const bool keeps_type = (is_integer(first.type()) && is_integer(second.type())) || first.type() == dynamic ||
+                          is_real(first.type()) || is_time(first.type());
   const uint32_t type = shared_type(first.type(), second.type()).value_or(first.type());
   if (type == oid::unknown || first.type() == oid::varchar) first = conversions_.convert(std::move(first), oid::text);
   else if (!keeps_type) first = conversions_.convert(first, is_real(type) && first.type() != oid::unknown ? oid::float8 : type);

@@ -64,6 +64,8 @@ std::string Writer::with(const Node& clause, Scope* outer) {
   const bool changes = std::ranges::any_of(clause["ctes"], [](const Node& part) { return !part["ctequery"].is("SelectStmt"); });
   for (const Node* const next : in_order_of_use(clause["ctes"], recursive)) {
     const Node& part = *next;
+    if (part["search_clause"] || part["cycle_clause"])
+      unsupported("SEARCH or CYCLE", part.offset(), "keep the path in an array, and sort by it or look into it");
     Common common{.name = std::string{part["ctename"].text()}, .sql_name = "", .columns = {}};
     // To SQLite every part is recursive, and hides a table of its name even from those before it.
     const bool hides = context_.schema.find_table(common.name) != nullptr || context_.schema.find_view(common.name) != nullptr;

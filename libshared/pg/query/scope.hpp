@@ -63,7 +63,7 @@ struct Scope {
   size_t first_visible = 0;  // an ON sees only the sources of its join
   const Node* windows = nullptr;
   const Node* results = nullptr;  // while their names may stand for them
-  const Node* locks = nullptr;  // FOR UPDATE and its weaker forms
+  const Node* locks = nullptr;    // FOR UPDATE and its weaker forms
 
   // What has been met so far.
   size_t references = 0;  // to its columns

@@ -26,8 +26,9 @@ constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Fa
                               Family{'M', {oid::timestamptz, oid::timestamp}}, Family{'J', {oid::jsonb, oid::json}}};
 
 uint32_t type_in_table(std::string_view word, uint32_t of_family) {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 12> others{{{"dynamic", dynamic}, {"plain", pseudo::plain},
-{"shown", pseudo::shown},
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 12> others{{{"dynamic", dynamic},
+                                                                                 {"plain", pseudo::plain},
+                                                                                 {"shown", pseudo::shown},
                                                                                  {"tojson", pseudo::in_json},
                                                                                  {"totext", pseudo::in_text},
                                                                                  {"anyvalue", pseudo::value},
@@ -117,7 +118,8 @@ struct Fit {
       case pseudo::in_text: return !is_array(type);
       case pseudo::value: return binds(given.kind);
       case pseudo::element: return !is_array(type) && !(is_range(type) && range != oid::unknown) && binds(given.kind);
-      case pseudo::array: return (loosely && (type == dynamic || is_string(type))) || (is_array(type) && binds(element_kind(given.kind)));
+      case pseudo::array:
+        return (loosely && (type == dynamic || is_string(type))) || (is_array(type) && binds(element_kind(given.kind)));
       case pseudo::range:
         if (!is_range(type) || (range != oid::unknown && range != type)) return false;
         range = type;

@@ -18,7 +18,8 @@ enum class Role : uint8_t { scalar, aggregate, window, rows };
 
 /// What a signature may say instead of a type.
 namespace pseudo {
-constexpr uint32_t shown = 1, in_json = 2, in_text = 3, value = 4, plain = 6, any = 2276, array = 2277, element = 2283, range = 3831;
+constexpr uint32_t shown = 1, in_json = 2, in_text = 3, value = 4, plain = 6, any = 2276, array = 2277, element = 2283,
+                   range = 3831;
 }  // namespace pseudo
 
 struct Signature {

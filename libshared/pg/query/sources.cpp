@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "pg/query/lateral.hpp"
+#include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/catalog/row_security.hpp"
@@ -79,6 +80,8 @@ Writer::From Writer::source(const Node& node, Scope& scope) {
   if (node.is("RangeSubselect")) return derived(node, scope);
   if (node.is("RangeFunction")) return function_source(node, scope);
   if (node.is("JoinExpr")) return join(node, scope);
+  if (node["method"].back().text() == sqlite_mark)
+    return node["args"].skip(), From{relation(node["relation"], scope).sql + " NOT INDEXED"};
   unsupported(node.is("RangeTableSample") ? "TABLESAMPLE" : "XMLTABLE", node.offset());
 }
 
@@ -157,7 +160,10 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     for (const auto& [column, type] : {std::pair{"last_value", oid::int8}, {"log_cnt", oid::int8}, {"is_called", oid::boolean}})
       source.columns.push_back(column_in(alias, column, {.type = type}));
   } else {
-    if (table == nullptr) stored = space.empty() || space == "public" || space == "pg_catalog" ? sql_name(name) : fmt::format("{}.{}", sql_name(space), sql_name(name));
+    if (table == nullptr)
+      stored = space.empty() || space == "public" || space == "pg_catalog"
+                   ? sql_name(name)
+                   : fmt::format("{}.{}", sql_name(space), sql_name(name));
     source = sqlite_source(stored, alias), source.name = name;
     tables_read_.push_back(nullptr);
   }

@@ -22,7 +22,8 @@ std::optional<Value> hidden_column(const Source& source, std::string_view name) 
             .kind = {.type = oid::int8, .nullable = source.optional}};
   if (source.table == system_table) return out.kind.type = oid::oid, name == "tableoid" ? std::optional{out} : std::nullopt;
   if (std::ranges::count(rowids, name) > 0) return out;
-  if (source.table != 0 && name == "tableoid") return Value{.sql = fmt::format("({} + 0)", first_oid + source.table), .kind = {.type = oid::oid}};
+  if (source.table != 0 && name == "tableoid")
+    return Value{.sql = fmt::format("({} + 0)", first_oid + source.table), .kind = {.type = oid::oid}};
   out.kind = {.type = dynamic};
   return source.table == 0 ? std::optional{std::move(out)} : std::nullopt;
 }
@@ -67,7 +68,8 @@ std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::str
   if (name.empty() || (name != "json_each" && !signatures_of(name).empty())) return std::nullopt;
   std::vector<Value> given = arguments(call, scope);
   if (name == "json_each" && given.size() == 1 && is_implicit(given.front().type(), oid::json)) return std::nullopt;
-  Source source = sqlite_source(fmt::format("{}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "''"), ", ")), alias);
+  Source source = sqlite_source(
+      fmt::format("{}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "''"), ", ")), alias);
   if (source.columns.empty()) return std::nullopt;
   for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
   std::string sql = fmt::format("{}({}) AS {}", sql_name(name), listed(given), alias);
@@ -90,22 +92,26 @@ std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Valu
     out.sql = fmt::format("{}({})", name, listed(given));
     return out;
   }
-  const std::string empty = fmt::format("SELECT {}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "NULL"), ", "));
-  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty() || context_.described(empty).empty()) return std::nullopt;
+  const std::string empty =
+      fmt::format("SELECT {}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "NULL"), ", "));
+  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty() || context_.described(empty).empty())
+    return std::nullopt;
   for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
   const uint32_t type = type_of_function(name);
-  return Value{.sql = fmt::format("{}({})", sql_name(name), listed(given)), .kind = {.type = type == oid::unknown ? dynamic : type}};
+  return Value{.sql = fmt::format("{}({})", sql_name(name), listed(given)),
+               .kind = {.type = type == oid::unknown ? dynamic : type}};
 }
 
 /// GLOB, REGEXP and MATCH, as marks.hpp spells them. nullopt: it is a BETWEEN.
 std::optional<Value> Writer::sqlite_match(const Node& node, Scope& scope) {
   const Node& mark = node["rexpr"].at(0)["fields"];
   const std::string_view word = mark.back().text();
-  if (mark.at(0).text() != match_mark || std::ranges::count(match_words, word) == 0) return std::nullopt;
+  if (mark.at(0).text() != sqlite_mark || std::ranges::count(match_words, word) == 0) return std::nullopt;
   const auto side = [&](const Node& one) { return operand(conversions_.convert(expression(one, scope), dynamic), Level::bits); };
   const std::string text = side(node["lexpr"]);
-  return truth(fmt::format("{} {}{} {}", text, node["kind"].text().contains("_NOT_") ? "NOT " : "", word, side(node["rexpr"].at(1))),
-               Level::equality);
+  return truth(
+      fmt::format("{} {}{} {}", text, node["kind"].text().contains("_NOT_") ? "NOT " : "", word, side(node["rexpr"].at(1))),
+      Level::equality);
 }
 
 /// As a table, whose triggers make the change.

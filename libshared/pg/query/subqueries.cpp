@@ -93,7 +93,8 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
         std::move(array),
         array_kind(is_string(left.type()) && left.type() != oid::bpchar ? Kind{.type = oid::text} : left.kind).type);
   }
-  if (is_string(array.type()) || array.type() == dynamic) array = conversions_.convert(std::move(array), array_kind(left.kind).type);
+  if (is_string(array.type()) || array.type() == dynamic)
+    array = conversions_.convert(std::move(array), array_kind(left.kind).type);
   if (!is_array(array.type())) stop("42809", "op ANY/ALL (array) requires array on right side", node.offset());
   // The array may differ for each row, and no index can help: to look through it is faster than a subquery.
   const uint32_t element = type_of(array.type()).element;

@@ -18,12 +18,11 @@ struct Kind {
   uint32_t type = oid::unknown;
   int32_t modifier = -1;
   bool nullable = true;
-  bool exact = false;          // TY1
-  std::string collation = {};  // of a text; empty: by its bytes
-  uint64_t table = 0;          // whose column it is, as it stands there; zero: of none
-  int16_t place = 0;           // among its columns, from 1
-  bool derived = false;        // of a query: no column of a table, which typed_literals() would find
-  bool is_copy = false;        // of a table's column, but without its affinity
+  bool exact = false;                                         // TY1
+  std::string collation = {};                                 // of a text; empty: by its bytes
+  uint64_t table = 0;                                         // whose column it is, as it stands there; zero: of none
+  int16_t place = 0;                                          // among its columns, from 1
+  bool is_copy = false;                                       // of a table's column, but without its affinity
   std::shared_ptr<const std::vector<NamedKind>> fields = {};  // of a record, or of those in an array
 };
 
@@ -35,7 +34,7 @@ struct NamedKind {
 
 /// Of a column that is declared so.
 Kind kind_of(std::string_view declared, bool nullable);
-/// Of a function or an aggregate that always returns it, or NULL; unknown: another, or it depends.
+/// Of a function of SQLite's, by its name there, that always returns it, or NULL; unknown: another, or it depends.
 uint32_t type_of_function(std::string_view name);
 /// to_tsvector(), to_tsquery() and their like, which take a text and, before it, perhaps a configuration.
 bool takes_search_config(std::string_view function);
@@ -52,13 +51,6 @@ bool is_type(std::string_view name);
 bool is_assignable(uint32_t from, uint32_t to);
 /// A column of `to` takes what a cast makes of `from`, though PostgreSQL has it written: texts, and truth values as SQLite's 0 and 1.
 bool is_convertible(uint32_t from, uint32_t to);
-/// Of CASE and coalesce() (PostgreSQL 15, 10.5).
-uint32_t common_type(uint32_t a, uint32_t b);
-/// The function that makes a date or a timestamp comparable with one of another type; empty: it is.
-std::string time_cast(uint32_t from, uint32_t to);
-
-/// What shows numbers of regclass and regtype as names; nullptr: it is neither.
-const char* name_function(std::string_view type);
 
 /// By which values of the type are compared, where their texts would tell another order; empty: there is no need.
 std::string collation_of(const Kind& kind);

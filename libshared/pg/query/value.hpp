@@ -55,7 +55,8 @@ constexpr bool is_record(uint32_t type) { return type == oid::record || is_compo
 constexpr bool is_json(uint32_t type) { return type == oid::json || type == oid::jsonb; }
 /// SQLite's operators know what it is.
 constexpr bool is_plain(uint32_t type) {
-  return is_number(type) || is_string(type) || type == oid::boolean || type == oid::bytea || type == dynamic || type == oid::unknown;
+  return is_number(type) || is_string(type) || type == oid::boolean || type == oid::bytea || type == dynamic ||
+         type == oid::unknown;
 }
 /// The number of an object, which is shown as its name.
 constexpr bool is_object_number(uint32_t type) { return type == regclass || type == oid::regtype || type == regnamespace; }

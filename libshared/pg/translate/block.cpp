@@ -6,7 +6,7 @@
 #include <array>
 #include <initializer_list>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

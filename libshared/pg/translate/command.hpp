@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "pg/translate/block.hpp"
-#include "pg/translate/calling.hpp"
+#include "pg/translate/routine_calls.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/lock_mode.hpp"
 #include "pg/translate/materialized.hpp"

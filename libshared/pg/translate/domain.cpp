@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
 

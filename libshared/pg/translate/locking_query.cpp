@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {

@@ -5,8 +5,8 @@
 #include <map>
 #include <optional>
 
+#include "pg/parse/scan.hpp"
 #include "pg/query/type_rules.hpp"
-#include "pg/translate/scan.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 

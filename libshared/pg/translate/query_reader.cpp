@@ -4,11 +4,10 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 
 #include "pg/parse/scan.hpp"
-#include "pg/translate/calling.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/routine_calls.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/read/as_of.hpp"
 
@@ -33,35 +32,6 @@ SqlResult<Written> unread(std::string_view statement) {
   return Written{.sql = *std::move(sql), .by_tree = false};
 }
 
-/// A text, and the edits that have made it of what the client wrote.
-class Draft {
- public:
-  explicit Draft(std::string_view text) : text_{text}, bytes_left_{(size_t{1} << 20) + 10 * text.size()} {}
-
-  std::string_view text() const { return text_; }
-  bool is_edited() const { return !steps_.empty(); }
-  /// False: there are none.
-  bool edit(sql::Edits edits) {
-    if (edits.empty()) return false;
-    text_ = edited_ = steps_.emplace_back(std::move(edits)).apply();
-    bytes_left_ -= std::min(bytes_left_, text_.size());
-    return true;
-  }
-  /// Each step has the text parsed again, and some make it longer.
-  bool is_exhausted() const { return bytes_left_ == 0; }
-  std::unexpected<SqlError> placed(SqlError error) const {
-    for (const sql::Edits& step : std::views::reverse(steps_))
-      if (error.position) error.position->offset = step.original_offset(error.position->offset);
-    return std::unexpected(std::move(error));
-  }
-
- private:
-  std::string_view text_;
-  std::string edited_;
-  std::vector<sql::Edits> steps_;
-  size_t bytes_left_;
-};
-
 /// For one statement, and the views that it reads.
 class QueryReader {
  public:
@@ -70,7 +40,7 @@ class QueryReader {
     auto written = read(reading, std::move(tree), false);
     if (!written) return std::unexpected(std::move(written.error()));
     if (!calling_.empty()) return Statement::of_command(reading.text, CallsCommand{.text = std::move(calling_)});
-    return Statement::of(reading.text, Translation::of(reading.text, *std::move(written)));
+    return Statement::of(reading.text, *std::move(written));
   }
 
   SqlResult<Written> read(const Reading& reading, SqlResult<Tree> tree, bool view) {
@@ -112,19 +82,12 @@ class QueryReader {
       if (!step) return draft.placed(step.error());
       if (!*step || !draft.edit(**std::move(step))) break;
       if (draft.is_exhausted()) return refuse("54001", "so many calls of functions in one statement are not supported");
-      tree = parsed_in_dialect(draft, reading.schema, Tree::of(draft.text()));  // the body of a function may be in it
+      tree = draft.parsed(reading.schema);  // the body of a function may be in it
     }
     if (!tree) return draft.placed(tree.error());
     auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
     if (!written) return draft.placed(std::move(written.error().error));
     return *std::move(written);
-  }
-
-  /// `tree`: of the draft, which is respelled unless the grammar has taken it.
-  static SqlResult<Tree> parsed_in_dialect(Draft& draft, const sql::Schema& schema, SqlResult<Tree> tree) {
-    if (!tree && draft.edit(respelled_tokens(draft.text(), schema))) tree = Tree::of(draft.text());
-    while (!tree && !draft.is_exhausted() && draft.edit(respelled_at(draft.text(), tree.error()))) tree = Tree::of(draft.text());
-    return tree;
   }
 
   /// `error`: why PostgreSQL refuses it. `parsed`: its grammar does not.
@@ -140,7 +103,7 @@ class QueryReader {
     // To the grammar ==, ` and ?1 are operators.
     draft.edit(respelled_tokens(draft.text(), reading.schema));
     if (draft.is_edited() || !parsed) {
-      auto tree = parsed_in_dialect(draft, reading.schema, Tree::of(draft.text()));
+      auto tree = draft.parsed(reading.schema);
       parsed = parsed || tree;
       const bool tells_more = tree.has_value() || draft.is_edited();
       auto written = write(reading, draft, std::move(tree), view);
@@ -201,7 +164,9 @@ class QueryReader {
     auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner.text);
     if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
     if (!written) return written;
-    written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : is_among(at(1), {"ROUTE"}) ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
+    written->sql.insert(0, runs                         ? "EXPLAIN ROUTE ANALYZE "
+                           : is_among(at(1), {"ROUTE"}) ? "EXPLAIN ROUTE "
+                                                        : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
     return written;
   }
@@ -222,7 +187,8 @@ class QueryReader {
     }
     if (commas.size() < 2 || (!at(commas.back()).empty() && !is_among(at(commas.back()), {"ON", "RETURNING", ";"})))
       return std::unexpected(error);
-    const std::string_view head = reading.text.substr(0, tokens[values].end()), tail = reading.text.substr(tokens[commas.back()].offset);
+    const std::string_view head = reading.text.substr(0, tokens[values].end()),
+                           tail = reading.text.substr(tokens[commas.back()].offset);
     Written out;
     std::string before, behind;  // the rows, in SQLite's words
     for (size_t begin = head.size(); const size_t comma : commas) {
@@ -285,7 +251,8 @@ class QueryReader {
 }  // namespace
 
 bool is_query(std::string_view statement) {
-  return is_among(verb_of(statement), {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN"});
+  return is_among(verb_of(statement),
+                  {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN"});
 }
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
@@ -295,6 +262,8 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
 SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {
   return QueryReader{}.read(reading, std::move(tree), view);
 }
+
+SqlResult<Written> read_query(const Reading& reading) { return read_query(reading, Tree::of(reading.text)); }
 
 queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, bool portable,
                              const sql::Column* column) const {

@@ -10,8 +10,8 @@
 
 #include "pg/parse/tree.hpp"
 #include "pg/query/query.hpp"
-#include "pg/translate/prepared.hpp"
 #include "pg/translate/reading.hpp"
+#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 
@@ -23,5 +23,6 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
 
 /// The same where no function can run before it. `view`: it is stored, and other clients may run it.
 SqlResult<queries::Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view = false);
+SqlResult<queries::Written> read_query(const Reading& reading);
 
 }  // namespace ddb::pg

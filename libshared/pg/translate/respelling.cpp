@@ -7,11 +7,11 @@
 #include <array>
 #include <charconv>
 #include <map>
+#include <ranges>
 
 #include "pg/parse/scan.hpp"
-#include "pg/parse/tree.hpp"
 #include "pg/query/marks.hpp"
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
 
 namespace ddb::pg {
 
@@ -29,6 +29,8 @@ class Respeller {
         lexeme(i);
       } else if (is(i, " indexed ") && is(i + 1, " by ") && schema.find_table_of_index(sql::unquote(at(i + 2))) != nullptr) {
         replace(i, i + 3, ""), i += 2;  // ddb chooses its indexes itself
+      } else if (is(i, " in ") && at(i + 2) != "." && at(i + 2) != "(" && schema.find_table(sql::unquote(at(i + 1))) != nullptr) {
+        replace(i + 1, i + 2, fmt::format("(SELECT * FROM {})", sql::quote_name(sql::unquote(at(i + 1))))), ++i;
       } else if (at(i - 1) != "." && at(i + 1) != ".") {
         operator_word(i), clause_word(i);
       }
@@ -43,6 +45,7 @@ class Respeller {
       edits_.insert(tokens_[next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
       return std::move(edits_);
     }
+    if (!error.error.message.starts_with("syntax error")) return std::move(edits_);
     // The grammar may notice only some tokens later.
     for (const size_t word : {i, i - 1, i - 2, i - 3}) {
       if (tokens_[word].kind != TokenKind::word || !may_be_name(word)) continue;
@@ -92,8 +95,10 @@ class Respeller {
   bool ends_operand(size_t i) const {
     if (tokens_[i].kind == TokenKind::symbol) return at(i) == ")" || at(i) == "]";
     return tokens_[i].kind != TokenKind::end && tokens_[i].kind != TokenKind::illegal &&
-           !is(i, " select distinct all where and or not when then else case on having by in is like ilike glob regexp match escape between"
-                  " returning set limit offset from join values as ");
+           !is(i,
+               " select distinct all where and or not when then else case on having by in is like ilike glob regexp match escape "
+               "between"
+               " returning set limit offset from join values as ");
   }
   bool may_be_name(size_t i) const {
     return sqlite3_keyword_check(at(i).data(), static_cast<int>(at(i).size())) == 0 ||
@@ -141,15 +146,17 @@ class Respeller {
       replace(i + 1, i + 2, "(SELECT NULL WHERE FALSE");
     } else if (ends_operand(is(i - 1, " not ") ? i - 2 : i - 1) && at(i + 1) != "," && at(i + 1) != ")") {
       for (const std::string_view word : queries::match_words)
-        if (sql::equal_nocase(at(i), word)) replace(i, i + 1, fmt::format("BETWEEN {}.\"{}\" AND ", queries::match_mark, word));
+        if (sql::equal_nocase(at(i), word)) replace(i, i + 1, fmt::format("BETWEEN {}.\"{}\" AND ", queries::sqlite_mark, word));
     }
   }
 
   void clause_word(size_t i) {
-    constexpr std::string_view behind_from = " where group having window order limit offset union intersect except returning for ";
+    constexpr std::string_view behind_from =
+        " where group having window order limit offset union intersect except returning for ";
     if (is(i, " not ") && is(i + 1, " indexed ")) {
-      replace(i, i + 2, "");
-    } else if (const size_t comma = is(i, " limit ") ? next_of(i, behind_from.substr(behind_from.find(" offset"))) : i; at(comma) == ",") {
+      replace(i, i + 2, fmt::format("TABLESAMPLE {}(0)", queries::sqlite_mark));
+    } else if (const size_t comma = is(i, " limit ") ? next_of(i, behind_from.substr(behind_from.find(" offset"))) : i;
+               at(comma) == ",") {
       replace(i, i + 1, "OFFSET"), replace(comma, comma + 1, " LIMIT ");
     } else if (is(i, " join ") && !is(i - 1, " cross natural ") && !is(i - 2, " natural ") && !is(i - 3, " natural ")) {
       const size_t end = next_of(i + 1, fmt::format(" on using join inner left right full cross natural{}", behind_from));
@@ -173,9 +180,36 @@ class Respeller {
 
 }  // namespace
 
-sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema) { return Respeller{statement}.of_tokens(schema); }
+sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema) {
+  return Respeller{statement}.of_tokens(schema);
+}
 
 sql::Edits respelled_at(std::string_view statement, const SqlError& error) { return Respeller{statement}.at_error(error); }
+
+bool Draft::edit(sql::Edits edits) {
+  constexpr size_t step_bytes = 1000;  // what a short text costs
+  if (edits.empty()) return false;
+  text_ = edited_ = steps_.emplace_back(std::move(edits)).apply();
+  bytes_left_ -= std::min(bytes_left_, std::max(text_.size(), step_bytes));
+  return true;
+}
+
+SqlResult<Tree> Draft::parsed(const sql::Schema& schema) {
+  auto tree = Tree::of(text_);
+  if (!tree && edit(respelled_tokens(text_, schema))) tree = Tree::of(text_);
+  while (!tree && !is_exhausted() && edit(respelled_at(text_, tree.error()))) tree = Tree::of(text_);
+  return tree;
+}
+
+size_t Draft::original_offset(size_t offset) const {
+  for (const sql::Edits& step : std::views::reverse(steps_)) offset = step.original_offset(offset);
+  return offset;
+}
+
+std::unexpected<SqlError> Draft::placed(SqlError error) const {
+  if (error.position) error.position->offset = original_offset(error.position->offset);
+  return std::unexpected(std::move(error));
+}
 
 SqlResult<std::string> in_sqlite(std::string_view statement) {
   const std::string plain = folded(statement);

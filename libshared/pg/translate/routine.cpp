@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/parse/scan.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/block.hpp"
 #include "pg/translate/column_names.hpp"
-#include "pg/translate/scan.hpp"
-#include "pg/translate/source.hpp"
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
-#include "pg/translate/translate.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {

@@ -181,7 +181,8 @@ enum class Wrong : uint8_t { no, format, range, day_range, year_range, zone_rang
 /// By the rules of PostgreSQL's DecodeDateTime() and DecodeTimeOnly() (datetime.c).
 class Decoder {
  public:
-  Decoder(TimeReading reading, const Zone& session, std::optional<int64_t> now) : reading_{reading}, session_{session}, now_{now} {}
+  Decoder(TimeReading reading, const Zone& session, std::optional<int64_t> now)
+      : reading_{reading}, session_{session}, now_{now} {}
 
   Wrong decode(const std::vector<Field>& fields);
   const WrittenTime& found() const { return out_; }
@@ -668,8 +669,8 @@ std::string_view type_words(uint32_t type) {
 
 SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now) {
   const bool clock = type == oid::time || type == oid::timetz;
-  const auto read =
-      read_written_time(text, clock ? TimeReading::time_of_day : TimeReading::moment, time_reader::type_words(type), session, now);
+  const auto read = read_written_time(text, clock ? TimeReading::time_of_day : TimeReading::moment, time_reader::type_words(type),
+                                      session, now);
   if (!read) return std::unexpected(read.error());
   if (read->kind == WrittenTime::Kind::infinity) return "infinity";
   if (read->kind == WrittenTime::Kind::minus_infinity) return "-infinity";

@@ -164,9 +164,8 @@ constexpr std::array verdict_names{"WRONG", "COLUMNS", "REFUSED", "ACCEPTED", "S
 /// The beginnings of statements whose answers differ as ddb-pg(7) says. The test fails when one of them stops to differ.
 constexpr std::string_view known_differences[]{
     // PostgreSQL finds a literal malformed, and releases have taken it.
-    "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'",
-    "SELECT tags || 'x'", "SELECT CASE WHEN id > 0 THEN id ELSE 'x'",
-    R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)",
+    "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'", "SELECT tags || 'x'",
+    "SELECT CASE WHEN id > 0 THEN id ELSE 'x'", R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)",
     // Only the result of a sum has to fit its type.
     "SELECT 2147483647 + id - id",
     // The value is equal, and has other zeros or spaces at its end.

@@ -37,12 +37,15 @@ TEST_CASE("SE13: what cannot be given its policies is refused") {
   REQUIRE(does(notes, "CREATE TABLE seen (body text); CREATE TEMP VIEW mine AS SELECT * FROM note"));
   REQUIRE(does(notes, "CREATE TRIGGER look AFTER INSERT ON seen BEGIN UPDATE seen SET body = (SELECT max(body) FROM note); END"));
   for (const char* const text :
-       {"INSERT INTO seen VALUES ('')", "SELECT * FROM mine", "SELECT * FROM note, mine", "SELECT who FROM main.note CROSS JOIN seen ON 1",
-        "UPDATE note SET body = (SELECT max(who) FROM main.note CROSS JOIN seen ON 1)", "UPDATE main.note SET body = '' WHERE 1 IN seen",
-        "REPLACE INTO note VALUES (2, 'ada', '', false)", "UPDATE OR REPLACE note SET id = 2", "SELECT rowid FROM note",
-        "SELECT 1 WHERE (2, 'bob', 'secret', 0) IN note", "CREATE TEMP TABLE seen (a); INSERT INTO main.seen VALUES ('')"})
+       {"INSERT INTO seen VALUES ('')", "SELECT * FROM mine", "SELECT * FROM note, mine",
+        "SELECT who FROM main.note CROSS JOIN seen ON 1",
+        "UPDATE note SET body = (SELECT max(who) FROM main.note CROSS JOIN seen ON 1)",
+        "UPDATE main.note SET body = '' WHERE 1 = 1 = 1", "REPLACE INTO note VALUES (2, 'ada', '', false)",
+        "UPDATE OR REPLACE note SET id = 2", "SELECT rowid FROM note", "SELECT 1 WHERE (2, 'bob', 'secret', 0) IN note = 1 = 1",
+        "CREATE TEMP TABLE seen (a); INSERT INTO main.seen VALUES ('')"})
     CHECK(notes.refuses(text));
   CHECK(rows(notes, "SELECT who FROM main.note") == "ada");
+  CHECK(rows(notes, "SELECT (2, 'bob', 'secret', 0) IN note") == "f");
 
   const auto session = notes.memory.session();
   REQUIRE(session->execute("SET ROLE ada"));

@@ -114,13 +114,14 @@ TEST_CASE("errors tell the constraint") {
 }
 
 TEST_CASE("translation ends, whatever comes first and however deep it goes") {
-  CHECK(pg::Translation::of("(a) b, f(c)"));
+  Talk talk;
+  CHECK(rows(talk, "(a) b, f(c)").starts_with("E 42601"));
   const auto wrap = [](std::string inner, const std::string& before, const std::string& after) {
     for (int i = 0; i < 40; ++i) inner.insert(0, before).append(after);
     return inner;
   };
-  CHECK_FALSE(pg::Translation::of("SELECT " + wrap("a", "(", " < ANY (b))")));
-  CHECK_FALSE(pg::Translation::of(wrap("SELECT 1 AS a", "SELECT DISTINCT ON (a) a FROM (", ") AS t")));
+  CHECK(rows(talk, "SELECT " + wrap("true", "(", " < ANY (SELECT true))")).starts_with("E "));
+  CHECK(rows(talk, wrap("SELECT 1 AS a", "SELECT DISTINCT ON (a) a FROM (", ") AS t")).starts_with("E "));
 }
 
 TEST_CASE("parameters are what their places want") {

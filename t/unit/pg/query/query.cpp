@@ -5,6 +5,8 @@
 #include <string>
 
 #include "pg/query/signatures.hpp"
+#include "pg/translate/qualified_names.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "unit/pg/talk.hpp"
 
@@ -94,6 +96,27 @@ TEST_CASE("a change returns the columns of other tables as it found them") {
   CHECK(rows(talk, "DELETE FROM job a USING job b WHERE b.id = a.id + 2 RETURNING a.state, b.state") == "taken|new");
 }
 
+TEST_CASE("EXPLAIN shows plans, and with ANALYZE what ranges did") {
+  const auto written = [](std::string_view text) { return read_query({.text = text, .schema = sql::Schema{}}).value().sql; };
+  for (const char* const text : {"EXPLAIN SELECT 1", "explain verbose SELECT 1", "EXPLAIN (COSTS OFF, ANALYZE off) SELECT 1",
+                                 "EXPLAIN QUERY PLAN SELECT 1"})
+    CHECK(written(text) == "EXPLAIN QUERY PLAN SELECT 1");
+  CHECK(written("EXPLAIN (ANALYZE, BUFFERS) (SELECT 1)") == "EXPLAIN ROUTE ANALYZE SELECT 1");
+  CHECK(written("EXPLAIN ROUTE SELECT 1") == "EXPLAIN ROUTE SELECT 1");
+}
+
+TEST_CASE("names get their schemas for a text that is stored, or shown to pg_dump") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE SCHEMA s; CREATE TABLE s.t (id serial); CREATE TYPE s.m AS ENUM ('a'); CREATE TABLE u (id serial)"));
+  const auto schema = talk.memory.catalog->schema();
+  const auto qualified = [&](std::string_view text) { return qualified_names(text, *schema, {"s", "public"}).value().apply(); };
+  CHECK(
+      qualified("WITH t AS (SELECT s.t.id FROM t) SELECT 'a'::m, nextval('t_id_seq') FROM t, s.t x, u WHERE 'a' GLOB 'a'") ==
+      R"(WITH t AS (SELECT t.id FROM "s.t" AS "t") SELECT 'a'::"s.m", nextval('"s.t_id_seq"') FROM t, "s.t" x, u WHERE 'a' GLOB 'a')");
+  CHECK(with_public("FOREIGN KEY (u) REFERENCES u(id)", *schema) == "FOREIGN KEY (u) REFERENCES public.u(id)");
+  CHECK(with_public("nextval('u_id_seq'::regclass)", *schema) == "nextval('public.u_id_seq'::regclass)");
+}
+
 TEST_CASE("parts of an array are assigned") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (a int[])"));
@@ -156,6 +179,19 @@ TEST_CASE("SQLite has what each line of the table of functions asks of it") {
     CAPTURE(statement);
     CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point()).starts_with("1\n"));
   }
+}
+
+TEST_CASE("many parameters get their numbers in order, and keep their values") {
+  constexpr size_t count = 600;
+  std::string text = fmt::format("SELECT ${0}::text, $1::text, ${0}::text IN ($1", count);
+  std::vector<std::optional<std::string>> values{"v1"};
+  for (size_t number = 2; number <= count; ++number)
+    text += fmt::format(", ${}", number), values.emplace_back(fmt::format("v{}", number));
+  Talk talk;
+  CHECK(talk.ask(parse("", text + ")") + bound("", "", values) + execute("") + sync_point()).contains("D v600|v1|t\n"));
+  const auto ordered = ParametersInOrder::of("SELECT ?9" + times(count, ", ?1"));
+  REQUIRE(ordered);
+  CHECK(ordered->sql.starts_with("SELECT ?1, ?2, ?3"));
 }
 
 TEST_CASE("many parameters lose their numbers for SQLite, also behind one that is repeated") {

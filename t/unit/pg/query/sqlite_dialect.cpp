@@ -14,7 +14,7 @@ struct Shop : Talk {
   Shop() {
     REQUIRE(does(*this,
                  "CREATE TABLE item (id int PRIMARY KEY, name text, price numeric(5,2), sold bool);"
-                 "INSERT INTO item VALUES (1, 'Lamp', 3, true), (2, 'lid', NULL, false)"));
+                 "INSERT INTO item VALUES (1, 'Lamp', 3, true), (2, 'lid', NULL, false); CREATE TABLE one AS SELECT 2 AS n"));
     for (const char* const text :
          {"CREATE TABLE loose (a, b TINYINT, \"end\" TEXT)", "INSERT INTO loose VALUES (7, 1, 'x'), ('seven', 2, 'y')",
           "CREATE VIEW totals AS SELECT count(*), max(price) AS most, group_concat(name) AS names FROM item"})
@@ -31,7 +31,7 @@ TEST_CASE("TY3: SQLite's operators and clauses stand beside PostgreSQL's") {
   CHECK(rows(shop, "SELECT id::text FROM item WHERE sold IS 't' AND name IS NOT 'x' AND price NOT NULL") == "1");
   CHECK(rows(shop, "SELECT id::text FROM item ORDER BY price LIMIT 1, 0x10") == "2");
   CHECK(rows(shop, "SELECT count(*)::text AS 'n' FROM item JOIN (SELECT 1) WHERE id NOT IN ()") == "2");
-  CHECK(rows(shop, "SELECT (id + 1)::int AS next FROM item NOT INDEXED WHERE next > 2") == "3");
+  CHECK(rows(shop, "SELECT (id + 1)::int AS next FROM item NOT INDEXED WHERE next > 2 AND id IN one") == "3");
   CHECK(rows(shop, "SELECT end::text FROM loose WHERE b ORDER BY end DESC") == "y x");
   CHECK(rows(shop, "SELECT id::text FROM item WHERE name = 'LAMP' COLLATE NOCASE") == "1");
   CHECK(rows(shop, "SELECT id FROM item ORDER BY id LIMIT -1 OFFSET 1") == "2");
@@ -45,17 +45,21 @@ TEST_CASE("TY3: SQLite's parameters have types") {
   const auto ask = [&](std::string_view text) {
     return shop.ask(parse("", text) + describe('S', "") + bound("", "", {"t", "1"}) + execute("") + sync_point());
   };
-  for (const char* const text : {"sold = ?1 AND id = ?2", "sold = ? AND id=?", "sold = :a AND id = @b AND :a", "sold = $1 AND id == $2"})
+  for (const char* const text :
+       {"sold = ?1 AND id = ?2", "sold = ? AND id=?", "sold = :a AND id = @b AND :a", "sold = $1 AND id == $2"})
     CHECK_MESSAGE(ask(fmt::format("SELECT name FROM item WHERE {}", text)).contains("t 16,23\nT name:25\n2\nD Lamp\n"), text);
 }
 
 TEST_CASE("TY3: SQLite's functions, columns and relations") {
   Shop shop;
-  CHECK(rows(shop, "SELECT ifnull(price, 7) / 2, iif(sold, 'a', 1), max(id, 2) FROM item WHERE rowid = 2") == "3.5000000000000000|1|2");
-  CHECK(rows(shop, "SELECT typeof(id), printf('%03d', id), soundex(name)::text, round(1.25::float8, 1) FROM item LIMIT 1") == "integer|001|L510|1.3");
+  CHECK(rows(shop, "SELECT ifnull(price, 7) / 2, iif(sold, 'a', 1), max(id, 2) FROM item WHERE rowid = 2") ==
+        "3.5000000000000000|1|2");
+  CHECK(rows(shop, "SELECT typeof(id), printf('%03d', id), soundex(name)::text, round(1.25::float8, 1) FROM item LIMIT 1") ==
+        "integer|001|L510|1.3");
   CHECK(rows(shop, "SELECT a + 1, a / 2, a = 7, a::text || b FROM loose") == "8|3|t|71 1|0|f|seven2");
   CHECK(rows(shop, "SELECT sum(sold), group_concat(DISTINCT id), total(id) FROM item") == "1|1,2|3");
-  CHECK(rows(shop, "SELECT json_object('a', json('[1]')), date('2024-01-31', '+1 day'), char(65)") == R"({"a":[1]}|2024-02-01|A)");
+  CHECK(rows(shop, "SELECT json_object('a', json('[1]')), date('2024-01-31', '+1 day'), char(65)") ==
+        R"({"a":[1]}|2024-02-01|A)");
   CHECK(rows(shop, "SELECT fullkey, value::int FROM json_each('{\"a\": [4]}', '$.a')") == "$.a[0]|4");
   CHECK(rows(shop, "SELECT name::text FROM sqlite_master WHERE type ILIKE 'VIEW'") == "totals");
   CHECK(rows(shop, "SELECT \"count(*)\", most / 2, names FROM totals") == "2|1.5000000000000000|Lamp,lid");

@@ -1,4 +1,4 @@
-#include "pg/translate/calling.hpp"
+#include "pg/translate/routine_calls.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,11 +6,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "pg/translate/command_words.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/plpgsql.hpp"
-#include "pg/translate/source.hpp"
-#include "pg/translate/spelling.hpp"
-#include "pg/translate/translate.hpp"
+#include "pg/translate/qualified_names.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -63,10 +64,10 @@ SqlResult<void> returns_its_type(const Routine& routine, const sql::Schema& sche
   const uint32_t type = type_of_cast(routine.returns);
   if (routine.language != "sql" || type == oid::unknown || is_text(type) || scan(routine.body)[1].kind == sql::TokenKind::string)
     return {};
-  const auto body = Translation::of(routine.body, &schema);
-  if (!body || body->columns().size() != 1 || !is_text(body->columns().front().kind.type)) return {};
+  const auto body = read_query({.text = routine.body, .schema = schema});
+  if (!body || body->columns.size() != 1 || !is_text(body->columns.front().kind.type)) return {};
   auto error = refuse("42P13", "return type mismatch in function declared to return " + std::string{type_of(type).words});
-  error.error().error.detail = "Actual return type is " + std::string{type_of(body->columns().front().kind.type).words} + ".";
+  error.error().error.detail = "Actual return type is " + std::string{type_of(body->columns.front().kind.type).words} + ".";
   return error;
 }
 
@@ -207,8 +208,8 @@ class CallFinder {
     std::vector<uint32_t> out;
     for (const std::string& one : said) {
       const bool literal = static_cast<bool>(call["args"].at(out.size())["sval"]);
-      const auto alone = Translation::of("SELECT " + one, &reading_.schema);
-      out.push_back(!literal && alone && alone->columns().size() == 1 ? alone->columns().front().kind.type : oid::unknown);
+      const auto alone = read_query({.text = "SELECT " + one, .schema = reading_.schema, .path = reading_.path});
+      out.push_back(!literal && alone && alone->columns.size() == 1 ? alone->columns.front().kind.type : oid::unknown);
     }
     return out;
   }

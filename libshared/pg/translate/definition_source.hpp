@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
-#include "pg/translate/scan.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 

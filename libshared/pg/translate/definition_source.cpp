@@ -1,4 +1,4 @@
-#include "pg/translate/source.hpp"
+#include "pg/translate/definition_source.hpp"
 
 #include <algorithm>
 

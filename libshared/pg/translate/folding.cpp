@@ -1,12 +1,12 @@
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
 
 #include <sqlite3.h>
 
 #include <algorithm>
 
+#include "pg/parse/scan.hpp"
 #include "pg/query/lateral.hpp"
 #include "pg/query/unnest.hpp"
-#include "pg/translate/scan.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 

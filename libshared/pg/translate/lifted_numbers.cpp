@@ -1,10 +1,10 @@
-#include "pg/translate/lifted.hpp"
+#include "pg/translate/lifted_numbers.hpp"
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

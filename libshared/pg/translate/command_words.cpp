@@ -1,10 +1,10 @@
-#include "pg/translate/spelling.hpp"
+#include "pg/translate/command_words.hpp"
 
 #include <algorithm>
 #include <array>
 #include <initializer_list>
 
-#include "pg/translate/scan.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"

@@ -1,6 +1,6 @@
-#include "pg/translate/pattern.hpp"
+#include "pg/translate/stored_pattern.hpp"
 
-#include "pg/translate/names.hpp"
+#include "pg/translate/folding.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 

@@ -1,0 +1,120 @@
+#include "pg/translate/qualified_names.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "pg/parse/scan.hpp"
+#include "pg/query/context.hpp"
+#include "pg/translate/respelling.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/sequence.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Where a text names an object.
+struct Mention {
+  enum class Of : uint8_t { relation, type, function, literal, column };
+  Of kind;
+  const Node& node;
+  std::string_view space;  // empty: it says none
+  std::string_view name;   // or the literal's text
+};
+
+/// Calls `visit` for each mention below a node. `parts`: of WITH, which hide relations there.
+void find_mentions(const Node& node, std::vector<std::string_view>& parts, const std::function<void(const Mention&)>& visit) {
+  const auto of_list = [&](Mention::Of kind, const Node& names) {
+    visit({kind, node, names.at(names.size() - 2).text(), names.back().text()});
+  };
+  const auto of_literal = [&](const Node& value) {
+    if (value["sval"]) visit({Mention::Of::literal, value, "", value["sval"].text()});
+  };
+  if (const Node& name = node["relname"]; name && (node["schemaname"] || std::ranges::count(parts, name.text()) == 0))
+    visit({Mention::Of::relation, node, node["schemaname"].text(), name.text()});
+  if (node.member() == "typeName") of_list(Mention::Of::type, node["names"]);
+  if (node.is("ColumnRef") && node["fields"].size() == 3) visit({Mention::Of::column, node, node["fields"].at(0).text(), ""});
+  if (node["typeName"]["names"].back().text() == "regclass") of_literal(node["arg"]);
+  if (node.is("FuncCall")) {
+    of_list(Mention::Of::function, node["funcname"]);
+    if (queries::names_relation_first(node["funcname"].back().text())) of_literal(node["args"].at(0));
+  }
+  const size_t visible = parts.size();
+  const Node& with = node["withClause"];
+  for (size_t i = 0; with["recursive"] && i < with["ctes"].size(); ++i) parts.push_back(with["ctes"].at(i)["ctename"].text());
+  for (const Node& part : with["ctes"]) find_mentions(part, parts, visit), parts.push_back(part["ctename"].text());
+  for (const Node& child : node)
+    if (child.member() != "withClause" && child.member() != "lockingClause") find_mentions(child, parts, visit);
+  parts.resize(visible);
+}
+
+/// The same with the place of each in `text`, which may be in either dialect. False: the grammar refuses it.
+bool find_mentions(std::string_view text, const sql::Schema& schema, const std::function<void(const Mention&, size_t)>& visit) {
+  Draft draft{text};
+  const auto tree = draft.parsed(schema);
+  std::vector<std::string_view> parts;
+  std::vector<size_t> seen;  // some nodes are in the tree twice
+  if (tree)
+    find_mentions(tree->root(), parts, [&](const Mention& one) {
+      const size_t offset = one.node.offset();
+      if (offset == std::string_view::npos || std::ranges::count(seen, offset) > 0) return;
+      seen.push_back(offset);
+      visit(one, draft.original_offset(offset));
+    });
+  return tree.has_value();
+}
+
+}  // namespace
+
+std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
+                                          const std::vector<std::string>& path) {
+  const queries::Context names{.schema = schema, .path = path};
+  const Tokens tokens = scan(statement);
+  sql::Edits edits{statement};
+  find_mentions(statement, schema, [&](const Mention& one, size_t offset) {
+    const auto first = static_cast<size_t>(std::ranges::lower_bound(tokens, offset, {}, &Token::offset) - tokens.begin());
+    const auto at = [&](size_t i) { return sql::unquote(statement.substr(tokens[i].offset, tokens[i].size)); };
+    const size_t last = first + (one.space.empty() ? 0 : 2);
+    if (one.kind == Mention::Of::column) {
+      if (find_namespace(schema, one.space) != nullptr) edits.replace(offset, tokens[last].offset, "");
+    } else if (one.kind == Mention::Of::literal) {
+      if (const std::string stored = names.stored_text(one.name); stored != one.name)
+        edits.replace(offset, tokens[first].end(), sql::quote_text(stored));
+    } else if (sql::same_name(at(last), one.name)) {
+      std::string stored = names.stored_name(one.space, one.name);
+      if (one.kind == Mention::Of::function && !made_type(schema, stored))
+        stored = routine_name(one.node["funcname"], schema, path);
+      const std::string_view space = place_of(schema, stored).schema;
+      if (stored == one.name || space == "public" || space == temporary_schema) return;
+      if (one.kind == Mention::Of::type && schema.find_view(stored) == nullptr && schema.find_table(stored) == nullptr) return;
+      const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
+      edits.replace(offset, tokens[last].end(),
+                    sql::quote_name(stored) + (needs_alias ? " AS " + sql::quote_name(one.name) : ""));
+    }
+  });
+  return edits.empty() ? std::nullopt : std::optional{std::move(edits)};
+}
+
+std::string with_public(std::string_view definition, const sql::Schema& schema) {
+  const auto lies_there = [&](const std::string& name) {
+    const bool known = schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+                       sql::find_sequence(schema, sql::quote_name(name));
+    return known && place_of(schema, name).schema == "public";
+  };
+  sql::Edits edits{definition};
+  for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "}) {
+    const auto visit = [&](const Mention& one, size_t offset) {
+      if (!one.space.empty() || one.kind == Mention::Of::function || offset < head.size()) return;
+      const bool is_literal = one.kind == Mention::Of::literal;
+      if (is_literal ? definition[offset - head.size()] == '\'' && lies_there(sql::unquote(one.name))
+                     : lies_there(std::string{one.name}) && (one.kind != Mention::Of::type || made_type(schema, one.name)))
+        edits.insert(offset - head.size() + (is_literal ? 1 : 0), "public.");
+    };
+    if (find_mentions(std::string{head} += definition, schema, visit)) break;
+  }
+  return edits.apply();
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,22 @@
+// The schemas of names in a text that is stored or shown, and so has to mean the same whatever a session's search_path is.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg {
+
+/// In a query or a change, what lies in a schema beside public gets its stored name (namespaces.hpp): shop.item, or item where `path` has
+/// shop, becomes "shop.item" AS "item". nullopt: nothing changes, or the grammar refuses the text.
+std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
+                                          const std::vector<std::string>& path);
+
+/// A query, an expression or a constraint for who does not look for names in public, as pg_dump: what lies there is called public.item.
+std::string with_public(std::string_view definition, const sql::Schema& schema);
+
+}  // namespace ddb::pg

@@ -1,4 +1,0 @@
-// Its name is pg/parse/scan.hpp.
-#pragma once
-
-#include "pg/parse/scan.hpp"

@@ -1,0 +1,55 @@
+// A statement that a client has given: its text, what it has become, and what it takes and returns.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/query/query.hpp"
+#include "pg/translate/command.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::pg {
+
+struct Statement {
+  /// Of a client's text that SQLite runs as `written`.
+  static std::shared_ptr<Statement> of(std::string_view text, queries::Written written);
+  /// Of a text in SQLite's words.
+  static std::shared_ptr<Statement> of_sql(std::string_view sql, std::vector<NamedKind> columns = {});
+  /// Of a client's text that a backend carries out.
+  static std::shared_ptr<Statement> of_command(std::string_view text, Command command);
+  Statement(const Statement&) = delete;
+  Statement& operator=(const Statement&) = delete;
+
+  const std::string text;  // empty: no statement
+  const queries::Written written;
+  const Command command;
+  const sql::StatementKind kind;  // of sql()
+  std::vector<uint32_t> parameter_types;
+  std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
+  std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
+  std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run
+
+  const std::string& sql() const { return written.sql; }
+  bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }
+  /// It says FOR UPDATE, or one of its weaker forms.
+  bool locks() const { return written.lock_mode != env::LockMode::none; }
+  /// An error whose place is one in sql() gets that of the same word in the text.
+  SqlError placed(SqlError error) const;
+
+ private:
+  Statement(std::string_view source, queries::Written made, Command what);
+};
+
+/// SQLite looks each ?N up among all others unless they ascend, which takes seconds for thousands. This gives each its own number, in order.
+struct ParametersInOrder {
+  /// nullopt: they are few, or ascend.
+  static std::optional<ParametersInOrder> of(std::string_view sql);
+
+  std::string sql;
+  std::vector<size_t> numbers;  // that they had
+};
+
+}  // namespace ddb::pg
