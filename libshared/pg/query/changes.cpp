@@ -139,6 +139,7 @@ Select Writer::change(const Node& node, Scope* outer) {
   const std::string parts = with(node["withClause"], outer);
   std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
   const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
+  const std::string extent = sqlite_limit(node, scope);
   const size_t tables_before = tables_read_.size(), commons_read = reads_of(commons_);
   Assignments changes = updates ? assignments(node["targetList"], table, scope) : Assignments{};
   // Only with FROM does SQLite compute all new values before it changes a row.
@@ -170,6 +171,7 @@ Select Writer::change(const Node& node, Scope* outer) {
   std::vector<std::string> names;
   for (const Target& target : out.targets) names.push_back(target.name);
   if (!names.empty()) out.body += " RETURNING " + target_list(out.targets, names);
+  out.body += extent;
   commons_.resize(visible);
   return out;
 }

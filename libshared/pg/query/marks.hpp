@@ -6,7 +6,9 @@
 
 namespace ddb::pg::queries {
 
-/// `a GLOB b` is `a BETWEEN pg_sqlite."GLOB" AND b`, which binds as strongly. `t NOT INDEXED` is `t TABLESAMPLE pg_sqlite(0)`.
+///   a GLOB b                   a BETWEEN pg_sqlite."GLOB" AND b, which binds as strongly
+///   t NOT INDEXED              t TABLESAMPLE pg_sqlite(0)
+///   DELETE FROM t LIMIT 9      DELETE FROM t RETURNING (SELECT LIMIT 9) AS pg_sqlite
 constexpr std::string_view sqlite_mark = "pg_sqlite";
 constexpr std::array<std::string_view, 3> match_words{"GLOB", "REGEXP", "MATCH"};
 

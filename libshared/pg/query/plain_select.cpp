@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
 
 namespace ddb::pg::queries {
@@ -124,6 +125,7 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
   const Node* const results = std::exchange(scope.results, nullptr);
   for (const Node& item : list) {
     const Node& node = item["val"];
+    if (returning_ != nullptr && item["name"].text() == sqlite_mark) continue;  // sqlite_limit() has read it
     if (node["fields"].back().is("A_Star")) {
       star(node, scope, out);
       continue;

@@ -114,6 +114,18 @@ std::optional<Value> Writer::sqlite_match(const Node& node, Scope& scope) {
       Level::equality);
 }
 
+/// " ORDER BY ... LIMIT ..." of an UPDATE or a DELETE, as marks.hpp spells it; empty: it has none.
+std::string Writer::sqlite_limit(const Node& change, Scope& scope) {
+  const Node& last = change["returningList"].back();
+  if (last["name"].text() != sqlite_mark) return {};
+  const Node& clauses = last["val"]["subselect"];
+  Select select;
+  select.order = sorting(sort_keys(clauses["sortClause"], scope, nullptr), &select);
+  limit(clauses, select, nullptr);
+  last.skip();
+  return select.order + select.limit;
+}
+
 /// As a table, whose triggers make the change.
 const sql::Table& Writer::changed_view(const sql::View& view) {
   sql::Table& table = changed_views_.emplace_back();

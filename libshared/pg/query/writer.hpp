@@ -136,6 +136,7 @@ class Writer {
   std::optional<From> sqlite_rows(const Node& node, const std::string& alias, Scope& scope);
   std::optional<Value> sqlite_call(std::string_view name, std::vector<Value>& given);
   std::optional<Value> sqlite_match(const Node& node, Scope& scope);
+  std::string sqlite_limit(const Node& change, Scope& scope);
   const sql::Table& changed_view(const sql::View& view);
 
   // subqueries.cpp

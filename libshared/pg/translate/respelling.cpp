@@ -24,6 +24,7 @@ class Respeller {
   explicit Respeller(std::string_view text) : text_{text}, tokens_{scan(text)}, edits_{text} {}
 
   sql::Edits of_tokens(const sql::Schema& schema) {
+    limited_change();
     for (size_t i = 0; i + 1 < tokens_.size(); ++i) {
       if (tokens_[i].kind != TokenKind::word) {
         lexeme(i);
@@ -103,6 +104,18 @@ class Respeller {
   bool may_be_name(size_t i) const {
     return sqlite3_keyword_check(at(i).data(), static_cast<int>(at(i).size())) == 0 ||
            is(i, " analyze asc column desc do end filter for full left like offset over right row window with without ");
+  }
+
+  /// UPDATE or DELETE with ORDER BY or LIMIT.
+  void limited_change() {
+    size_t i = 0;
+    while (i + 1 < tokens_.size() && !is(i, " select values insert replace update delete ")) i = next_outside(i);
+    if (!is(i, " update delete ")) return;
+    bool returns = false;
+    for (; i + 1 < tokens_.size() && !is(i, " order limit "); i = next_outside(i)) returns = returns || is(i, " returning ");
+    if (i + 1 == tokens_.size()) return;
+    edits_.insert(tokens_[i - 1].end(), returns ? ", (SELECT " : " RETURNING (SELECT ");
+    edits_.insert(tokens_[tokens_.size() - 2].end(), fmt::format(") AS {}", queries::sqlite_mark));
   }
 
   void lexeme(size_t i) {

@@ -12,7 +12,7 @@
 
 namespace ddb::pg {
 
-/// What the tokens alone tell: `name` and [name], ?1 and :name, ==, 0x1f, IS x, GLOB, LIMIT a, b, JOIN without ON, IN t, INDEXED BY, INSERT OR REPLACE.
+/// What the tokens alone tell: `name` and [name], ?1 and :name, ==, 0x1f, IS x, GLOB, LIMIT a, b, DELETE ... LIMIT, JOIN without ON, IN t, INDEXED BY, INSERT OR REPLACE.
 /// The edits refer to the statement.
 sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema);
 

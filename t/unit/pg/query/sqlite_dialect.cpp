@@ -38,6 +38,8 @@ TEST_CASE("TY3: SQLite's operators and clauses stand beside PostgreSQL's") {
   CHECK(rows(shop, "INSERT OR IGNORE INTO item VALUES (1, 'x', 1, 'yes'), (3, 'y', 1.239, 'yes') RETURNING *") == "3|y|1.24|t");
   CHECK(rows(shop, "REPLACE INTO public.item VALUES (3, 'z', '2'::int, 'no') RETURNING *") == "3|z|2.00|f");
   CHECK(rows(shop, "UPDATE OR IGNORE item SET id = '1'::int; SELECT count(*) FROM item") == "3");
+  CHECK(rows(shop, "UPDATE item SET sold = 'yes' WHERE id::text > '1' RETURNING id, sold ORDER BY price DESC LIMIT 1") == "2|t");
+  CHECK(shop.sql("DELETE FROM item WHERE sold = 'yes' LIMIT '1'::int") == "C DELETE 1\nZ I\n");
 }
 
 TEST_CASE("TY3: SQLite's parameters have types") {
