@@ -108,11 +108,13 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   for (const std::string& added : parts.constraints)
     pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
          added);
-  for (const Unique& unique : parts.uniques) {
-    if (unique.name.empty())
-      command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
-    else command_.actions.push_back({.sql = unique.create_text(unique.name, table.name), .column = {}});
-  }
+  for (const Unique& unique : parts.uniques) add(unique);
+}
+
+void TableChanges::add(const Unique& unique) {
+  if (unique.name.empty())
+    command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
+  else command_.actions.push_back({.sql = unique.create_text(unique.name, table.name), .column = {}});
 }
 
 void TableChanges::change(const Text& text, const Node& node, Part part) {

@@ -50,7 +50,8 @@ std::string type_declaration(const Text& text, const Node& type) {
   // PRAGMA table_info and ddb-dump show the client's own words, if they mean the same to SQLite: its integer and real have 64 bits.
   std::string said = text.word(type.offset());
   if (const std::string next = text.word(type.offset(), 1); next == "varying" || next == "precision") said += " " + next;
-  if (said == "integer") said = "int";
+  if (said == "integer" || name == "integer") return "int" + numbers;
+  if (name == "real") return "float4";
   return (own && checked_type(said) == checked_type(name) ? said : name == "char" ? name : plain_name(name)) + numbers;
 }
 
@@ -118,6 +119,17 @@ std::optional<std::string> shared_default(const Node& node) {
   return std::nullopt;
 }
 
+std::string without_comments(std::string_view expression) {
+  std::string out;
+  size_t behind = 0;
+  for (const Token& token : scan(expression)) {
+    if (token.offset > behind) out += ' ';
+    out += expression.substr(token.offset, token.size);
+    behind = token.end();
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string declaration(const Text& text, const Node& type, const Node& collation) {
@@ -150,7 +162,7 @@ std::string default_value(const Expression& value, const std::string& declared) 
       portable.sql.contains("random()") || portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
   if (!differs && queries::session_function(portable.sql).empty()) return "(" + portable.sql + ")";
   const queries::Value typed = value.for_column({}, {.name = "default", .type = declared, .default_sql = {}, .missing = {}});
-  std::string said = value.text.words(value.part);
+  std::string said = without_comments(value.text.words(value.part));
   for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");
   return fmt::format("({} /* default: {} */)", typed.sql, said);
 }

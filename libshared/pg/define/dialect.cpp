@@ -5,7 +5,9 @@
 #include <list>
 
 #include "pg/define/readers.hpp"
-#include "sql/parse/head.hpp"
+#include "pg/translate/respelling.hpp"
+#include "pg/type/values.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg::define {
 
@@ -49,6 +51,19 @@ class Dialect {
     return begins_constraint(token) || std::ranges::count(words, text_.word(offset(token))) > 0;
   }
 
+  /// SQLite takes it as it is, but for an expression with a cast.
+  std::string passed(Part part) const {
+    sql::Edits edits{text_.statement()};
+    for (size_t i = text_.token_at(part.begin); offset(i) < part.end; i = text_.next_outside(i)) {
+      const std::span inside{&text_.tokens()[i], text_.next_outside(i) - i};
+      if (!is(i, "(") || std::ranges::count(inside, Form::cast, &Token::form) == 0) continue;
+      const std::string said = "SELECT " + text_.text({offset(i), inside.back().end()});
+      const Parsed value{respelled_tokens(said, text_.schema()).apply(), text_};
+      edits.replace(offset(i), inside.back().end(), "(" + sole_expression(value).stored({}).sql + ")");
+    }
+    return must(in_sqlite(trimmed(edits.apply(part.begin, std::max(part.begin, part.end)))));
+  }
+
   Element element(Part part) {
     const size_t first = text_.token_at(part.begin), last = text_.token_at(part.end);
     std::vector<size_t> ends;
@@ -61,9 +76,9 @@ class Dialect {
       const Node* const node = parsed ? &parsed.root()["tableElts"].at(0) : nullptr;
       if (node == nullptr) parsed_.pop_back();
       else if (*end < last && node->is("ColumnDef") && !(*node)["constraints"] && !follows_type(*end)) break;
-      else return {&parsed.text(), node, text_.words({offset(*end), part.end})};
+      else return {&parsed.text(), node, passed({offset(*end), part.end})};
     }
-    return {.rest = text_.words(part)};
+    return {.rest = passed(part)};
   }
 
   std::optional<Command> table(bool temporary) {
@@ -107,13 +122,29 @@ class Dialect {
       } else if (!accept("add")) {
         changes.pass(text_.words(part));
       } else {
-        accept("column");
-        const Element added = element({offset(at_), part.end});
-        if (added.node != nullptr) changes.add(added);
-        else changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest);
+        add(changes, part.end);
       }
     }
     return changes.take();
+  }
+
+  void add(TableChanges& changes, size_t end) {
+    accept("column");
+    const bool if_not_exists = is(at_, "if") && is(at_ + 1, "not");
+    at_ += if_not_exists ? 3 : 0;
+    const Element added = element({offset(at_), end});
+    if (added.node != nullptr) return changes.add(added, if_not_exists);
+    const size_t unique = is(at_, "constraint") ? at_ + 2 : at_;
+    if (is(unique, "unique") && is(unique + 1, "(")) {  // (a COLLATE nocase)
+      Unique key{.name = unique > at_ ? text_.name_at(at_ + 1) : ""};
+      for (const Part part : text_.list_at(offset(unique))) {
+        key.columns.push_back(text_.name_at(text_.token_at(part.begin)));
+        append(key.written, passed(part));
+      }
+      return changes.add(key);
+    }
+    if (!if_not_exists || changes.table.find_column(text_.name_at(at_)) == nullptr)
+      changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest);
   }
 
   const Text& text_;

@@ -60,6 +60,8 @@ std::optional<Command> read_refused(const Text& text, const SqlError& error, siz
   constexpr size_t depth_max = 16;
   if (auto command = in_dialect(text)) return command;
   sql::Edits edits = respelled_at(text.statement(), error);
+  if (edits.empty() && std::ranges::count(text.tokens(), Form::cast, &Token::form) > 0)  // so SQLite cannot take it as it is
+    edits = respelled_tokens(text.statement(), text.schema());
   if (edits.empty() || depth == depth_max) return std::nullopt;
   const Parsed again{edits.apply(), text};
   return again ? read_tree(again.text(), again.root()) : read_refused(again.text(), again.error(), depth + 1);

@@ -33,6 +33,7 @@ class TableChanges {
   /// Of an AlterTableCmd.
   void change(const Text& text, const Node& node, Part part);
   void add(const Element& element, bool if_not_exists = false);
+  void add(const Unique& unique);
   /// One in SQLite's words.
   void pass(const std::string& change);
   /// Those since the last call.

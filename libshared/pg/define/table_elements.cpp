@@ -119,7 +119,7 @@ class ElementWriter {
       const Parsed& below = domains_.emplace_back("CREATE TABLE t (c " + domain->of_column(column.name) + ")", text);
       declare(column, below.text(), below.root()["tableElts"].at(0), depth + 1);
     } else {
-      column.spelled = type["arrayBounds"] ? "" : text.word(type.offset());
+      column.spelled = type["arrayBounds"] ? "" : text.name_at(text.token_at(type.offset()));
       column.declared = declaration(text, type, *column.collation);
       if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
     }
@@ -128,7 +128,7 @@ class ElementWriter {
       size_t end = std::min(text.item_end(one.offset()), constraints.at(i + 1).offset());
       if (collation.offset() > one.offset()) end = std::min(end, collation.offset());
       if (!one["contype"].text().starts_with("CONSTR_ATTR_")) column.clauses.push_back({text, one, end});
-      if (column.clauses.empty()) stop("42601", "misplaced DEFERRABLE or INITIALLY clause", one.offset());
+      if (column.clauses.empty()) continue;  // SQLite lets it stand alone
       column.clauses.back().deferred |= is_kind(one, "ATTR_DEFERRED");
       column.clauses.back().deferrable |= is_kind(one, "ATTR_DEFERRABLE");
     }
@@ -294,7 +294,7 @@ std::string Unique::usual_name(const std::string& table) const {
 std::string Unique::on(const std::string& table) const {
   std::string list;
   for (const std::string& column : columns) append(list, queries::sql_name(column));
-  return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), list,
+  return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), written.empty() ? list : written,
                      deferrable || deferred ? sql::deferred_mark : constraint_mark,
                      deferrable && !deferred ? sql::immediate_mark : "", sql::IndexWords{.included = included}.mark());
 }

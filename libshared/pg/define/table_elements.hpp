@@ -24,6 +24,7 @@ struct Unique {
   std::vector<std::string> included = {};
   bool deferrable = false;
   bool deferred = false;
+  std::string written = {};  // its columns in SQLite's words, if these say more than their names
 
   /// As PostgreSQL calls it, if that is free.
   std::string usual_name(const std::string& table) const;

@@ -123,15 +123,18 @@ void check_read(const Node& node) {
     stop("0A000", fmt::format("this definition has a part that is not supported: {}", part));
 }
 
+Expression sole_expression(const Parsed& select) {
+  return {select.text(), select.root()["targetList"].at(0)["val"], {select.text().tokens()[1].offset, select.text().end()}};
+}
+
 queries::Value Expression::value(const sql::Table& table, bool portable, const sql::Column* column, size_t depth) const {
   if (auto edits = node ? must(expanded(node, text.reading())) : std::nullopt) {
     if (depth == calls_depth_max) stop("54001", "so many calls of functions in one definition are not supported");
     node.skip();
     const Parsed again{"SELECT " + edits->apply(part.begin, part.end), text};
-    const Node& tree = again.root()["targetList"].at(0)["val"];
-    queries::Value out = Expression{again.text(), tree, {again.text().tokens()[1].offset, again.text().end()}}.value(
-        table, portable, column, depth + 1);
-    check_read(tree);
+    const Expression meant = sole_expression(again);
+    queries::Value out = meant.value(table, portable, column, depth + 1);
+    check_read(meant.node);
     return out;
   }
   std::vector<queries::Source> row{queries::source_of(table, "")};

@@ -107,4 +107,7 @@ struct Expression {
   queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
 };
 
+/// Of "SELECT expression".
+Expression sole_expression(const Parsed& select);
+
 }  // namespace ddb::pg::define

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "pg/define/readers.hpp"
+#include "pg/query/lateral.hpp"
+#include "pg/query/unnest.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -61,12 +63,15 @@ class TriggerWriter {
     }
     try {
       const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, text_};
-      const Node& node = condition ? parsed.root()["targetList"].at(0)["val"] : parsed.root();
+      const Node& node = condition ? sole_expression(parsed).node : parsed.root();
       if (must(expanded(node, parsed.text().reading())))  // its body may change
         unsupported("a call of a user's function, or a cast to a domain, in this trigger", std::string_view::npos,
                     "write the trigger in PL/pgSQL");
       std::string sql = parsed.text().reading().part(node, rows_, true).sql;
       check_read(node);
+      if (sql.contains(unnest_prefix) || sql.contains(lateral_prefix))  // a connection declares these as its statements need them
+        unsupported("a function that returns rows, or LATERAL, in this trigger", std::string_view::npos,
+                    "write the trigger in PL/pgSQL");
       edits_.replace(part.begin, part.end, std::move(sql));
     } catch (const queries::Refusal& refusal) {
       if (casts || !refusal.error.sqlstate.starts_with("42")) throw;

@@ -201,15 +201,18 @@ Value Writer::portable_operator(std::string_view symbol, Value left, Value right
   if (symbol == "->" || symbol == "->>")
     return joined_by(left, symbol, right, Level::concatenation, symbol == "->" && is_json(left.type()) ? left.type() : oid::text);
   const auto is_joined = [](const Value& one) {
-    return !is_array(one.type()) && !is_json(one.type()) && !is_search(one.type()) && one.type() != oid::bytea && !one.is_row();
+    return !is_array(one.type()) && !is_json(one.type()) && !is_search(one.type()) && !one.is_row();
   };
-  if (symbol == "||" && ((is_joined(left) && is_joined(right)) || (left.type() == oid::bytea && right.type() == oid::bytea)))
+  if (symbol == "||" && is_joined(left) && is_joined(right))
     return joined_by(left, symbol, right, Level::concatenation, oid::text);
   if (is_listed(" ~ !~ ~* !~* ", symbol)) {
     if (symbol.ends_with('*')) right = joined_by(text_constant("(?i)"), "||", right, Level::concatenation, oid::text);
     return joined_by(left, symbol.starts_with('!') ? "NOT REGEXP" : "REGEXP", right, Level::equality, oid::boolean);
   }
-  if (!is_simple(left) || !is_simple(right) || !is_listed(" + - * / % & | << >> ", symbol))
+  const auto counts = [](const Value& moment, const Value& number) {  // only SQLite has such a sum
+    return (moment.type() == oid::timestamp || moment.type() == oid::timestamptz) && is_number(number.type());
+  };
+  if (!((is_simple(left) && is_simple(right)) || counts(left, right)) || !is_listed(" + - * / % & | << >> ", symbol))
     return apply(symbol, std::move(left), std::move(right), offset);
   const Level level = is_listed(" + - ", symbol) ? Level::sums : is_listed(" * / % ", symbol) ? Level::products : Level::bits;
   return joined_by(left, symbol, right, level, result_kind(symbol, {left, right}, conversions_).type);

@@ -67,7 +67,8 @@ std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::str
   const std::string_view name = call.is("FuncCall") ? function_name(call) : "";
   if (name.empty() || (name != "json_each" && !signatures_of(name).empty())) return std::nullopt;
   std::vector<Value> given = arguments(call, scope);
-  if (name == "json_each" && given.size() == 1 && is_implicit(given.front().type(), oid::json)) return std::nullopt;
+  const uint32_t type = given.size() == 1 ? given.front().type() : oid::text;
+  if (name == "json_each" && (context_.portable ? type == oid::json : is_implicit(type, oid::json))) return std::nullopt;
   Source source = sqlite_source(
       fmt::format("{}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "''"), ", ")), alias);
   if (source.columns.empty()) return std::nullopt;

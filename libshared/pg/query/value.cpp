@@ -57,7 +57,8 @@ std::string words_of(uint32_t type) {
 std::string sql_name(std::string_view name) {
   const auto is_letter = [](char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; };
   const bool plain = !name.empty() && !sql::is_digit(name.front()) && std::ranges::all_of(name, is_letter);
-  if (plain && sqlite3_keyword_check(name.data(), static_cast<int>(name.size())) == 0) return std::string{name};
+  const bool truth = sql::equal_nocase(name, "true") || sql::equal_nocase(name, "false");  // which are no keywords to SQLite
+  if (plain && !truth && sqlite3_keyword_check(name.data(), static_cast<int>(name.size())) == 0) return std::string{name};
   std::string out = "`";
   for (const char c : name) out.append(c == '`' ? 2 : 1, c);
   return out + '`';

@@ -53,7 +53,8 @@ size_t DefinitionSource::find(size_t offset, std::string_view word) const {
 std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
   const sql::Table* const table = schema_.find_table(name);
   const bool temporary = table != nullptr && table->id >= temporary_ids;
-  if (temporary && (schema.empty() || schema == "pg_temp" || schema == temporary_schema)) return std::string{name};
+  const bool of_sqlite = schema == (temporary ? "temp" : "main") && find_namespace(schema_, schema) == nullptr;
+  if (of_sqlite || (temporary && (schema.empty() || schema == "pg_temp" || schema == temporary_schema))) return std::string{name};
   if (!schema.empty()) return stored_name(schema, name);
   for (const std::string& one : path_.value_or(std::vector<std::string>{})) {
     std::string stored = stored_name(one, name);

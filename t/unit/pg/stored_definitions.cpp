@@ -77,6 +77,15 @@ TEST_CASE("stored definitions: in SQLite's dialect types and DEFAULTs mean the s
       stored_as("CREATE TABLE user (x, n INT UNSIGNED, u text UNIQUE ON CONFLICT IGNORE, PRIMARY KEY (x DESC)) WITHOUT ROWID") ==
       "CREATE TABLE user (x, n int unsigned, u text UNIQUE ON CONFLICT IGNORE, PRIMARY KEY (x DESC)) WITHOUT rowid");
   CHECK(stored_as("CREATE TABLE t (a INTEGER, b REAL) STRICT") == "CREATE TABLE t (a integer, b real) strict");
+  CHECK(stored_as("CREATE TABLE t (a text CHECK (a::int GLOB $$1*$$), b int AS (a::int + 1), c text CHECK (c GLOB $$x$$))") ==
+        "CREATE TABLE t (a text CHECK (CAST(a AS int4) GLOB '1*'), b int AS (CAST(a AS int4) + 1), c text CHECK (c GLOB 'x'))");
+  CHECK(stored_as("CREATE INDEX CONCURRENTLY i ON t (a) WHERE a::text GLOB 'x'") ==
+        "CREATE INDEX i ON t (a) WHERE CAST(a AS text) GLOB 'x'");
+  CHECK(stored_as(
+            "CREATE TABLE t (at datetime, n int, \"true\" blob, CHECK (at + 0 > 0 AND n IN (1, 'x') AND \"true\" || 'x' <> ''))")
+            .ends_with("CHECK (at + 0 > 0 AND n IN (1, 'x') AND `true` || 'x' <> ''))"));
+  CHECK(stored_as("ALTER TABLE main.t ADD IF NOT EXISTS q, ADD CONSTRAINT k UNIQUE (a COLLATE nocase)") ==
+        "ADD COLUMN q; ON \"t\" (a COLLATE nocase /* constraint */)");
   CHECK(stored_as("CREATE VIEW v AS SELECT a FROM later") == "CREATE VIEW v AS SELECT a FROM later");
   CHECK(stored_as("CREATE VIEW v AS SELECT a / 2 FROM later") == "42P01");
   // PostgreSQL's grammar takes these, as other operators.
@@ -93,7 +102,8 @@ TEST_CASE("stored definitions: a trigger of SQLite's has statements of either di
   for (const char* const statement :
        {"CREATE TABLE t (id int PRIMARY KEY, s text)", "CREATE TABLE log (id int PRIMARY KEY, ok bool, p numeric)",
         "CREATE TRIGGER g AFTER INSERT ON public.t WHEN new.s LIKE 'A%' BEGIN INSERT INTO log VALUES (new.id::int, 't', 1.50); "
-        "INSERT OR IGNORE INTO log (id) VALUES (new.id); SELECT RAISE(ABORT, 'no') WHERE new.id = 9; END",
+        "INSERT OR IGNORE INTO log (id) VALUES (new.id); SELECT RAISE(ABORT, 'no') WHERE new.id = 9; "
+        "SELECT value FROM json_each('[1]'); END",
         "INSERT INTO t VALUES (1, 'Ada'), (2, 'ada')"})
     REQUIRE(does(talk, statement));
   CHECK(talk.sql("SELECT * FROM log").contains("D 1|t|1.50\nC SELECT 1"));
