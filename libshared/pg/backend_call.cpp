@@ -147,8 +147,12 @@ SqlResult<Backend::Called> Backend::call_routines(const CallsCommand& command, s
     if (!call.arguments.empty()) {
       std::vector<codec::Value> values;
       for (const sql::Parameter& parameter : parameters) values.push_back(parameter.value);
-      auto rows = BlockRun{*this}.rows_of("SELECT " + arguments_text(call), &values);
+      auto rows = BlockRun{*this}.rows_of(
+          "SELECT " + arguments_text(call) + (call.from.empty() ? "" : " FROM " + call.from + " LIMIT 2"), &values);
       if (!rows) return std::unexpected(rows.error());
+      if (rows->rows.size() != 1)
+        return refuse("0A000", "function " + call.routine.name + " runs statements, and takes columns of other than one row here",
+                      "call it in a loop of PL/pgSQL");
       given = std::move(rows->rows.at(0));
     }
     const auto result = call_routine(call.routine, std::move(given));

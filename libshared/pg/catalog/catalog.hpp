@@ -121,6 +121,8 @@ int64_t role_oid(uint64_t role);
 int64_t public_owner(const Environment& environment);
 int64_t owner_oid(const sql::Schema& schema, uint64_t object);
 std::string role_name(const Environment& environment, int64_t oid);
+/// nullopt: no role has this name.
+std::optional<int64_t> role_number(const Environment& environment, std::string_view name);
 /// {ada=r/boss}; NULL: nothing was granted on it.
 codec::Value shown_access(const Environment& environment, const sql::Schema& schema, uint64_t object,
                           uint32_t column = sql::all_columns);

@@ -10,6 +10,7 @@
 #include "pg/query/signatures.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/lexer.hpp"
@@ -24,11 +25,14 @@ using namespace catalog;
 constexpr int64_t internal_language = 12;
 constexpr int64_t sql_language = 14;
 constexpr int64_t plpgsql_language = 13'562;
-constexpr int64_t trigger_type = 2279;
+constexpr uint32_t trigger_type = 2279;
 constexpr int64_t first_built_in = 7000;  // PostgreSQL has no objects from there to 9000
 
-int64_t type_number(std::string_view name) {
-  return name == "trigger" ? trigger_type : name == "void" ? 2278 : type_of_cast(name);
+uint32_t type_number(const sql::Schema& schema, std::string_view name) {
+  if (name == "trigger" || name == "void") return name == "void" ? 2278 : trigger_type;
+  if (name.empty() || name == "record") return oid::record;
+  const uint32_t own = type_of_cast(name);
+  return own != oid::unknown ? own : type_written(schema, name.starts_with("public.") ? name.substr(7) : name).oid;
 }
 
 std::string qualified(const sql::Schema& schema, std::string_view name) {
@@ -76,10 +80,10 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
   const auto add = [&](int64_t oid, std::string_view name, int64_t space, int64_t language, const Routine& routine) {
     std::string types;
     for (const Routine::Column& argument : routine.arguments)
-      types += (types.empty() ? "" : " ") + std::to_string(type_number(argument.type));
+      types += (types.empty() ? "" : " ") + std::to_string(type_number(schema, argument.type));
     Array all_types, modes, names;
     for (const Routine::Column& one : routine.declared) {
-      all_types.emplace_back(std::to_string(type_number(one.type)));
+      all_types.emplace_back(std::to_string(type_number(schema, one.type)));
       modes.emplace_back(routine.modes.substr(modes.size(), 1));
       names.emplace_back(one.name);
     }
@@ -92,18 +96,19 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
                    number(language),
                    Value{100.0},
                    Value{routine.rows ? 1000.0 : 0.0},
-                   number(0),
+                   number(routine.variadic ? type_of(type_number(schema, routine.arguments.back().type)).element : 0),
                    text("-"),
                    text(routine.procedure ? "p" : "f"),
-                   boolean(false),
+                   boolean(routine.definer),
                    boolean(false),
                    boolean(routine.strict),
                    boolean(routine.rows),
-                   text("v"),
+                   text({&routine.volatility, 1}),
                    text("u"),
                    number(static_cast<int64_t>(routine.arguments.size())),
-                   number(0),
-                   number(type_number(routine.returns)),
+                   number(std::ranges::count_if(routine.arguments, [](const auto& one) { return !one.fallback.empty(); })),
+                   number(type_number(
+                       schema, routine.table && routine.columns.size() == 1 ? routine.columns.front().type : routine.returns)),
                    text(types),
                    only_in ? Value{} : text(array_text(all_types)),
                    only_in ? Value{} : text(array_text(modes)),
@@ -124,8 +129,7 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
   }
   // Drivers tell arrays by the function that reads them.
   for (const std::string& name : type_functions())
-    add(type_function_number(name), name, catalog_namespace, internal_language,
-        {.returns = "text", .body = name});
+    add(type_function_number(name), name, catalog_namespace, internal_language, {.returns = "text", .body = name});
   int64_t oid = first_built_in;
   for (const queries::Signature& signature : queries::signatures()) {
     if (queries::is_operator(signature.name)) continue;

@@ -173,4 +173,10 @@ std::span<const CatalogTable> role_catalogs() {
   return tables;
 }
 
+std::optional<int64_t> role_number(const Environment& environment, std::string_view name) {
+  for (const auto& [oid, role] : shown_roles(environment))
+    if (role.name == name) return oid;
+  return std::nullopt;
+}
+
 }  // namespace ddb::pg

@@ -484,20 +484,38 @@ void regclass(const Call& call) {
   call.give(*found);
 }
 /// The same of a schema.
+std::vector<std::pair<std::string_view, int64_t>> namespaces_of(const sql::Schema& schema) {
+  std::vector<std::pair<std::string_view, int64_t>> out{{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}};
+  for (const auto& [id, view] : schema.views)
+    if (const auto name = namespace_of(view); !name.empty()) out.emplace_back(name, oid_of(id));
+  return out;
+}
+/// nullopt: the call has failed.
+std::optional<int64_t> namespace_number(const Call& call, const std::string& said) {
+  const auto schema = call.environment().schema();
+  const std::string wanted = said.starts_with('"') ? sql::unquote(said) : said;
+  for (const auto& [name, oid] : namespaces_of(*schema))
+    if (name == wanted) return oid;
+  return call.fail("schema \"" + wanted + "\" does not exist"), std::nullopt;
+}
+/// pg_regnamespace(name) is its number, and the other way round.
 void regnamespace(const Call& call) {
   const auto schema = call.environment().schema();
-  const std::string text = call.text(0);
-  constexpr std::array<std::pair<std::string_view, int64_t>, 3> others{
-      {{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}}};
-  for (const auto& [name, oid] : others) {
-    if (text == name) return call.give(oid);
-    if (call.type(0) == SQLITE_INTEGER && call.integer(0) == oid) return call.give(name);
+  if (call.type(0) != SQLITE_INTEGER) {
+    if (const auto number = namespace_number(call, call.text(0))) call.give(*number);
+    return;
   }
-  for (const auto& [id, view] : schema->views) {
-    if (const auto name = namespace_of(view); !name.empty() && name == text) return call.give(oid_of(id));
-    else if (!name.empty() && call.type(0) == SQLITE_INTEGER && call.integer(0) == oid_of(id)) return call.give(name);
+  for (const auto& [name, oid] : namespaces_of(*schema))
+    if (oid == call.integer(0)) return call.give(name);
+}
+void regnamespaces(const Call& call) {
+  Array all = array_of(call.text(0));
+  for (std::optional<std::string>& one : all) {
+    const auto number = one ? namespace_number(call, *one) : std::nullopt;
+    if (one && !number) return;
+    if (one) one = std::to_string(*number);
   }
-  if (!call.null(0) && call.type(0) != SQLITE_INTEGER) call.fail("schema \"" + text + "\" does not exist");
+  call.give(array_text(all));
 }
 void routine_arguments(const Call& call) {
   if (const auto routine = find_routine(*call.environment().schema(), call.integer(0))) call.give(routine->shown);
@@ -670,7 +688,8 @@ constexpr std::array functions{
     Function{"pg_macaddr", 1, entry<to_macaddr>}.steadily(),
     Function{"raise_error", -1, entry<raise_error>},
     Function{"pg_regclass", 1, entry<regclass>}.steadily(),
-    Function{"pg_regnamespace", 1, entry<regnamespace>}.steadily(),
+    Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
+    Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
     Function{"pg_relation", 1, strict<relation>}.steadily(),
     Function{"pg_vector", 1, strict<vector>}.steadily(),
     Function{"pg_type_words", 1, strict<type_words>}.steadily(),
@@ -732,6 +751,7 @@ constexpr std::array functions{
     Function{"inet_client_addr", entry<nothing>},
     Function{"pg_postmaster_start_time", entry<now>},
     Function{"has_function_privilege", entry<yes>},
+    Function{"has_parameter_privilege", entry<yes>},
     Function{"obj_description", entry<comment<false>>},
     Function{"col_description", entry<comment<true>>},
     Function{"shobj_description", entry<nothing>},

@@ -229,7 +229,33 @@ void part_of_bytes(const Call& call) {
   call.give_value(codec::BlobView{std::string_view{bytes}.substr(static_cast<size_t>(first), static_cast<size_t>(end - first))});
 }
 
+/// PostgreSQL's variant of Bob Jenkins's lookup3, as on little-endian machines. Programs make numbers for advisory locks with it.
+void hash_text(const Call& call) {
+  std::string text = call.text(0);
+  const size_t whole = text.size() / 12 * 12;
+  std::array<uint32_t, 3> state{};
+  state.fill(0x9e3779b9 + static_cast<uint32_t>(text.size()) + 3923095);
+  if (text.size() > whole + 8) text.insert(whole + 8, 1, '\0');  // the lowest byte of the last word stays free
+  text.resize(whole + 12);
+  const auto word = [&](size_t i) -> uint32_t& { return state.at(i % 3); };
+  for (size_t at = 0;; at += 12) {
+    for (size_t i = 0; i < 12; ++i) word(i / 4) += uint32_t{static_cast<uint8_t>(text[at + i])} << 8 * (i % 4);
+    if (at == whole) break;
+    for (size_t i = 0; const int turn : {4, 6, 8, 16, 19, 4}) {
+      word(i) = (word(i) - word(i + 2)) ^ std::rotl(word(i + 2), turn);
+      word(i + 2) += word(i + 1);
+      ++i;
+    }
+  }
+  for (size_t i = 2; const int turn : {14, 11, 25, 16, 4, 14, 24}) {
+    word(i) = (word(i) ^ word(i + 2)) - std::rotl(word(i + 2), turn);
+    ++i;
+  }
+  call.give(int64_t{static_cast<int32_t>(state[2])});
+}
+
 constexpr std::array of_bytes{
+    Function{"hashtext", strict<hash_text>},
     Function{"pg_substr_bytes", strict<part_of_bytes>},
     Function{"encode", strict<encode>},
     Function{"decode", strict<decode>},

@@ -1,4 +1,5 @@
 // Functions with which tools read the catalogs, and that information_schema is built on.
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -7,7 +8,9 @@
 #include "pg/catalog/information_types.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/function/call.hpp"
+#include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
@@ -30,6 +33,21 @@ void partition_key_words(const Call& call) {
     if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words());
 }
 
+/// pg_regrole(name) is its number, and the other way round.
+void regrole(const Call& call) {
+  if (call.type(0) == SQLITE_INTEGER) return call.give(shown_identifier(role_name(call.environment(), call.integer(0))));
+  const std::string said = call.text(0), name = said.starts_with('"') ? sql::unquote(said) : sql::to_lower(said);
+  const auto number = role_number(call.environment(), name);
+  number ? call.give(*number) : call.fail("role \"" + name + "\" does not exist");
+}
+
+/// The bits of UPDATE, INSERT and DELETE: views are not updatable by themselves.
+void relation_changes(const Call& call) {
+  const auto schema = call.environment().schema();
+  const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == call.integer(0); };
+  call.give(int64_t{std::ranges::any_of(schema->tables, is_it) ? 4 + 8 + 16 : 0});
+}
+
 /// Monitoring names these in queries of views that have no rows here.
 void log_position(const Call& call) {
   call.fail("positions in the write-ahead log are not supported: each range has a log of its own");
@@ -49,6 +67,8 @@ constexpr std::array catalog_function_table{
     Function{"_pg_numeric_precision_radix", strict<size_of_type<&TypeSizes::radix>>},
     Function{"_pg_numeric_scale", strict<size_of_type<&TypeSizes::scale>>},
     Function{"_pg_datetime_precision", strict<size_of_type<&TypeSizes::second_digits>>},
+    Function{"pg_regrole", 1, strict<regrole>}.steadily(),
+    Function{"pg_relation_is_updatable", strict<relation_changes>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},
     Function{"pg_lsn", 1, strict<log_position>},

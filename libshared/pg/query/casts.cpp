@@ -165,7 +165,7 @@ Kind Conversions::named(const Node& type) const {
                                                                                  {"bit", oid::bit},
                                                                                  {"varbit", oid::varbit},
                                                                                  {"regprocedure", oid::text},
-                                                                                 {"regrole", oid::text},
+                                                                                 {"regrole", regrole},
                                                                                  // SQLite's
                                                                                  {"blob", oid::bytea},
                                                                                  {"clob", oid::text},

@@ -185,6 +185,10 @@ Value Writer::cast(const Node& node, Scope& scope) {
     return called("pg_numeric_round", as_digits(conversions_.convert(expression(given, scope), oid::numeric)), oid::numeric,
                   fmt::format(", {}", scale.number()));
   }
+  if (const Node& type = node["typeName"]; type["arrayBounds"] && type["names"].back().text() == "regnamespace") {
+    type.skip();
+    return called("pg_regnamespaces", conversions_.convert(expression(given, scope), oid::text_array), oid::oid_array);
+  }
   const Kind type = conversions_.named(node["typeName"]);
   Value value;
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);

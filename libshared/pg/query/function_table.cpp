@@ -297,6 +297,7 @@ constexpr std::string_view scalar_lines[]{
     "ascii(text) int4",
     "chr(int4) text",
     "md5(text) text",
+    "hashtext(text) int4",
     "quote_ident(text) text",
     "quote_literal(totext) text",
     "quote_literal(shown) text",
@@ -552,6 +553,10 @@ constexpr std::string_view scalar_lines[]{
     "pg_operator_is_visible(oid) bool",
     "pg_opfamily_is_visible(oid) bool",
     "pg_ts_config_is_visible(oid) bool",
+    "pg_relation_is_updatable(regclass, bool) int4",
+    // Of rows of pg_attribute and pg_type. A column has the type below its domain already.
+    "_pg_truetypid(shown, any) oid = pg_int8(pg_field($1, 2))",
+    "_pg_truetypmod(shown, any) int4 = pg_int4(pg_field($1, 8))",
     "_pg_char_max_length(oid, int4) int4",
     "_pg_char_octet_length(oid, int4) int4",
     "_pg_numeric_precision(oid, int4) int4",
@@ -583,6 +588,7 @@ constexpr std::string_view scalar_lines[]{
     "has_schema_privilege(any...) bool",
     "has_database_privilege(any...) bool",
     "has_function_privilege(any...) bool",
+    "has_parameter_privilege(any...) bool",
 };
 
 /// Their SQL is a name, for DISTINCT goes into the call and FILTER after it. Those that keep an order are in aggregates.cpp.

@@ -254,6 +254,11 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
 Value Writer::portable_cast(const Node& node, Scope& scope) {
   const Node& written = node["typeName"];
   const Kind type = conversions_.named(written);
+  if (type.type == oid::uuid && node["arg"]["funcname"].back().text() == "md5")  // the short key of a long text
+    return {.sql = fmt::format("(substr({0}, 1, 8) || '-' || substr({0}, 9, 4) || '-' || substr({0}, 13, 4) || '-' || "
+                               "substr({0}, 17, 4) || '-' || substr({0}, 21))",
+                               expression(node["arg"], scope).sql),
+            .kind = {.type = oid::uuid}};
   if (!is_number(type.type) && !is_string(type.type) && written["names"].back().text() != "blob") return cast(node, scope);
   Value value = expression(node["arg"], scope);
   const bool is_literal = value.form == Form::untyped || (value.form == Form::constant && is_text(value.type()));

@@ -49,6 +49,7 @@ std::string words_of(uint32_t type) {
     case oid::unknown: return "unknown";
     case regclass: return "regclass";
     case regnamespace: return "regnamespace";
+    case regrole: return "regrole";
     case jsonpath: return "jsonpath";
     default: return std::string{type_of(type).words};
   }
@@ -198,6 +199,7 @@ Value as_shown(Value value) {
   if (is_object_number(type))
     return called(type == regclass       ? "pg_relation"
                   : type == regnamespace ? "pg_regnamespace"
+                  : type == regrole      ? "pg_regrole"
                                          : "pg_type_words",
                   value, oid::text);
   return as_element(std::move(value));

@@ -46,7 +46,7 @@ struct Value {
 };
 
 // Types that only expressions have here.
-constexpr uint32_t regclass = 2205, regnamespace = 4089, jsonpath = 4072;
+constexpr uint32_t regclass = 2205, regnamespace = 4089, regrole = 4096, jsonpath = 4072;
 constexpr uint32_t dynamic = 5;  // TY3
 
 constexpr bool is_string(uint32_t type) { return is_text(type) && !is_enumeration(type) && type != regproc; }
@@ -59,7 +59,9 @@ constexpr bool is_plain(uint32_t type) {
          type == oid::unknown;
 }
 /// The number of an object, which is shown as its name.
-constexpr bool is_object_number(uint32_t type) { return type == regclass || type == oid::regtype || type == regnamespace; }
+constexpr bool is_object_number(uint32_t type) {
+  return type == regclass || type == oid::regtype || type == regnamespace || type == regrole;
+}
 bool is_array(uint32_t type);
 Kind element_kind(const Kind& array);
 Kind array_kind(const Kind& element);

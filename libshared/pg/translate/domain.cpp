@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::string_view definition_column = "domain_definition";
 
-/// It is another value, or does something, each time that it is worked out.
+}  // namespace
+
 bool draws(std::string_view value) {
   static constexpr std::array<std::string_view, 8> names{"nextval",          "setval",           "random",
                                                          "gen_random_uuid",  "uuid_generate_v1", "uuid_generate_v4",
@@ -23,8 +24,6 @@ bool draws(std::string_view value) {
     return std::ranges::any_of(names, [&](std::string_view one) { return sql::equal_nocase(one, name); });
   });
 }
-
-}  // namespace
 
 std::optional<Domain> Domain::of(const sql::View& view) {
   if (!view.sql.contains(definition_column)) return std::nullopt;

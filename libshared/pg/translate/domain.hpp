@@ -12,6 +12,9 @@
 
 namespace ddb::pg {
 
+/// An expression is another value, or does something, each time that it is worked out.
+bool draws(std::string_view value);
+
 struct Domain {
   std::string name;
   std::string definition;  // integer DEFAULT 1 CHECK (VALUE > 0)

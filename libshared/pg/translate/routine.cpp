@@ -97,7 +97,7 @@ void read_parameters(const StoredText& stored, Routine& out) {
   }
 }
 
-/// Those that only tell PostgreSQL's planner something, such as IMMUTABLE and COST, mean nothing here.
+/// Those that only tell PostgreSQL's planner something, such as COST and PARALLEL, mean nothing here.
 void read_options(const Node& options, Routine& out) {
   for (const Node& option : options) {
     const std::string_view name = option["defname"].text();
@@ -105,6 +105,7 @@ void read_options(const Node& options, Routine& out) {
     if (name == "as") out.body = value.at(0).text();
     else if (name == "language") out.language = sql::to_lower(value.text());
     else if (name == "strict") out.strict = value.text() == "true";
+    else if (name == "volatility") out.volatility = value.text().front();
     else if (name == "security") out.definer = value.text() == "true";
     else if (name == "set" && value["kind"].text() == "VAR_SET_VALUE")
       out.settings.emplace_back(value["name"].text() == "timezone" ? "TimeZone" : value["name"].text(), setting_value(value));

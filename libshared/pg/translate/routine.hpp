@@ -35,6 +35,7 @@ struct Routine {
   std::string definition = {};                                     // the whole CREATE FUNCTION
   std::vector<std::pair<std::string, std::string>> settings = {};  // that its calls run with, of SET clauses: name and value
   bool strict = false;                                             // it returns NULL, or no rows, if an argument is NULL
+  char volatility = 'v';                                           // as pg_proc has it: i, s or v
   bool definer = false;                                            // SECURITY DEFINER
   std::vector<Column> declared = {};                               // all arguments and result columns
   std::string modes = {};  // a letter for each of these, as pg_proc.proargmodes has it: i, o, b, v, t

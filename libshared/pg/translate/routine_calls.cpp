@@ -144,6 +144,8 @@ class CallFinder {
     const Node* query = nullptr;   // the nearest SELECT
     const Node* target = nullptr;  // the result column that it is
     const Node* source = nullptr;  // the item of FROM that it is
+    const Node* outer = nullptr;   // the nearest SELECT in whose FROM it stands
+    size_t item = 0;               // of that FROM
   };
   struct Site : Around {
     const Node& call;
@@ -165,8 +167,11 @@ class CallFinder {
     around.target = node.is("ResTarget") && node.offset() == node["val"].offset() ? &node : nullptr;
     around.source = node.is("RangeFunction") ? &node : node.is("List") ? around.source : nullptr;
     if (node.is("MultiAssignRef") && node["colno"].number() > 1) return {};  // each has the whole row
-    for (const Node& child : node)
-      if (auto walked = walk(child, around); !walked) return walked;
+    const bool from = node.member() == "fromClause" && around.query != nullptr && &(*around.query)["fromClause"] == &node;
+    for (size_t i = 0; i < node.size(); ++i) {
+      if (from) around.outer = around.query, around.item = i;
+      if (auto walked = walk(node.at(i), around); !walked) return walked;
+    }
     return {};
   }
 
@@ -262,11 +267,26 @@ class CallFinder {
             .size = end - begin};
   }
 
+  /// FROM a, LATERAL f(a.x), or LATERAL (SELECT f(a.x)): the text of what stands before it. Empty if the call is of another form, or if that
+  /// cannot be run twice.
+  std::string sources_before(const Site& site) {
+    if (site.item == 0 || (*site.outer)["whereClause"] || !programs_.empty()) return {};
+    const Node &from = (*site.outer)["fromClause"], &item = from.at(site.item);
+    if (&item != site.source && (&item["subquery"] != site.query || !is_whole_query(site))) return {};
+    const auto items =
+        source().items(token_behind(reading_.text, source().find((*site.outer)["targetList"].back().offset(), "FROM")));
+    const std::string text = items.size() < from.size() ? "" : source().text({items.front().begin, items[site.item - 1].end});
+    return draws(text) ? "" : text;
+  }
+
   SqlResult<RoutineCall> program_in_from(const Site& site) {
-    if (names_column(site.call["args"]))
+    const bool columns = names_column(site.call["args"]);
+    const std::string from = columns ? sources_before(site) : "";
+    if (columns && from.empty())
       return refuse("0A000", "function " + site.name + " runs statements, and takes columns of other tables here",
                     "call it in a loop of PL/pgSQL");
     RoutineCall out = program_of(site, RoutineCall::Place::source, behind_alias(site));
+    out.from = from;
     for (const Node& column : (*site.source)["coldeflist"]) {
       const Node& type = column["typeName"];
       out.columns.push_back(
@@ -281,7 +301,8 @@ class CallFinder {
   SqlResult<RoutineCall> program_in_expression(const Site& site) {
     using Place = RoutineCall::Place;
     const std::string function = "function " + site.name;
-    const bool outermost = site.query == &root_, columns = names_column(site.call["args"]);
+    const std::string from = names_column(site.call["args"]) ? sources_before(site) : "";
+    const bool outermost = site.query == &root_, columns = from.empty() && names_column(site.call["args"]);
     if (site.routine.rows && !(outermost && is_whole_query(site)))
       return refuse("0A000", function + " returns rows, and is used in an expression", "call it in FROM");
     const bool each_row =
@@ -303,6 +324,7 @@ class CallFinder {
                                  : site.target != nullptr ? Place::column
                                                           : Place::value,
                                  behind_alias(site));
+    out.from = from;
     out.each_row = columns;
     return out;
   }

@@ -29,6 +29,7 @@ struct RoutineCall {
   Place place = Place::value;
   std::string name = {};                      // of the column, or of the source
   std::vector<Routine::Column> columns = {};  // of a record, as the statement says them: AS x(a int)
+  std::string from = {};                      // the sources before it, whose sole row has the columns that it takes
   bool each_row = false;                      // it takes columns of the query
   size_t offset = 0;                          // in the statement: what gives way
   size_t size = 0;

@@ -135,6 +135,8 @@ std::string_view sqlstate_of(std::string_view message) {
       Words{"not supported", "0A000"},
       Words{"stored exactly", "0A000"},
       Words{"relation \"", "42P01"},
+      Words{"schema \"", "3F000"},
+      Words{"role \"", "42704"},
   };
   const auto found = std::ranges::find_if(known, [&](const Words& words) { return message.contains(words.part); });
   return found == known.end() ? std::string_view{"HY000"} : found->state;

@@ -46,6 +46,7 @@ TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_scr
 TEST_CASE("script: commands, and definitions of types and routines") { run_script("commands"); }
 TEST_CASE("script: tables, indexes and sequences mean what their trees say") { run_script("tables"); }
 TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }
+TEST_CASE("script: catalogs and calls for servers of APIs, and hashes") { run_script("tools"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
