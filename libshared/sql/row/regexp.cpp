@@ -138,14 +138,13 @@ class Matcher {
 
   /// `any`: it does not matter which.
   Span search(size_t from, bool any) const {
-    const Step first = program_.steps.empty() ? Step{} : program_.steps.front();
-    const bool skips = first.op == Op::character && first.value < 0x80 && !program_.options.fold;
+    const bool anchored = !program_.steps.empty() && program_.steps.front().op == Op::text_start;
     const bool shortest = program_.whole.wants == Part::Wants::shortest;
     Ways ways{program_, asked_, program_.whole.steps};
     Span best;
     for (size_t at = from;; ways.take(take(text_, at))) {
-      if (ways.empty() && skips) at = text_.find(static_cast<char>(first.value), at);
-      if (ways.empty() && (best.end != nowhere || at == nowhere || (first.op == Op::text_start && at > 0))) return best;
+      if (ways.empty() && (best.end != nowhere || (anchored && at > 0))) return best;
+      while (ways.empty() && !anchored && at < text_.size() && !program_.first_bytes[static_cast<uint8_t>(text_[at])]) ++at;
       if (best.end == nowhere) ways.begin(at);
       if (const size_t began = ways.settle(at); began != nowhere) {
         best = {began, at};
@@ -219,6 +218,26 @@ class Matcher {
   Text asked_;
 };
 
+/// At least those. Most of a long text is passed over by them.
+std::bitset<256> first_bytes_of(const Program& program) {
+  constexpr char32_t ascii_end = 0x80;
+  const Text text{program, ""};
+  std::bitset<256> out = std::bitset<256>{}.set() << ascii_end;
+  std::vector<bool> seen(program.steps.size());
+  for (std::vector<size_t> open{0}; !open.empty();) {
+    const size_t i = open.back();
+    open.pop_back();
+    if (i == program.steps.size()) return out.set();
+    if (seen[i]) continue;
+    seen[i] = true;
+    const Step& step = program.steps[i];
+    if (step.op >= Op::fork) open.push_back(i + static_cast<size_t>(step.offset));
+    if (step.op > Op::set && step.op != Op::jump) open.push_back(i + 1);
+    for (char32_t c = 0; step.op <= Op::set && c < ascii_end; ++c) out[c] = out[c] || text.takes(step, c);
+  }
+  return out;
+}
+
 }  // namespace
 
 char32_t take(std::string_view text, size_t& at) {
@@ -249,6 +268,7 @@ bool RegExp::Options::set(char flag) {
 std::expected<RegExp, std::string> RegExp::compile(std::string_view pattern, Options options) {
   auto program = regexps::compile(pattern, options);
   if (!program) return std::unexpected(std::move(program.error()));
+  program->first_bytes = regexps::first_bytes_of(*program);
   RegExp out;
   out.program_ = std::make_shared<const regexps::Program>(*std::move(program));
   return out;

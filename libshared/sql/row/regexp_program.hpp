@@ -1,6 +1,7 @@
 // A regular expression between regexp_compile.cpp, which reads it, and regexp.cpp, which runs it.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <cwctype>
@@ -76,6 +77,7 @@ struct Program {
   size_t groups = 0;
   std::vector<Step> steps = {};
   std::vector<Set> sets = {};
+  std::bitset<256> first_bytes = {};  // with which a match may begin
 };
 
 std::expected<Program, std::string> compile(std::string_view pattern, RegExp::Options options);
