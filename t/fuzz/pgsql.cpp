@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     DDB_ASSERT(!statement.empty());
     const auto read = pg::read_statement({.text = statement, .schema = sql::Schema{}});
     DDB_ASSERT(read || !read.error().position || read.error().position->offset <= statement.size());
-    (void)pg::with_public(statement, sql::Schema{});
+    (void)pg::shown_to(statement, sql::Schema{}, {});
   }
   (void)pg::bytea_of(text);
   for (const bool csv : {false, true}) {

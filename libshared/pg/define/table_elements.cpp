@@ -205,9 +205,15 @@ class ElementWriter {
 
   std::string foreign_key(const Clause& clause) const {
     const Node &node = clause.node, &parent = node["pktable"];
-    const bool itself = !parent["schemaname"] && parent["relname"].text() == place_of(clause.text.schema(), table_.name).name;
+    // The table itself is not in the schema yet. It hides those of its name that are later in the search path.
+    const sql::Schema& schema = clause.text.schema();
+    const std::string other = clause.text.existing(parent);
+    const std::vector<std::string> path = clause.text.reading().path.value_or(std::vector<std::string>{});
+    const auto place = [&](const std::string& name) { return std::ranges::find(path, place_of(schema, name).schema); };
+    const bool itself = !parent["schemaname"] && parent["relname"].text() == place_of(schema, table_.name).name &&
+                        (schema.find_table(other) == nullptr || place(table_.name) < place(other));
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
-    out += "REFERENCES " + plain_name(itself ? table_.name : clause.text.existing(parent));
+    out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
     if (node["fk_matchtype"].text() == "f") out += " MATCH FULL";
     if (node["fk_del_set_cols"]) unsupported("ON DELETE SET NULL or SET DEFAULT of some columns", node.offset());

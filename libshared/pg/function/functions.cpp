@@ -338,7 +338,8 @@ bool looks_in_public(const Call& call) {
   return std::ranges::find(path, "public") != path.end();
 }
 void give_definition(const Call& call, const std::string& text) {
-  call.give(looks_in_public(call) ? text : with_public(text, *call.environment().schema()));
+  const auto schema = call.environment().schema();
+  call.give(shown_to(text, *schema, search_path(call.environment(), *schema)));
 }
 
 /// Of a type, which may be one that CREATE TYPE has made.

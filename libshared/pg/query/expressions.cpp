@@ -7,6 +7,7 @@
 
 #include "pg/query/writer.hpp"
 #include "pg/type/collation.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -196,6 +197,9 @@ Value Writer::cast(const Node& node, Scope& scope) {
     value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit);
   else value = expression(given, scope);
   if (type.type == regclass && value.form == Form::untyped) value = text_constant(context_.stored_text(value.said));
+  if (type.type == oid::regtype && value.form == Form::untyped &&
+      made_type(context_.schema, context_.stored_name("", value.said)))
+    value = text_constant(context_.stored_name("", value.said));
   if (const Node& fields = node["typeName"]["typmods"].at(0); fields && type.type == oid::interval)
     value = interval_fields(std::move(value), fields["ival"].number());
   return conversions_.cast(std::move(value), type);

@@ -93,10 +93,9 @@ std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Valu
     out.sql = fmt::format("{}({})", name, listed(given));
     return out;
   }
-  const std::string empty =
-      fmt::format("SELECT {}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "NULL"), ", "));
-  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty() || context_.described(empty).empty())
-    return std::nullopt;
+  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty()) return std::nullopt;
+  const std::vector<std::string_view> nulls(given.size(), "NULL");
+  if (context_.described(fmt::format("SELECT {}({})", sql_name(name), fmt::join(nulls, ", "))).empty()) return std::nullopt;
   for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
   const uint32_t type = type_of_function(name);
   return Value{.sql = fmt::format("{}({})", sql_name(name), listed(given)),

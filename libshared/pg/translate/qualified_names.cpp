@@ -97,7 +97,9 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
   return edits.empty() ? std::nullopt : std::optional{std::move(edits)};
 }
 
-std::string with_public(std::string_view definition, const sql::Schema& schema) {
+std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path) {
+  const bool has_public = std::ranges::count(path, "public") > 0;
+  if (has_public && path.size() == 1) return std::string{definition};
   const auto lies_there = [&](const std::string& name) {
     const bool known = schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
                        sql::find_sequence(schema, sql::quote_name(name));
@@ -106,11 +108,16 @@ std::string with_public(std::string_view definition, const sql::Schema& schema) 
   sql::Edits edits{definition};
   for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "}) {
     const auto visit = [&](const Mention& one, size_t offset) {
-      if (!one.space.empty() || one.kind == Mention::Of::function || offset < head.size()) return;
+      if (one.kind == Mention::Of::function || offset < head.size()) return;
+      const size_t begin = offset - head.size();
+      if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
+          shown_name(schema, stored_name(one.space, one.name), path) == one.name)
+        edits.replace(begin, definition.find('.', begin) + 1, "");
+      if (!one.space.empty() || has_public) return;
       const bool is_literal = one.kind == Mention::Of::literal;
-      if (is_literal ? definition[offset - head.size()] == '\'' && lies_there(sql::unquote(one.name))
+      if (is_literal ? definition[begin] == '\'' && lies_there(sql::unquote(one.name))
                      : lies_there(std::string{one.name}) && (one.kind != Mention::Of::type || made_type(schema, one.name)))
-        edits.insert(offset - head.size() + (is_literal ? 1 : 0), "public.");
+        edits.insert(begin + (is_literal ? 1 : 0), "public.");
     };
     if (find_mentions(std::string{head} += definition, schema, visit)) break;
   }

@@ -16,7 +16,8 @@ namespace ddb::pg {
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
                                           const std::vector<std::string>& path);
 
-/// A query, an expression or a constraint for who does not look for names in public, as pg_dump: what lies there is called public.item.
-std::string with_public(std::string_view definition, const sql::Schema& schema);
+/// A query, an expression or a constraint for who looks for names in `path`. Relations that it finds lose their schema, and if it lacks public,
+/// as that of pg_dump does, what lies there is called public.item.
+std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path);
 
 }  // namespace ddb::pg

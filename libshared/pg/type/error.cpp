@@ -13,6 +13,7 @@ std::string_view sqlstate_of(std::string_view message) {
   static constexpr std::array known{
       Words{" in tsvector: \"", "42601"},
       Words{" in tsquery: \"", "42601"},
+      Words{"ON CONFLICT clause does not match", "42P10"},
       Words{"text search configuration", "42704"},
       Words{"invalid parameter list format", "42601"},
       Words{"unrecognized headline parameter", "22023"},

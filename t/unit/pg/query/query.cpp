@@ -107,14 +107,20 @@ TEST_CASE("EXPLAIN shows plans, and with ANALYZE what ranges did") {
 
 TEST_CASE("names get their schemas for a text that is stored, or shown to pg_dump") {
   Talk talk;
-  REQUIRE(does(talk, "CREATE SCHEMA s; CREATE TABLE s.t (id serial); CREATE TYPE s.m AS ENUM ('a'); CREATE TABLE u (id serial)"));
+  REQUIRE(does(
+      talk,
+      "CREATE SCHEMA s; CREATE TABLE s.t (id serial); CREATE TYPE s.m AS ENUM ('a'); CREATE TABLE u (id serial PRIMARY KEY)"));
   const auto schema = talk.memory.catalog->schema();
   const auto qualified = [&](std::string_view text) { return qualified_names(text, *schema, {"s", "public"}).value().apply(); };
   CHECK(
       qualified("WITH t AS (SELECT s.t.id FROM t) SELECT 'a'::m, nextval('t_id_seq') FROM t, s.t x, u WHERE 'a' GLOB 'a'") ==
       R"(WITH t AS (SELECT t.id FROM "s.t" AS "t") SELECT 'a'::"s.m", nextval('"s.t_id_seq"') FROM t, "s.t" x, u WHERE 'a' GLOB 'a')");
-  CHECK(with_public("FOREIGN KEY (u) REFERENCES u(id)", *schema) == "FOREIGN KEY (u) REFERENCES public.u(id)");
-  CHECK(with_public("nextval('u_id_seq'::regclass)", *schema) == "nextval('public.u_id_seq'::regclass)");
+  CHECK(shown_to("FOREIGN KEY (u) REFERENCES u(id)", *schema, {}) == "FOREIGN KEY (u) REFERENCES public.u(id)");
+  CHECK(shown_to("FOREIGN KEY (t) REFERENCES s.t(id)", *schema, {"s", "public"}) == "FOREIGN KEY (t) REFERENCES t(id)");
+  CHECK(rows(talk, "CREATE TABLE s.u (u int REFERENCES u); SELECT confrelid::regclass FROM pg_constraint WHERE contype = 'f'") ==
+        "u");
+  CHECK(rows(talk, "SET search_path = s; SELECT 'm'::regtype::oid = 's.m'::regtype::oid") == "t");
+  CHECK(shown_to("nextval('u_id_seq'::regclass)", *schema, {}) == "nextval('public.u_id_seq'::regclass)");
 }
 
 TEST_CASE("parts of an array are assigned") {
