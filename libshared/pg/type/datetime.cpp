@@ -9,7 +9,6 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -131,15 +130,6 @@ std::string time_text(int64_t microseconds) {
   return out;
 }
 
-std::string spelled_out(std::string_view text, bool day_first) {
-  Zone zone;
-  zone.set_day_first(day_first);
-  const auto read = read_written_time(text, TimeReading::moment, "timestamp", zone, std::nullopt);
-  const bool moment = read && read->kind == WrittenTime::Kind::moment;
-  const auto out = moment ? timestamp_text(read->wall - read->ahead.value_or(0) * int64_t{1'000'000}, read->ahead.has_value()) : std::nullopt;
-  return out.value_or(std::string{text});
-}
-
 std::optional<int64_t> time_number(std::string_view text) {
   if (text.find(':') == 1) return time_number("0" + std::string{text});
   Cutter in{text};
@@ -151,25 +141,6 @@ bool is_named_moment(std::string_view text) {
   static constexpr std::array<std::string_view, 4> names{"now", "today", "tomorrow", "yesterday"};
   const std::string lower = sql::to_lower(text);
   return std::ranges::any_of(names, [&](std::string_view name) { return lower.contains(name); });
-}
-
-std::string_view without_date(std::string_view text) {
-  const bool dated = text.size() > 11 && (text[10] == ' ' || text[10] == 'T') && date_number(text.substr(0, 10));
-  return dated ? text.substr(11) : text;
-}
-
-std::optional<std::string> zoned_time_text(std::string_view text, std::string_view zone) {
-  Cutter in{text};
-  const auto time = take_time(in);
-  if (!time || *time > microseconds_a_day) return std::nullopt;
-  if (in.done()) return time_text(*time) + std::string{zone};
-  const auto offset = take_zone(in);
-  if (!offset || !in.done()) return std::nullopt;
-  const int64_t seconds = std::abs(*offset) / 1'000'000;
-  std::string out = fmt::format("{}{}{:02}", time_text(*time), *offset < 0 ? '-' : '+', seconds / 3600);
-  if (seconds % 3600 != 0) out += fmt::format(":{:02}", seconds / 60 % 60);
-  if (seconds % 60 != 0) out += fmt::format(":{:02}", seconds % 60);
-  return out;
 }
 
 std::optional<int64_t> date_number(std::string_view text) {

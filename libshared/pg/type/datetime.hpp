@@ -21,20 +21,11 @@ std::string wall_text(int64_t wall);
 /// Microseconds since midnight, a day at most, to "12:34:56.789".
 std::string time_text(int64_t microseconds);
 
-/// What a moment is in the form below that people write otherwise (written_time.hpp); other texts as they are. `day_first`: 1/5/2024 is
-/// in May.
-std::string spelled_out(std::string_view text, bool day_first);
-
 /// Whether 'now', 'today' or their like stand in the text, which make other moments of it each time.
 bool is_named_moment(std::string_view text);
 
 /// Of "12:34[:56[.789]]".
 std::optional<int64_t> time_number(std::string_view text);
-/// What stands behind the date of "2024-02-29 12:34:56+02", which a time may have before it and which says nothing there; other texts
-/// as they are.
-std::string_view without_date(std::string_view text);
-/// "12:34:56.789+02", of one that may be written shorter, or with Z; `zone` stands behind it if it has none.
-std::optional<std::string> zoned_time_text(std::string_view text, std::string_view zone);
 std::optional<int64_t> date_number(std::string_view text);
 /// Of "2024-02-29[ |T]12:34[:56[.789]][ ][Z|+hh[:mm[:ss]]|-hh...]" or a date alone.
 std::optional<int64_t> timestamp_number(std::string_view text);
