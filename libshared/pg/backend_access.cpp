@@ -98,7 +98,9 @@ Backend::Tag Backend::change_access(const AccessCommand& command) {
   if (command.hashed)
     notice(Severity::warning, "01P01",
            "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
-  const auto gone = [&](const SessionDefaults& one) { return !one.role.empty() && std::ranges::count(command.dropped, one.role) > 0; };
+  const auto gone = [&](const SessionDefaults& one) {
+    return !one.role.empty() && std::ranges::count(command.dropped, one.role) > 0;
+  };
   const auto forgotten = command.dropped.empty() ? SqlResult<void>{} : forget_defaults(gone);
   return forgotten ? Tag{command.tag} : std::unexpected(forgotten.error());
 }

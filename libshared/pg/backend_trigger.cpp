@@ -6,8 +6,8 @@
 
 #include "pg/block_run.hpp"
 #include "pg/translate/plpgsql.hpp"
-#include "pg/type/defaults.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 

@@ -34,8 +34,9 @@ bool loses_labels(const Enumeration& type) {
 }
 
 bool lists_labels(const sql::Table& table) {
-  return table.sql.contains(queries::label_order_mark) ||
-         std::ranges::any_of(table.indexes, [](const sql::Index& index) { return index.sql.contains(queries::label_order_mark); });
+  return table.sql.contains(queries::label_order_mark) || std::ranges::any_of(table.indexes, [](const sql::Index& index) {
+           return index.sql.contains(queries::label_order_mark);
+         });
 }
 
 }  // namespace
