@@ -155,7 +155,7 @@ SqlError Planner::prepare_error(const ParsedStatement& s, const Edits& edits) co
 }
 
 SqlResult<Query> Planner::prepare(const ParsedStatement& s, Edits& edits) {
-  auto query = Query::prepare(db_, unnumbered(edits.apply()), true);
+  auto query = Query::prepare(db_, edits.apply(), true);
   if (!query) return std::unexpected(prepare_error(s, edits));
   return *std::move(query);
 }
@@ -269,7 +269,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.main = *std::move(main);
   plan.columns = columns_of(plan.main);
   if (!rewritten.load.empty()) {
-    auto load = Query::prepare(db_, unnumbered(rewritten.load), true);
+    auto load = Query::prepare(db_, rewritten.load, true);
     if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
     plan.load = *std::move(load);
     plan.in_pieces = goes_in_pieces(s, head, table, *schema_);

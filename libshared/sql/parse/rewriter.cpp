@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 
 #include "base/assert.hpp"
 #include "sql/parse/hidden_names.hpp"
@@ -28,8 +29,9 @@ std::string Edits::apply(size_t begin, size_t end) {
   sort();
   std::string out;
   size_t at = begin;
-  for (const Edit& edit : edits_) {
-    if (edit.begin < begin || edit.end > end) continue;
+  for (const Edit& edit : std::span{std::ranges::lower_bound(edits_, begin, {}, &Edit::begin), edits_.end()}) {
+    if (edit.begin > end) break;
+    if (edit.end > end) continue;
     if (edit.end <= at && edit.begin < at) continue;  // in a text that has given way
     DDB_ASSERT(edit.begin >= at);
     out += original_.substr(at, edit.begin - at);

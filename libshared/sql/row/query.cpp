@@ -2,11 +2,16 @@
 
 #include <sqlite3.h>
 
+#include "sql/parse/rewriter.hpp"
+
 namespace ddb::sql {
 
 void Query::Finalize::operator()(sqlite3_stmt* stmt) const { sqlite3_finalize(stmt); }
 
 Result<Query> Query::prepare(sqlite3* db, std::string_view sql, bool keep) {
+  constexpr size_t short_bytes = 1000;
+  std::string plain;
+  if (sql.size() > short_bytes) sql = plain = unnumbered(std::string{sql});
   sqlite3_stmt* stmt = nullptr;
   const int rc = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), keep ? SQLITE_PREPARE_PERSISTENT : 0,
                                     &stmt, nullptr);
