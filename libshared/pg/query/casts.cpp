@@ -180,6 +180,10 @@ Kind Conversions::named(const Node& type) const {
   const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
   const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, uint32_t>::first);
   Kind kind = made ? Kind{.type = made->type} : other != others.end() ? Kind{.type = other->second} : kind_of(name, true);
+  // A column may be declared as an array of these, and holds texts then.
+  constexpr std::string_view unsupported_types = " hstore ltree money macaddr8 point line lseg box path polygon circle ";
+  if (kind.type == oid::unknown && type["arrayBounds"] && unsupported_types.contains(fmt::format(" {} ", name)))
+    kind.type = oid::text;
   if (kind.type == oid::unknown || (!made && !space.empty() && space != "pg_catalog" && space != "public"))
     stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
   std::string numbers;

@@ -119,7 +119,7 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
                      : lies_there(std::string{one.name}) && (one.kind != Mention::Of::type || made_type(schema, one.name)))
         edits.insert(begin + (is_literal ? 1 : 0), "public.");
     };
-    if (find_mentions(std::string{head} += definition, schema, visit)) break;
+    if (find_mentions(std::string{head}.append(definition), schema, visit)) break;
   }
   return edits.apply();
 }

@@ -61,12 +61,12 @@ TEST_CASE("parentheses and quotes mean what they do to PostgreSQL") {
   CHECK(rows(talk, "SELECT row_to_json((SELECT e FROM (SELECT m.id, m.p) AS e)) FROM m WHERE id = 1") == R"({"id":1,"p":0.10})");
 }
 
-TEST_CASE("offsets of frames, windows in rows, and negative scales") {
+TEST_CASE("offsets of frames, windows in rows, and rare casts") {
   Talk talk;
   REQUIRE(does(talk, two_prices));
   CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM (VALUES (0.5), (2.5), (4.6)) v (p)") == "1 2 1");
   CHECK(rows(talk, "SELECT (row_number() OVER (), 1) IN (SELECT id, 1 FROM m) FROM m") == "t t");
-  CHECK(rows(talk, "SELECT 1234::numeric(5,-1)") == "1230");
+  CHECK(rows(talk, "SELECT 1234::numeric(5,-1), '{a=>1}'::hstore[]") == "1230|{a=>1}");
   CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 
