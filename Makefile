@@ -171,6 +171,8 @@ $(foreach dir,$(UNIT_DIRS),$(eval $(call unit_rule,$(dir))))
 $(BUILD)/t/%.o: ALL_CXXFLAGS += -It
 # The tests themselves need no speed: half of the time of compiling them.
 $(BUILD)/t/unit%.o: ALL_CXXFLAGS += -O0 -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS -Wno-shadow
+# But these spend most of their time in their own models.
+$(call objects,t/unit/policy t/unit/lmdb): ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
 
 # The simulator: whole clusters of cores from one seed.
 $(BUILD)/sim: $(call objects,t/sim) $(BUILD)/libddbcore.a

@@ -35,6 +35,8 @@ grep '[.]cpp$' new | grep -v '^t/fuzz/' | (cd "$top" && perl -we '
 	}' "$trash/together" "$([ "${DDB_LINT-}" = all ] && echo '^(t/unit/(pg|sql)|\w+)' || echo '^libshared')")
 filter="[$(sed 's/.*/{"name":"&"}/' new | paste -sd ,)]"
 
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 # fewer page faults
+
 # shellcheck disable=SC2046  # words on purpose
 lint() {
 	(cd "$top" && "$clang_tidy" --quiet --header-filter='.*' --line-filter="$filter" --config-file=.clang-tidy "$@" -- $(cat compile_flags.txt) 2>"$trash/lint.err") ||

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Every rule named in the code is dropped once, and somebody notices: the simulator, or a unit test, as t/sim/mutants.txt
 # says. scripts/check builds the simulator alone for this, `make mutants` the unit tests too. What takes the simulator long is dropped by
-# DDB_MUTANTS=all only.
+# DDB_MUTANTS=all only. After a change of the cores other seeds notice, and the search takes time: DDB_REWRITE=1 writes them into the table.
 test_seconds=1800
 test_computes=30
 . t/lib/tap.sh
@@ -28,7 +28,12 @@ test_expect_success 'with every rule kept nobody notices anything' '
 
 # The seed that noticed when the table was made may still do so; else one of the first ones.
 noticed() { # RULE SEED
-	"$mutants/sim" --mutate "$1" --first "$2" --seeds 1 || "$mutants/sim" --mutate "$1" --seeds "$limit" --jobs 2
+	"$mutants/sim" --mutate "$1" --first "$2" --seeds 1 && return
+	"$mutants/sim" --mutate "$1" --seeds "$limit" --jobs 2 >found || return
+	[ -n "${DDB_REWRITE-}" ] || return 0
+	awk -v rule="$1" -v seed="$(sed -n 's/.*found by seed //p' found)" -v quick="$quick" '
+		$1 == rule && $2 == "sim" { $3 = seed; if (seed > quick) $4 = "always" }
+		{ print }' "$table" >rewritten && cp rewritten "$table"
 }
 
 sed '/^#/d; /^$/d' "$table" >rules

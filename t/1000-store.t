@@ -1,5 +1,6 @@
 #!/bin/sh
 # One store under a real process: kills, damage, missing files. The oracle alone is the least that has a store.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-backup: what is restored is what the cluster had at that moment, and what is damaged is named before anything is loaded.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-changes: each change once, in the order of commits; copies that SQL keeps are equal to the cluster; cursors lose nothing.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # PostgreSQL's own clients against ddb-route --pg.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

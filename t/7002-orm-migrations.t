@@ -1,5 +1,6 @@
 #!/bin/sh
 # Migrations of Django, alembic and Rails against ddb-route --pg. t/orm holds the applications, and what PostgreSQL 15 makes of them.
+test_seconds=600
 . t/lib/tap.sh
 
 PGHOST=127.0.0.1 PGUSER=tester PGDATABASE=ddb

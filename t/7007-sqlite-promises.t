@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-sqlite: an adopted file keeps SQLite's promises, the manual's examples work, and bad input does no harm.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

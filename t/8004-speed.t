@@ -1,5 +1,6 @@
 #!/bin/sh
 # The speed gauge: its arguments, its table, and short runs.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # A bad night: at each step ddb-status says what is wrong and what helps, and in the morning the logs tell what happened.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

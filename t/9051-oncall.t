@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-oncall(7), word by word: each job on a cluster of this machine, where ddb-up stands in for systemd and apt.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

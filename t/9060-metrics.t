@@ -1,5 +1,6 @@
 #!/bin/sh
 # Servers are restarted one by one under clients, with --metrics from then on: health checks, ddb-metrics(7), and Prometheus with our alerts.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

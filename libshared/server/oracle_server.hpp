@@ -31,7 +31,8 @@ struct OracleServerOptions {
   std::string advertise;  // which of `peers` this is, and how others reach it; empty: `listen`
   uint32_t replicas = 3;
   bool insecure = false;
-  lmdb::StoreOptions disk = {};  // sizes of its files
+  /// Sizes of its files. Its log gets a small part of what a node's does, and each segment is filled with zeroes first.
+  lmdb::StoreOptions disk = {.log = {.segment_bytes = 4 << 20}, .fatal = {}};
   bool alone = false;            // this process is all of the cluster
   net::MetricsOptions metrics = {};
 };

@@ -28,6 +28,10 @@ unset DDB_TEST_TIMED
 top=$PWD
 trash=$(mktemp -d "${TMPDIR:-/tmp}/ddb-test.XXXXXX")
 test_build=$top/${BUILD:-build}  # of `make debug` and its like, with programs of its own
+# Debian's /usr/bin/psql is a Perl script that looks for these, which takes longer than most statements.
+for test_programs in /usr/lib/postgresql/*/bin; do
+	[ ! -x "$test_programs/psql" ] || PATH=$test_programs:$PATH
+done
 [ -d "$test_build/bin" ] && PATH=$test_build/bin:$PATH || PATH=$top/bin:$top/scripts:$PATH
 LC_ALL=C.UTF-8
 export PATH LC_ALL
