@@ -8,6 +8,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
+#include "codec/vector_state.hpp"
 
 namespace ddb::backup {
 
@@ -55,7 +56,9 @@ std::optional<size_t> deflate(BytesView plain, char* out, Bytes& scratch) {
   stream->avail_in = static_cast<uint32_t>(plain.size());
   stream->next_out = reinterpret_cast<uint8_t*>(out);
   stream->avail_out = static_cast<uint32_t>(plain.size());
-  if (isal_deflate_stateless(stream.get()) != COMP_OK) return std::nullopt;
+  const int status = isal_deflate_stateless(stream.get());
+  codec::clear_vector_state();
+  if (status != COMP_OK) return std::nullopt;
   return stream->total_out;
 }
 
@@ -67,7 +70,9 @@ std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
   state->avail_in = static_cast<uint32_t>(stored.size());
   state->next_out = raw(out);
   state->avail_out = static_cast<uint32_t>(out.size());
-  if (isal_inflate_stateless(state.get()) != ISAL_DECOMP_OK || state->avail_out != 0) return std::nullopt;
+  const int status = isal_inflate_stateless(state.get());
+  codec::clear_vector_state();
+  if (status != ISAL_DECOMP_OK || state->avail_out != 0) return std::nullopt;
   return out;
 }
 

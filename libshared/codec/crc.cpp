@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "codec/vector_state.hpp"
+
 namespace ddb::codec {
 
 #ifdef __x86_64__
@@ -45,11 +47,14 @@ uint32_t crc32c(BytesView bytes, uint32_t seed) {
     state = crc32_iscsi(data, static_cast<int>(size), state);
     bytes.remove_prefix(size);
   }
+  clear_vector_state();
   return ~state;
 }
 
 uint64_t crc64(BytesView bytes, uint64_t seed) {
-  return crc64_ecma_refl(seed, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  const uint64_t crc = crc64_ecma_refl(seed, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  clear_vector_state();
+  return crc;
 }
 
 }  // namespace ddb::codec

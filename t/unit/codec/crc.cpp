@@ -2,6 +2,10 @@
 
 #include <doctest/doctest.h>
 
+#ifdef __x86_64__
+#include <cpuid.h>
+#endif
+
 using ddb::codec::crc32c;
 
 TEST_CASE("CRC32C of the check string (RFC 3720 appendix B.4 family)") {
@@ -20,3 +24,22 @@ TEST_CASE("CRC32C is the same for short and long pieces, at any offset") {
   for (size_t cut = 0; cut <= bytes.size(); ++cut)
     CHECK(crc32c(ddb::BytesView{bytes}.substr(cut), crc32c(ddb::BytesView{bytes}.substr(0, cut))) == crc32c(bytes));
 }
+
+#ifdef __x86_64__
+TEST_CASE("a checksum leaves the upper halves of the vector registers unused") {
+  unsigned a = 0, b = 0, c = 0, d = 0;
+  constexpr unsigned tells_state_in_use = 4;
+  if (__get_cpuid_count(0xd, 1, &a, &b, &c, &d) == 0 || (a & tells_state_in_use) == 0) return;
+  const auto upper_halves = [] {
+    constexpr unsigned of_ymm_and_zmm = 0x44;
+    unsigned low = 0, high = 0;
+    __asm__ volatile("xgetbv" : "=a"(low), "=d"(high) : "c"(1) : "memory");
+    return low & of_ymm_and_zmm;
+  };
+  const std::string bytes(4096, 'x');
+  const unsigned after_32 = (crc32c(bytes), upper_halves());
+  const unsigned after_64 = (ddb::codec::crc64(bytes), upper_halves());
+  CHECK(after_32 == 0);
+  CHECK(after_64 == 0);
+}
+#endif
