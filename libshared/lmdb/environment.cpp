@@ -153,6 +153,12 @@ void WriteTxn::count(const PageCursor& at) {
 
 size_t WriteTxn::pages() const { return leaves_ + bytes_ / env_.pages().page_bytes(); }
 
+int WriteTxn::cursor_of(size_t table, MDB_cursor*& cursor) {
+  const int rc = cursors_[table] == nullptr ? mdb_cursor_open(txn_, env_.handle_of(table), &cursors_[table]) : 0;
+  cursor = cursors_[table];
+  return rc;
+}
+
 Result<WriteTxn::Found> WriteTxn::find(size_t table, BytesView key, bool before) {
   PageCursor& old = before_[table];
   old.seek(key);
@@ -181,7 +187,10 @@ Result<void> WriteTxn::put(size_t table, BytesView key, BytesView value) {
   bytes_ += key.size() + value.size();
   MDB_val k = to_val(key);
   MDB_val v = to_val(value);
-  if (const int rc = mdb_put(txn_, env_.handle_of(table), &k, &v, 0); rc != 0) return lmdb_error("write", rc);
+  MDB_cursor* at = nullptr;
+  int rc = cursor_of(table, at);
+  if (rc == 0) rc = mdb_cursor_put(at, &k, &v, 0);
+  if (rc != 0) return lmdb_error("write", rc);
   wrote_ = true;
   return {};
 }
@@ -193,7 +202,10 @@ Result<void> WriteTxn::erase(size_t table, BytesView key) {
   if (before.damaged() != 0 || !before.check_neighbours()) return damaged_page(before.damaged());
   count(before);
   MDB_val k = to_val(key);
-  const int rc = mdb_del(txn_, env_.handle_of(table), &k, nullptr);
+  MDB_cursor* at = nullptr;
+  int rc = cursor_of(table, at);
+  if (rc == 0) rc = mdb_cursor_get(at, &k, nullptr, MDB_SET);
+  if (rc == 0) rc = mdb_cursor_del(at, 0);
   if (rc != 0 && rc != MDB_NOTFOUND) return lmdb_error("write", rc);
   wrote_ = wrote_ || rc == 0;
   return {};

@@ -84,7 +84,7 @@ enum class Durability { now, late };
 class WriteTxn {
  public:
   static Result<WriteTxn> begin(const Environment& env);
-  WriteTxn(WriteTxn&& other) noexcept : env_{other.env_}, txn_{std::exchange(other.txn_, nullptr)}, wrote_{other.wrote_}, before_{std::move(other.before_)}, leaf_{other.leaf_}, leaves_{other.leaves_}, bytes_{other.bytes_} {}
+  WriteTxn(WriteTxn&& other) noexcept : env_{other.env_}, txn_{std::exchange(other.txn_, nullptr)}, wrote_{other.wrote_}, before_{std::move(other.before_)}, cursors_{other.cursors_}, leaf_{other.leaf_}, leaves_{other.leaves_}, bytes_{other.bytes_} {}
   WriteTxn& operator=(WriteTxn&&) = delete;
   ~WriteTxn() { if (txn_ != nullptr) mdb_txn_abort(txn_); }
 
@@ -103,11 +103,14 @@ class WriteTxn {
  private:
   WriteTxn(const Environment& env, MDB_txn* txn) : env_{env}, txn_{txn} {}
   void count(const PageCursor& at);
+  int cursor_of(size_t table, MDB_cursor*& cursor);  // as LMDB's calls
   Result<Found> find(size_t table, BytesView key, bool before);
   const Environment& env_;
   MDB_txn* txn_;
   bool wrote_ = false;
   std::vector<PageCursor> before_;  // a cursor for each table, over what was there
+  // LMDB's, which end with the transaction. Keys come in order, so the next one is mostly on the page where its cursor stands.
+  std::array<MDB_cursor*, table_names.size()> cursors_{};
   const char* leaf_ = nullptr;      // that the last operation was on
   size_t leaves_ = 0;               // that were written to
   size_t bytes_ = 0;                // put

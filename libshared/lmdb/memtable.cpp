@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstring>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -29,7 +30,8 @@ std::array<uint32_t, 2> filter_bits(env::Table table, BytesView key) {
 }  // namespace
 
 Memtable::Probe::Probe(BytesView key) : head_{}, key_{key} {
-  if (!key.empty()) std::memcpy(head_.data(), key.data(), std::min(key.size(), sizeof head_));  // an empty one may have no address
+  if (key.size() >= sizeof head_) std::memcpy(head_.data(), key.data(), sizeof head_);  // without a call
+  else if (!key.empty()) std::memcpy(head_.data(), key.data(), key.size());              // an empty one may have no address
   if constexpr (std::endian::native == std::endian::little) {
     for (uint64_t& part : head_) part = std::byteswap(part);
   }
@@ -43,13 +45,32 @@ bool Memtable::may_hold(env::Table table, BytesView key) const {
   return true;
 }
 
+/// The keys of a large transaction come in order.
+Memtable::Entries::iterator Memtable::place_of(env::Table table, const Probe& probe) {
+  Entries& entries = tables_[static_cast<size_t>(table)];
+  const auto& hint = after_last_[static_cast<size_t>(table)];
+  const bool fits = hint && (*hint == entries.end() || !Order{}(**hint, probe)) &&
+                    (*hint == entries.begin() || Order{}(*std::prev(*hint), probe));
+  return fits ? *hint : entries.lower_bound(probe);
+}
+
+void Memtable::forget(env::Table table, BytesView key) {
+  Entries& entries = tables_[static_cast<size_t>(table)];
+  const auto at = place_of(table, Probe{key});
+  if (at != entries.end() && at->key() == key) after_last_[static_cast<size_t>(table)] = entries.erase(at);
+}
+
 void Memtable::write(env::Table table, BytesView key, const std::optional<Bytes>& value) {
   DDB_ASSERT(!key.empty());
   DDB_ASSERT(key.size() <= env::table_key_bytes_max);
   Entries& entries = tables_[static_cast<size_t>(table)];
   const Probe probe{key};
-  const auto at = entries.lower_bound(probe);
-  if (at != entries.end() && at->head_ == probe.head_ && at->key() == key) return set(*at->body_, value);
+  const auto at = place_of(table, probe);
+  auto& after_last = after_last_[static_cast<size_t>(table)];
+  if (at != entries.end() && at->head_ == probe.head_ && at->key() == key) {
+    after_last = std::next(at);
+    return set(*at->body_, value);
+  }
 
   char* body = allocate(sizeof(Entry::Body) + key.size());
   char* copy = body + sizeof(Entry::Body);
@@ -57,7 +78,7 @@ void Memtable::write(env::Table table, BytesView key, const std::optional<Bytes>
   Entry entry;
   entry.head_ = probe.head_;
   entry.body_ = new (body) Entry::Body{copy, nullptr, static_cast<uint32_t>(key.size()), 0U, 0U};
-  entries.insert(at, entry);
+  after_last = std::next(entries.insert(at, entry));
   has_long_keys_ = has_long_keys_ || is_long(key);
   bytes_ += entry_bytes;
   for (const uint32_t bit : filter_bits(table, key)) filter_[bit / 64] |= uint64_t{1} << (bit % 64);

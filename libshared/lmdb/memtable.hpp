@@ -68,7 +68,7 @@ class Memtable {
 
   void write(env::Table table, BytesView key, const std::optional<Bytes>& value);
   /// The key is gone, and nothing older has it: no deletion is needed to hide that.
-  void forget(env::Table table, BytesView key) { tables_[static_cast<size_t>(table)].erase(Probe{key}); }
+  void forget(env::Table table, BytesView key);
   const Entries& table(env::Table table) const { return tables_[static_cast<size_t>(table)]; }
   /// False: no key here is equal to `key`, or differs from it in its last 8 bytes alone. True: perhaps.
   /// Most keys that are looked for are not here, and finding that out in the tree costs a microsecond or two.
@@ -81,12 +81,14 @@ class Memtable {
 
  private:
   char* allocate(size_t bytes);  // aligned for whatever lies here
+  Entries::iterator place_of(env::Table table, const Probe& probe);  // its lower bound
   void set(Entry::Body& body, const std::optional<Bytes>& value);
 
   std::vector<std::unique_ptr<char[]>> blocks_;  // the arena
   char* free_ = nullptr;                         // what is left of one of them
   size_t free_bytes_ = 0;
   std::array<Entries, env::table_count> tables_;
+  std::array<std::optional<Entries::iterator>, env::table_count> after_last_;  // what follows the key that was changed last
   std::vector<uint64_t> filter_;  // Bloom's, of all tables together
   size_t bytes_ = 0;
   bool has_long_keys_ = false;

@@ -73,23 +73,33 @@ Result<Bytes> decode_key(BytesView encoded) {
   return out;
 }
 
-/// Byte by byte: keys are short, and have a zero every few bytes.
+/// Byte by byte, into room that is there: keys are short, and have a zero every few bytes.
 bool decode_key_into(Bytes& user_key, BytesView encoded) {
-  user_key.clear();
-  while (!encoded.empty()) {
-    const char byte = encoded.front();
-    encoded.remove_prefix(1);
-    if (byte != 0) {
-      user_key.push_back(byte);
+  size_t size = 0;
+  for (;;) {
+    const size_t limit = std::min(encoded.size(), user_key.size() - size);
+    char* const out = user_key.data() + size;
+    size_t plain = 0;
+    for (; plain < limit && encoded[plain] != 0; ++plain) out[plain] = encoded[plain];
+    size += plain;
+    encoded.remove_prefix(plain);
+    if (encoded.empty()) return false;
+    if (encoded.front() != 0) {
+      user_key.resize(size + encoded.size());
       continue;
     }
+    encoded.remove_prefix(1);
     const Run run = take_run(encoded);
     if (run.kind == Run::bad) return false;
-    for (size_t i = 0; i < run.zeros; ++i) user_key.push_back(0);
-    if (run.kind == Run::ends) return encoded.empty();
+    if (size + run.zeros > user_key.size()) user_key.resize(size + run.zeros + encoded.size());
+    std::fill_n(user_key.data() + size, run.zeros, '\0');
+    size += run.zeros;
+    if (run.kind == Run::ends) {
+      if (size < user_key.size()) user_key.erase(size);
+      return encoded.empty();
+    }
     if (encoded.starts_with('\0')) return false;  // one run written as two
   }
-  return false;
 }
 
 Result<void> check_key(BytesView user_key) {
@@ -104,8 +114,8 @@ Bytes version_key(BytesView encoded, Timestamp ts) {
   Bytes out;
   out.reserve(encoded.size() + timestamp_bytes);
   out.append(encoded);
-  const uint64_t inverted = ~ts.value;
-  for (int shift = 56; shift >= 0; shift -= 8) out.push_back(static_cast<char>(inverted >> shift));
+  const uint64_t inverted = std::endian::native == std::endian::little ? std::byteswap(~ts.value) : ~ts.value;
+  out.append(reinterpret_cast<const char*>(&inverted), sizeof inverted);
   return out;
 }
 

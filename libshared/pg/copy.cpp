@@ -131,13 +131,16 @@ SqlResult<std::optional<CopyRow>> CopyReader::next() {
 
 SqlResult<CopyRow> CopyReader::text_row(std::string_view line) const {
   CopyRow row;
+  row.reserve(static_cast<size_t>(std::ranges::count(line, options_.delimiter)) + 1);
   for (size_t begin = 0;;) {
     size_t end = begin;
     while (end < line.size() && line[end] != options_.delimiter) end += line[end] == '\\' ? 2 : 1;
     end = std::min(end, line.size());
     const std::string_view raw = line.substr(begin, end - begin);
     auto& field = row.emplace_back();
-    if (raw != options_.null) {
+    if (raw != options_.null && raw.find('\\') == raw.npos) {
+      field.emplace(raw);
+    } else if (raw != options_.null) {
       field.emplace();
       for (size_t i = 0; i < raw.size(); ++i) {
         const bool escape = raw[i] == '\\' && i + 1 < raw.size();

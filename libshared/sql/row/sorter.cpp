@@ -18,6 +18,7 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t block_bytes = 64 << 10;
+constexpr size_t bytes_to_sort_one = 20;  // its place, and its head in sort_buffer()
 
 struct Sizes {
   uint32_t key;
@@ -171,11 +172,27 @@ Result<void> Sorter::add(BytesView key, BytesView value) {
   DDB_ASSERT(!gives_);
   places_.push_back(static_cast<uint32_t>(buffer_.size()));
   append(buffer_, {key, value});
-  return buffer_.size() + places_.size() * sizeof(uint32_t) < bounds_.run_bytes ? Result<void>{} : spill();
+  return buffer_.size() + places_.size() * bytes_to_sort_one < bounds_.run_bytes ? Result<void>{} : spill();
 }
 
+/// By the eight bytes after what all keys begin with, as numbers: most comparisons need no look at the buffer.
 void Sorter::sort_buffer() {
-  std::ranges::sort(places_, {}, [&](uint32_t place) { return pair_at(buffer_.data() + place).key; });
+  if (places_.empty()) return;
+  const auto key_at = [&](uint32_t place) { return pair_at(buffer_.data() + place).key; };
+  BytesView common = key_at(places_.front());
+  for (const uint32_t place : places_) common = {common.begin(), std::ranges::mismatch(common, key_at(place)).in1};
+  std::vector<std::pair<uint64_t, uint32_t>> heads;
+  heads.reserve(places_.size());
+  for (const uint32_t place : places_) {
+    const BytesView rest = key_at(place).substr(common.size());
+    uint64_t head = 0;
+    for (size_t i = 0; i < sizeof head; ++i) head = head << 8 | (i < rest.size() ? static_cast<uint8_t>(rest[i]) : 0);
+    heads.emplace_back(head, place);
+  }
+  std::ranges::sort(heads, [&](const auto& a, const auto& b) {
+    return a.first != b.first ? a.first < b.first : key_at(a.second) < key_at(b.second);
+  });
+  std::ranges::transform(heads, places_.begin(), &std::pair<uint64_t, uint32_t>::second);
 }
 
 /// What memory holds becomes a run, and a level that is full a run of the next.
