@@ -78,7 +78,22 @@ test_expect_success 'damaged while it was down, a node comes back all the same' 
 	test_within 60 cluster_agree
 '
 
+test_expect_success 'a node in the process of a gateway is mended too, but the process has to be started again' '
+	cluster_kill node-2 TERM && test_start joined ddb-route --node "$cluster/node-2/data" --node-listen "127.0.0.1:$(cluster_port node-2)" --pg 127.0.0.1:0 &&
+	ddb-route -c "UPDATE t SET text = replace(text, '\''$now'\'', '\''last'\'')" && test_within 60 cluster_agree && test_stop joined &&
+	damage zero "$(state_of node-2)" last &&
+	test_start joined ddb-route --node "$cluster/node-2/data" --node-listen "127.0.0.1:$(cluster_port node-2)" --pg 127.0.0.1:0 &&
+	test_within 60 sh -c "ddb-split lead --timeout 2s 1 2; ddb-route -c \"SELECT count(text) FROM t\"; grep \"has been mended\" joined.err" &&
+	test_expect_code 75 wait "$(cat joined.pid)" && rm joined.pid && cluster_up && rows_are last && test_within 60 rebuilt
+'
+
 test_expect_success 'it ends' cluster_down
+
+test_expect_success 'with --data, damage ends the program with one line' '
+	ddb-route --data single -c "CREATE TABLE t (text); INSERT INTO t SELECT '\''a row of t, first '\'' || value FROM generate_series(1, 3000)" &&
+	damage zero single/node-1/data/state/data.mdb first &&
+	test_expect_code 74 ddb-route --data single -c "SELECT count(text) FROM t" 2>err && cat err && test "$(wc -l <err)" = 1
+'
 
 test_expect_success 'rows that nobody else has are not given up: the node names them, and stops' '
 	cluster=$trash/alone && cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);

@@ -60,6 +60,14 @@ inline void obey_signals(net::Loop& loop, Log& log, const std::string& farewell,
   });
 }
 
+/// What a server tells goes to the log, which must outlive it.
+inline server::Events events_in(Log& log, std::function<void(const Error&)> failed) {
+  return {.info = [&log](const std::string& line) { log.count(Level::info, as_event("note", line)); },
+          .warning = [&log](const std::string& line) { log.warning(as_event("trouble", line)); },
+          .failed = std::move(failed),
+          .story = [&log](bool trouble, const std::string& line) { log.count(trouble ? Level::warning : Level::info, line); }};
+}
+
 /// A server that needs nothing but a loop.
 class Daemon {
  public:
@@ -95,10 +103,7 @@ class Daemon {
       failed = error;
       loop.stop();
     };
-    auto server = Server::open(loop, options, {.info = [this](const std::string& line) { log_.count(Level::info, as_event("note", line)); },
-                                               .warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); },
-                                               .failed = fail_with,
-                                               .story = [this](bool trouble, const std::string& line) { log_.count(trouble ? Level::warning : Level::info, line); }});
+    auto server = Server::open(loop, options, events_in(log_, fail_with));
     if (!server) return std::unexpected(server.error());
     tell_started(log_);
     tell_ready();

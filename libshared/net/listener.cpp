@@ -7,6 +7,7 @@
 
 #include "net/arrivals.hpp"
 #include "net/connection.hpp"
+#include "net/in_process.hpp"
 #include "net/keys.hpp"
 #include "net/local_socket.hpp"
 #include "net/socket.hpp"
@@ -102,23 +103,30 @@ struct Listener::Impl : std::enable_shared_from_this<Impl> {
 
 namespace {
 
-/// The listeners of a loop that take connections in its process, by the paths of their sockets.
+/// The listeners of a loop that take connections in its process.
 struct InProcess : asio::execution_context::service {
   using key_type = InProcess;
   static inline const asio::execution_context::id id{};
 
   explicit InProcess(asio::execution_context& context) : service{context} {}
-  static auto& of(Loop& loop) { return asio::use_service<InProcess>(static_cast<asio::execution_context&>(loop.io())).listeners; }
+  static InProcess& of(Loop& loop) { return asio::use_service<InProcess>(static_cast<asio::execution_context&>(loop.io())); }
   void shutdown() override {}
 
-  std::map<std::string, Listener::Impl*> listeners;
+  std::map<std::string, Listener::Impl*> listeners;  // by their addresses
+  std::map<std::string, std::string> known_as;       // one of these, by what dialers ask for
 };
 
 }  // namespace
 
+void reach_in_process(Loop& loop, const Address& known_as, const Address& listening) {
+  InProcess::of(loop).known_as[to_string(known_as)] = to_string(listening);
+}
+
 ConnectionPtr connect_in_process(Loop& loop, const Address& address, const ConnectionOptions& options) {
-  const auto found = InProcess::of(loop).find(address.host);
-  if (found == InProcess::of(loop).end() || !options.framed) return nullptr;
+  const InProcess& here = InProcess::of(loop);
+  const auto known = here.known_as.find(to_string(address));
+  const auto found = known == here.known_as.end() ? here.listeners.end() : here.listeners.find(known->second);
+  if (found == here.listeners.end() || !options.framed) return nullptr;
   auto [ours, theirs] = make_twins(loop, options, found->second->options.connection);
   loop.post([listener = found->second->shared_from_this(), theirs = std::move(theirs)] {
     if (!listener->closed) listener->accepted(theirs);
@@ -134,7 +142,7 @@ Listener::~Listener() {
   impl_->arrivals.stop();
   impl_->retry.cancel();
   impl_->acceptor.close(ignored);
-  std::erase_if(InProcess::of(impl_->loop), [&](const auto& one) { return one.second == impl_.get(); });
+  std::erase_if(InProcess::of(impl_->loop).listeners, [&](const auto& one) { return one.second == impl_.get(); });
   if (impl_->address.is_local()) remove_socket(impl_->address.host, impl_->file);
 }
 
@@ -147,7 +155,8 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   if (auto bound = bind(impl->acceptor, *endpoint, address); !bound) return std::unexpected(bound.error());
   impl->address = {.host = address.host, .port = address_of(impl->acceptor.local_endpoint()).port};
   if (address.is_local()) impl->file = socket_file(address.host);
-  if (address.is_local() && options.in_process) InProcess::of(loop)[address.host] = impl.get();
+  if (options.in_process) InProcess::of(loop).listeners[to_string(impl->address)] = impl.get();
+  if (options.in_process && address.is_local()) reach_in_process(loop, address, impl->address);
   impl->accept();
   return std::unique_ptr<Listener>{new Listener{std::move(impl)}};
 }

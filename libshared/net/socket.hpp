@@ -20,7 +20,7 @@ ConnectionPtr make_connection(Loop& loop, Stream::socket socket, const Connectio
 /// Both ends of a framed connection without a socket: what one sends is copied to the other.
 std::pair<ConnectionPtr, ConnectionPtr> make_twins(Loop& loop, const ConnectionOptions& first, const ConnectionOptions& second);
 
-/// A connection to the listener of this very loop that has this local socket and takes such (ListenOptions::in_process); null: there is none.
+/// A connection to the listener of this very loop that has this local socket and takes such (ListenOptions::in_process), or see in_process.hpp; null: there is none.
 ConnectionPtr connect_in_process(Loop& loop, const Address& address, const ConnectionOptions& options);
 
 /// What may be done with a connection before its start(). Of each one call at a time; no callback comes once it is closed.

@@ -10,6 +10,7 @@
 #include "client/oracle_client.hpp"
 #include "codec/archive.hpp"
 #include "net/entropy.hpp"
+#include "net/in_process.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
 #include "proto/version.hpp"
@@ -55,7 +56,7 @@ NodeServer::~NodeServer() = default;
 Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const NodeServerOptions& options, Events events) {
   std::unique_ptr<NodeServer> node{new NodeServer{loop, options, std::move(events)}};
   lmdb::StoreOptions disk = options.disk;
-  disk.fatal = [](const Error& error) { throw Failure{error}; };
+  if (options.is_watched) disk.fatal = [](const Error& error) { throw Failure{error}; };
   disk.knows = known_level();
   auto store = lmdb::Engine::open(options.directory, disk);
   if (!store) return std::unexpected(store.error());
@@ -109,6 +110,8 @@ Result<void> NodeServer::listen() {
        .refused = events_.warning});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
+  if (const auto known_as = net::parse_address(address()); known_as && options_.has_gateway)
+    net::reach_in_process(loop_, *known_as, incoming_->address());
   peers_ = std::make_unique<Peers>(loop_, self_, [this](StoreId peer) {
     if (host_) host_->feed([&](replica::Store& core, Instant now) { core.unreachable(peer, now); });
   });

@@ -45,6 +45,8 @@ struct NodeServerOptions {
   std::vector<net::Address> oracles;
   lmdb::StoreOptions disk = {};  // sizes of its files
   net::MetricsOptions metrics = {};
+  bool has_gateway = false;  // on its loop, which reaches it without system calls
+  bool is_watched = true;    // whoever runs the loop catches Failure; otherwise a state that cannot be read ends the process, with 74
 };
 
 /// Belongs to one loop and its thread. Listens from open() on, and refuses requests until the oracle has taken its registration.

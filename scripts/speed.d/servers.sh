@@ -28,10 +28,16 @@ start_ddb() {
 # start_cluster SIDE PROGRAMS: ddb-up takes the programs that stand beside it.
 start_cluster() {
 	mkdir "$work/$1.bin"
-	for program in $needed; do ln -s "$2/$program" "$work/$1.bin"; done
+	for program in $needed; do ln -sf "$2/$program" "$work/$1.bin"; done
 	ln -s "$top/scripts/ddb-up" "$work/$1.bin"
-	exports=$("$work/$1.bin/ddb-up" -A "$work/$1.cluster")
+	joins=$([ "$1" != ddb ] || echo "$joined") # no release can
+	exports=$("$work/$1.bin/ddb-up" "-A${joins:+j}" "$work/$1.cluster")
 	eval "$(eval "$exports" && pg=${DDB_PG%/*} && echo "port_$1=${pg##*:} oracle_$1=$DDB_ORACLE")"
+	[ -z "$joins" ] || (
+		eval "$exports"
+		"$2/ddb-route" -c 'CREATE TABLE led (a); INSERT INTO led VALUES (1)' # waits for an election
+		"$2/ddb-split" lead 1 1 >/dev/null
+	)
 }
 
 # cut_accounts SIDE: as after a while under ddb-split auto.

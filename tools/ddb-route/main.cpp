@@ -79,6 +79,18 @@ void take_database(Where& where, ddb::route::FilterOptions& filter) {
   std::erase_if(filter.files, is_sql);
 }
 
+ddb::Result<void> check_node(const ddb::server::NodeServerOptions& node, const Where& where, bool serves) {
+  using ddb::Code;
+  const ddb::server::NodeServerOptions none;
+  const bool is_described = to_string(node.listen) != to_string(none.listen) || !node.advertise.empty() || !node.metrics.listen.host.empty();
+  if (node.directory.empty() && is_described)
+    return ddb::fail(Code::usage, "--node-listen, --node-advertise and --node-metrics are for --node", "add --node DIR");
+  if (node.directory.empty()) return {};
+  if (!serves) return ddb::fail(Code::usage, "--node is for servers", "add --listen or --pg");
+  if (!where.directory.empty()) return ddb::fail(Code::usage, "--data has a node already", "leave out --node");
+  return {};
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -108,6 +120,10 @@ int main(int argc, char** argv) {
       .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
       .option("--slow", serve.slow, "for servers: log statements that take at least this long, such as 200ms; default: none")
       .option("--drain", serve.drain, "for servers: how long open transactions may go on after SIGTERM")
+      .option("--node", serve.node.directory, "for servers: also run a node, with this data directory, in the same process")
+      .option("--node-listen", serve.node.listen, "for --node: as ddb-node serve --listen")
+      .option("--node-advertise", serve.node.advertise, "for --node: as ddb-node serve --advertise")
+      .option("--node-metrics", serve.node.metrics.listen, "for --node: as ddb-node serve --metrics")
       .option("--log", serve.log, "for servers: log file, reopened on SIGHUP; default: stderr")
       .flag("--insecure", serve.insecure, "for servers: allow addresses that are not loopback, to listen on and to connect to, without TLS")
       .option("file", filter.files, "file with SQL; -: the standard input. Or the directory of a database, followed by SQL")
@@ -196,6 +212,8 @@ int main(int argc, char** argv) {
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen or --pg");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen and --pg serve a cluster", "leave out -r");
+    if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
+    serve.node.locality = where.locality;
     if (serves) {
       cli::Log log;
       return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve, log); }, &log);

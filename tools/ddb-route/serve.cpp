@@ -16,6 +16,7 @@
 #include "gateway/rpc_server.hpp"
 #include "net/log_pairs.hpp"
 #include "net/metrics_server.hpp"
+#include "own_node.hpp"
 #include "pg/server.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -51,7 +52,7 @@ void give_memory_back() {
 class Daemon {
  public:
   Daemon(server::Cluster& cluster, const ServeOptions& options, cli::Log& log)
-      : options_{options}, log_{log}, loop_{cluster.loop()}, gateway_{loop_, cluster.options(), [this](const Error& error) { tell_trouble(error); }}, patience_{loop_} {}
+      : options_{options}, log_{log}, loop_{cluster.loop()}, oracles_{cluster.options().oracles}, gateway_{loop_, cluster.options(), [this](const Error& error) { tell_trouble(error); }}, patience_{loop_} {}
 
   Result<void> run() {
     if (!options_.log.empty()) {
@@ -66,15 +67,39 @@ class Daemon {
     if (auto fit = cli::prepare_keys(log_, options_.insecure); !fit) return fit;
     cli::obey_signals(loop_, log_, "stopping", [this] { drain(); }, [this] { stop(), gateway_.fibers().stop(); });  // asked twice: nobody waits any more
     if (auto served = serve_metrics(); !served) return served;
-    const auto opened = gateway_.run([this] { return open_patiently(); });
-    if (!opened) return stopping_ ? Result<void>{} : opened;
-    const auto served = stopping_ ? Result<void>{} : serve();
-    (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
+    const auto served = options_.node.directory.empty() ? open_and_serve() : serve_beside_node();
     if (served) log_.info("event=stopped");
     return served;
   }
 
  private:
+  Result<void> open_and_serve() {
+    const auto opened = gateway_.run([this] { return open_patiently(); });
+    if (!opened) return stopping_ ? Result<void>{} : opened;
+    const auto served = stopping_ ? Result<void>{} : serve();
+    (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
+    return served;
+  }
+
+  /// The node starts first and stops last: the gateway may need it for both.
+  Result<void> serve_beside_node() {
+    server::NodeServerOptions options = options_.node;
+    options.oracles = oracles_;
+    options.insecure = options_.insecure;
+    options.metrics.program = "ddb-node";
+    options.metrics.version = cli::version;
+    options.has_gateway = true;
+    OwnNode node{loop_, std::move(options), log_};
+    try {
+      if (auto started = node.start(); !started) return started;
+      auto served = open_and_serve();
+      node.stop();
+      return served;
+    } catch (const server::Failure& failure) {
+      node.end_process(failure.error);
+    }
+  }
+
   void tell_trouble(const Error& error) { log_.warning(cli::as_event("trouble", to_string(error))); }
 
   /// Scripts wait for these words, and take the port from the end of the line.
@@ -293,6 +318,7 @@ class Daemon {
   cli::Log& log_;
   cli::Log audit_;
   net::Loop& loop_;
+  const std::vector<net::Address> oracles_;
   gateway::Gateway gateway_;
   gateway::Sessions sessions_{secret()};
   gateway::Statements statements_{loop_, slow_log()};

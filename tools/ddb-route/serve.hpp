@@ -5,6 +5,7 @@
 
 #include "cli/log.hpp"
 #include "server/cluster.hpp"
+#include "server/node_server.hpp"
 #include "net/address.hpp"
 
 namespace ddb::route {
@@ -20,6 +21,7 @@ struct ServeOptions {
   net::Address metrics;  // without a host: not served
   Duration slow{};       // statements that take so long are logged; zero: none
   Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
+  server::NodeServerOptions node;  // of one in this process; without a directory: none. Its oracles are the cluster's
 };
 
 /// Until SIGTERM or SIGINT. `log` is directed to `options.log`.
