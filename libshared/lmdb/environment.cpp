@@ -70,8 +70,8 @@ Result<std::unique_ptr<Environment>> Environment::open(const std::string& direct
   mdb_env_set_maxdbs(out->env_, table_names.size());
   mdb_env_set_maxreaders(out->env_, readers_max);
   mdb_env_set_assert(out->env_, stop);
-  // MDB_NOTLS: a snapshot is opened by the core and read by another thread.
-  if (const int rc = mdb_env_open(out->env_, directory.c_str(), MDB_NOTLS, 0644); rc != 0) {
+  // MDB_NOTLS: a snapshot is opened by the core and read by another thread. MDB_NORDAHEAD: see Pages::read_ahead().
+  if (const int rc = mdb_env_open(out->env_, directory.c_str(), MDB_NOTLS | MDB_NORDAHEAD, 0644); rc != 0) {
     auto error = lmdb_error("open", rc);
     error.error().message = directory + ": " + error.error().message;
     return error;

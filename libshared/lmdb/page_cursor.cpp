@@ -1,6 +1,7 @@
 #include "lmdb/page_cursor.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "lmdb/pages.hpp"
 
@@ -123,14 +124,50 @@ bool PageCursor::settle(size_t level, uint64_t number, bool at_end) {
   return take();
 }
 
-bool PageCursor::step(bool back) {
+/// The walk has come to a node of this level that refers to a leaf or to a long value. The longer it has lasted, the more of those
+/// that follow are asked for. One look tells whether that is needed, so a walk in memory pays for few system calls.
+void PageCursor::read_ahead(size_t level, bool back) {
+  constexpr size_t nodes_max = 128;
+  constexpr uint64_t pages_max = 1024;
+  const bool leaf = is_leaf(level);
+  Passed& passed = leaf ? long_values_ : leaves_;
+  if (++passed.pages <= passed.asked) return;
+  const Level& at = path_[level];
+  const size_t nodes = std::min({4 * passed.pages, nodes_max, back ? at.index + 1 : at.nodes - at.index});
+  std::vector<std::pair<uint64_t, uint64_t>> runs;  // first page, and how many
+  uint64_t pages = 0;
+  passed.asked = passed.pages - 1;
+  for (size_t i = 0; i < nodes && pages < pages_max; ++i) {
+    const PageNode node = node_at(at.page, leaf, back ? at.index - i : at.index + i);
+    if (leaf && (node.flags & elsewhere) == 0) continue;
+    const uint64_t first = leaf ? load<uint64_t>(node.value, 0) : node.number;
+    const uint64_t count = leaf ? (page_header_bytes + node.number - 1) / pages_.page_bytes() + 1 : 1;
+    ++passed.asked;
+    pages += count;
+    runs.emplace_back(first, count);
+  }
+  if (pages_.is_in_memory(runs.back().first)) return;
+  std::ranges::sort(runs);
+  for (auto run = runs.begin(); run != runs.end();) {
+    auto [first, count] = *run;
+    for (++run; run != runs.end() && run->first == first + count; ++run) count += run->second;
+    pages_.read_ahead(first, count);
+  }
+}
+
+bool PageCursor::step(bool back, bool scans) {
   damaged_ = 0;
   if (!placed_) return valid_ = false;
   for (size_t level = tree_.depth; level-- > 0;) {
     Level& at = path_[level];
     if (back ? at.index == 0 : at.index + 1 == at.nodes) continue;
     back ? --at.index : ++at.index;
-    return is_leaf(level) ? take() : settle(level + 1, node_of(level).number, back);
+    if (is_leaf(level)) {
+      if (scans && (node_.flags & elsewhere) != 0 && (node_of(level).flags & elsewhere) != 0) read_ahead(level, back);
+      return take();
+    }
+    if (scans && is_leaf(level + 1)) read_ahead(level, back);
+    return settle(level + 1, node_of(level).number, back);
   }
   return valid_ = false;
 }

@@ -20,8 +20,8 @@ class PageCursor {
   bool seek(BytesView key);  // first key >= `key`
   bool first() { return start() && settle(0, tree_.root, false); }
   bool last() { return start() && settle(0, tree_.root, true); }
-  bool next() { return step(false); }
-  bool prev() { return step(true); }
+  bool next() { return step(false, true); }
+  bool prev() { return step(true, true); }
 
   /// Of the page that the last seek() found, and of its parents: those that LMDB may merge them with.
   bool check_neighbours();
@@ -43,6 +43,11 @@ class PageCursor {
     size_t index;
     size_t nodes;
   };
+  /// Pages of one kind that next() and prev() have come to, and for how many of them the disk has been asked.
+  struct Passed {
+    size_t pages = 0;
+    size_t asked = 1;  // one more may be all that is wanted
+  };
   static constexpr size_t levels_max = 16;  // of keys of 511 bytes, more than any disk holds
 
   bool is_leaf(size_t level) const { return level + 1 == tree_.depth; }
@@ -50,7 +55,8 @@ class PageCursor {
   bool start();
   bool enter(size_t level, uint64_t number);
   bool settle(size_t level, uint64_t number, bool at_end);
-  bool step(bool back);
+  bool step(bool back, bool scans = false);
+  void read_ahead(size_t level, bool back);
   bool take();
   bool lose(size_t level, uint64_t number);
   bool is_here(BytesView key) const;
@@ -62,6 +68,8 @@ class PageCursor {
   PageNode node_;
   const char* checked_ = nullptr;  // leaf whose neighbours are sound
   BytesView before_;               // the last key before the leaf, if the last seek() came by it; else empty
+  Passed leaves_;
+  Passed long_values_;
   bool placed_ = false;
   bool valid_ = false;
   size_t damaged_level_ = 0;

@@ -22,6 +22,8 @@ constexpr uint64_t newest_slot = 1;          // in place of the sum of page 1: t
 constexpr BytesView signature_key = "sums";  // among the names of tables: the number of the last transaction that was signed
 constexpr uint64_t room_step = 16 << 10;     // pages, in the file of sums
 constexpr uint64_t freed_max = 4096;         // pages that wait for the sums to be synced before they are used anew
+constexpr uint64_t few_pages = 4;            // of a long value: not worth asking whether they are in memory
+constexpr uint64_t ahead_pages_max = 32;     // in one request: the kernel cuts it to the disk's read-ahead, by default 128 KiB
 
 /// Page numbers under one transaction of the list of free pages: how many, then which.
 template <class Visit>
@@ -62,6 +64,7 @@ Result<void> Pages::map(uint64_t map_bytes) {
   if (mapped == MAP_FAILED) return wal::file_error("map", data, error);
   data_ = static_cast<const char*>(mapped);
   data_bytes_ = map_bytes;
+  ::madvise(mapped, map_bytes, MADV_RANDOM);
 
   sums_file_ = ::open(sums.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
   if (sums_file_ < 0) return wal::file_error("open", sums, errno);
@@ -156,10 +159,26 @@ void Pages::set_sum(uint64_t number, uint32_t sum) {
   if (number < known_) std::atomic_ref{sums_[number]}.store(sum, std::memory_order_relaxed);
 }
 
+void Pages::read_ahead(uint64_t first, uint64_t count) const {
+  const uint64_t all = pages_.load(std::memory_order_relaxed);
+  if (first >= all) return;
+  const uint64_t end = first + std::min(count, all - first);
+  for (; first < end; first += ahead_pages_max)
+    ::madvise(const_cast<char*>(at(first).data()), std::min(end - first, ahead_pages_max) * page_bytes_, MADV_WILLNEED);
+}
+
+/// True where the kernel does not tell.
+bool Pages::is_in_memory(uint64_t number) const {
+  unsigned char state = 1;
+  if (number < pages_.load(std::memory_order_relaxed)) ::mincore(const_cast<char*>(at(number).data()), 1, &state);
+  return (state & 1) != 0;
+}
+
 /// Of a long value, over all its pages: only the first has a header.
 uint32_t Pages::sum_of(uint64_t number) const {
   const bool is_long = load<uint16_t>(at(number), 10) == overflow_page;
   const uint64_t pages = is_long ? std::min<uint64_t>(load<uint32_t>(at(number), 12), pages_ - number) : 1;
+  if (pages > few_pages && !is_in_memory(number + pages - 1)) read_ahead(number, pages);
   return page_sum({at(number).data(), pages * page_bytes_});
 }
 
@@ -249,7 +268,9 @@ void Pages::learn_all(const Head& head) {
       if (number < free.size()) free[number] = true;
     });
   }
-  for (uint64_t number = 2; number < head.pages; ++number) {
+  constexpr uint64_t window = 1024;
+  for (uint64_t number = 2, asked = 0; number < head.pages; ++number) {
+    if (number >= asked) read_ahead(number, window), asked = number + window;
     if (free[number]) continue;
     const uint16_t kind = load<uint16_t>(at(number), 10);
     if ((kind != branch_page && kind != leaf_page && kind != overflow_page) || !is_whole(number, kind)) continue;

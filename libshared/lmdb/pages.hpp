@@ -49,6 +49,11 @@ class Pages {
   std::optional<BytesView> read(uint64_t number, uint16_t kind) const;
   std::optional<BytesView> read_long(uint64_t first, size_t size) const;
 
+  /// The kernel reads no page but the one that is touched: it would read a megabyte for each row of a store that is larger than
+  /// memory. Whoever knows what comes next says so here; the disk begins to read, and this returns. Any numbers will do.
+  void read_ahead(uint64_t first, uint64_t count) const;
+  bool is_in_memory(uint64_t number) const;
+
   /// Before a transaction that writes: LMDB takes its new pages from the list of free ones. Once for those of one flush.
   Result<void> check_free() const;
   /// The last write of each transaction: it says who wrote.

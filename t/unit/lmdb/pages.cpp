@@ -2,6 +2,9 @@
 #include "lmdb/pages.hpp"
 
 #include <doctest/doctest.h>
+#include <fcntl.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -282,5 +285,42 @@ TEST_CASE("what an earlier version has written since, which keeps no sums, is no
       REQUIRE(mdb_txn_commit(txn) == 0);
     }
     mdb_env_close(earlier);
+  }
+}
+
+TEST_CASE("a lookup reads its own pages from the disk, and a scan reads ahead") {
+  for (const size_t value_bytes : {size_t{500}, size_t{5000}}) {
+    const test::Scratch scratch{"/var/tmp"};
+    const auto key = [](int number) { return std::to_string(100'000 + number); };
+    {
+      const auto env = open_environment(scratch.path());
+      auto txn = lmdb::WriteTxn::begin(*env);
+      for (int i = 0; i < 2000; ++i) REQUIRE(txn->put(table, key(i), Bytes(value_bytes, 'v')));
+      REQUIRE(txn->commit());
+    }
+    const int file = ::open((scratch.path() + "/data.mdb").c_str(), O_RDONLY);
+    ::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+    ::close(file);
+    const auto env = open_environment(scratch.path());
+    const uint64_t all = env->pages().newest_head().pages;
+    const auto in_memory = [&] {
+      uint64_t count = 0;
+      for (uint64_t number = 0; number < all; ++number) count += env->pages().is_in_memory(number) ? 1 : 0;
+      return count;
+    };
+    const uint64_t at_first = in_memory();
+    if (at_first > all / 2) continue;  // a file system in memory
+    const auto txn = lmdb::ReadTxn::begin(*env);
+    REQUIRE(txn->get(table, key(1500)).value());
+    CHECK(in_memory() <= at_first + 6);
+
+    const auto waits = [] {
+      rusage usage{};
+      ::getrusage(RUSAGE_THREAD, &usage);
+      return static_cast<uint64_t>(usage.ru_majflt);
+    };
+    const uint64_t before = waits();
+    CHECK(read_all(*txn).size() == 2000);
+    CHECK(waits() - before < all / 8);
   }
 }

@@ -10,9 +10,9 @@ namespace ddb::test {
 
 class Scratch {
  public:
-  Scratch() {
-    // In memory where there is such a place: these tests are about order, not about disks.
-    std::string pattern = std::filesystem::is_directory("/dev/shm") ? "/dev/shm/ddb-unit-XXXXXX" : "/tmp/ddb-unit-XXXXXX";
+  /// In memory where there is such a place: most tests are about order, not about disks.
+  explicit Scratch(const std::string& parent = std::filesystem::is_directory("/dev/shm") ? "/dev/shm" : "/tmp") {
+    std::string pattern = parent + "/ddb-unit-XXXXXX";
     path_ = ::mkdtemp(pattern.data());
   }
   Scratch(const Scratch&) = delete;
