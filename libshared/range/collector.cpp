@@ -14,16 +14,27 @@ namespace {
 /// Neither versions nor locks: a lock may be part of a transaction that is committed elsewhere (V3), and stays.
 bool is_clear(env::State& state, const env::KeySpan& span) {
   const env::KeySpan stored = mvcc::stored_span(span);
-  return std::ranges::none_of(std::array{env::Table::data, env::Table::lock}, [&](env::Table table) {
-    return state.cursor(table, stored.end)->seek(stored.start);
-  });
+  return std::ranges::none_of(std::array{env::Table::data, env::Table::lock},
+                              [&](env::Table table) { return state.cursor(table, stored.end)->seek(stored.start); });
+}
+
+bool has_dropped(const env::KeySpan& range, const replica::Allowance& allowance) {
+  return std::ranges::any_of(allowance.dropped, [&](const auto& dropped) { return env::overlap(dropped.span, range); });
 }
 
 }  // namespace
 
 bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) {
-  if (record.versions > record.rows || record.records > 0) return true;
-  return std::ranges::any_of(allowance.dropped, [&](const auto& dropped) { return env::overlap(dropped.span, range); });
+  return record.versions > record.rows || record.records > 0 || has_dropped(range, allowance);
+}
+
+bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range,
+                                 const replica::Allowance& allowance) const {
+  constexpr uint64_t rows_per_garbage_max = 10;
+  const uint64_t garbage = record.versions - std::min(record.rows, record.versions) + record.records;
+  if (has_dropped(range, allowance)) return true;
+  return garbage > 0 && (record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max ||
+                         record.threshold < allowance.overdue);
 }
 
 void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance) {
@@ -36,16 +47,22 @@ void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, cons
   }
 }
 
-std::optional<CollectCommand> Collector::next(env::State& state, const env::KeySpan& range, Timestamp threshold) {
+std::optional<CollectCommand> Collector::next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
+                                              Instant now) {
+  const Timestamp threshold = record.threshold;
+  const uint64_t row_bytes = record.bytes / std::max<uint64_t>(record.versions, 1) + 1;
+  const auto keys = static_cast<uint32_t>(std::clamp<uint64_t>(options_.piece_bytes / row_bytes, 1, options_.piece_max));
   Part& part = left_.front();
   const env::KeySpan whole = env::intersect(part.span, range);  // the range may have split
   const env::KeySpan left{std::max(part.position, whole.start), whole.end};
   const bool none = env::is_empty(left);
   mvcc::Garbage garbage;
   if (!none) {
-    garbage = mvcc::find_garbage(state, left, threshold, {.keys_max = options_.piece_max, .versions_max = options_.piece_max,
-                                                          .whole = part.dropped.has_value()});
+    garbage = mvcc::find_garbage(state, left, threshold,
+                                 {.keys_max = keys, .versions_max = options_.piece_max, .whole = part.dropped.has_value()});
   }
+  if (options_.pace != nullptr && garbage.next)
+    options_.pace->charge((keys - std::min<uint64_t>(keys, garbage.versions.size())) * row_bytes, now);
   const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end};
   const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());
   const auto dropped = part.dropped;

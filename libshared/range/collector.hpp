@@ -1,10 +1,14 @@
-// When a leader moves its range's threshold up, and which piece of garbage goes next (F3, H2, H3).
+// When a leader moves its range's threshold up, and which piece of garbage goes next (F3, H2, H3, H5).
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <vector>
 
+#include "env/clock.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
 #include "range/data_command.hpp"
@@ -13,8 +17,28 @@
 
 namespace ddb::range {
 
+/// H5: how many bytes of rows the sweeps of one store may pass that are no garbage.
+class SweepPace {
+ public:
+  explicit SweepPace(uint64_t bytes_per_second) : bytes_per_second_{bytes_per_second} {}
+
+  bool admits(Instant now) const { return paid_at_ <= now + burst; }
+  void charge(uint64_t bytes, Instant now) {
+    paid_at_ = std::max(paid_at_, now) + std::chrono::microseconds{bytes * 1'000'000 / bytes_per_second_};
+  }
+
+ private:
+  static constexpr Duration burst = std::chrono::milliseconds{100};
+
+  const uint64_t bytes_per_second_;
+  Instant paid_at_;  // when all that was charged will have been within the rate
+};
+
 struct CollectOptions {
-  uint32_t piece_max = 1000;  // keys looked at in one go, and versions erased by one entry
+  uint32_t piece_max = 1000;             // keys looked at in one go, and versions erased by one entry
+  uint64_t piece_bytes = 256 << 10;      // of those keys' rows, about: they may have to come from the disk
+  uint64_t small_bytes = 16 << 20;       // H5: a range of up to this size is swept for any garbage
+  std::shared_ptr<SweepPace> pace = {};  // the same for all ranges of a store; null: no limit
 };
 
 /// A sweep follows each move of the threshold: over the whole range, then over what of it is dropped.
@@ -27,13 +51,17 @@ class Collector {
 
   /// There is something that a threshold could let go.
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);
+  /// H5: enough of it, or for long enough.
+  bool is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) const;
+  bool has_its_turn(Instant now) const { return options_.pace == nullptr || options_.pace->admits(now); }
   bool sweeping() const { return !left_.empty(); }
 
   /// The threshold has moved.
   void begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance);
 
   /// The next piece with garbage, if there is one in what may be looked at in one go. To be called again once it is applied.
-  std::optional<CollectCommand> next(env::State& state, const env::KeySpan& range, Timestamp threshold);
+  std::optional<CollectCommand> next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
+                                     Instant now);
 
   /// What next() found to be dropped and clear, since the last call.
   std::vector<env::KeySpan> take_cleared() { return std::exchange(cleared_, {}); }

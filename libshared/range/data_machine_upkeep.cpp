@@ -25,7 +25,9 @@ void DataMachine::tick() {
 
 bool DataMachine::wants_upkeep() const {
   if (upkeep_ != 0 || !floor_known_) return false;
-  return collector_.sweeping() || (host_.allowance().threshold > record().threshold && wants_threshold());
+  if (collector_.sweeping()) return collector_.has_its_turn(host_.now());
+  const replica::Allowance& allowance = host_.allowance();
+  return allowance.threshold > record().threshold && collector_.is_worth_a_sweep(record(), host_.descriptor().span, allowance);
 }
 
 /// L4: in a quiesced range there is no lease; asking for one wakes it.
@@ -44,7 +46,7 @@ void DataMachine::upkeep_confirmed() {
 void DataMachine::follow_collector() {
   if (!collector_.sweeping()) return begin_threshold();
   const TaskId id = ++last_id_;
-  auto piece = collector_.next(host_.state(), host_.descriptor().span, record().threshold);
+  auto piece = collector_.next(host_.state(), host_.descriptor().span, record(), host_.now());
   for (const auto& span : collector_.take_cleared()) host_.cleared(span);
   if (piece && host_.propose(encode_command(std::move(*piece)), id)) upkeep_ = id;
 }
@@ -53,7 +55,8 @@ void DataMachine::follow_collector() {
 void DataMachine::begin_threshold() {
   upkeep_ = ++last_id_;
   threshold_ = host_.allowance().threshold;
-  if (latches_.acquire(upkeep_, {.keys = {}, .records = {}, .shared = {}, .all = DDB_KEEPS("L3.threshold")})) ready_.push_back(upkeep_);
+  if (latches_.acquire(upkeep_, {.keys = {}, .records = {}, .shared = {}, .all = DDB_KEEPS("L3.threshold")}))
+    ready_.push_back(upkeep_);
 }
 
 void DataMachine::propose_threshold() {

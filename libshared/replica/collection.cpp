@@ -9,6 +9,7 @@ namespace ddb::replica {
 namespace {
 
 constexpr int steps_per_age = 10;  // in which thresholds follow
+constexpr int ages_until_overdue = 6;
 constexpr Duration look_interval_max = std::chrono::seconds{10};
 
 uint64_t to_timestamp_units(Duration duration) {
@@ -58,6 +59,8 @@ void Collection::read_state(const Result<proto::OracleReply>& reply) {
 
 void Collection::learn(const proto::CollectState& state) {
   allowance_.threshold = std::max(allowance_.threshold, state.allowed);
+  const uint64_t wait = short_of_room_ ? 0 : to_timestamp_units(ages_until_overdue * age_);
+  allowance_.overdue = Timestamp{allowance_.threshold.value - std::min(wait, allowance_.threshold.value)};
   allowance_.dropped.clear();
   for (const auto& entry : state.dropped) {
     if (!entry.what.at) continue;

@@ -39,6 +39,7 @@ struct Allowance {
     Timestamp at;
   };
   std::vector<Dropped> dropped;  // nobody reads there at or above `at`, nor writes (H3)
+  Timestamp overdue = {};        // a range whose threshold is below collects however little garbage it has (H5)
 };
 
 /// What a replica does for its machine. To be called only from within a Machine callback.

@@ -32,6 +32,7 @@ namespace {
 constexpr std::chrono::milliseconds timestamp_slack{5'000};
 constexpr Duration oracle_attempt_timeout = std::chrono::milliseconds{500};
 constexpr Duration core_call_timeout = std::chrono::seconds{5};
+constexpr uint64_t sweep_bytes_per_second = 32 << 20;  // H5
 constexpr size_t large_request_bytes = 64 << 10;
 
 /// The oracle's own range has the number of a range of tables. But a RangeRequest begins with its epoch, an array, and an OracleRequest
@@ -251,6 +252,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   options.knows = known_level();
   range::DataOptions data;
   data.timestamp_slack = timestamp_slack;
+  data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
   auto host = StoreHost::start(
       loop_, std::move(store_), options_.directory, options,
       [data](replica::MachineHost& machine_host) { return std::make_unique<range::DataMachine>(machine_host, data); },

@@ -324,3 +324,40 @@ TEST_CASE("H3: an entry that is ahead of the threshold clears nothing; what is y
   CHECK(left_by(group.threshold().next()) == 2);
   CHECK(left_by(at) == 1);  // `late`
 }
+
+TEST_CASE("H5: a large range is swept when a tenth of it is garbage, or when it is overdue") {
+  const range::Collector collector{{}};
+  const auto is_swept = [&](uint64_t bytes, uint64_t garbage, Timestamp overdue) {
+    replica::DataRecord record;
+    record.threshold = Timestamp{100};
+    record.rows = 100'000;
+    record.versions = record.rows + garbage;
+    record.bytes = bytes;
+    return collector.is_worth_a_sweep(record, {}, {.threshold = Timestamp{900}, .dropped = {}, .overdue = overdue});
+  };
+  CHECK(is_swept(16 << 20, 1, {}));
+  CHECK_FALSE(is_swept(200 << 20, 9'999, Timestamp{100}));
+  CHECK(is_swept(200 << 20, 10'000, Timestamp{100}));
+  CHECK(is_swept(200 << 20, 1, Timestamp{101}));
+  CHECK_FALSE(is_swept(200 << 20, 0, Timestamp{101}));
+}
+
+TEST_CASE("H5: a sweep over live rows waits for its store's pace, and goes on afterwards") {
+  range::DataOptions options = Collecting::with(2);
+  options.collect.pace = std::make_shared<range::SweepPace>(100);
+  DataGroup group{options};
+  group.now = 1'000'000 * second;
+  for (const char* key : {"a", "b", "c", "d", "e", "k", "k"}) group.commit_now({DataGroup::put(key, Bytes(100, 'v'))});
+  group.now += 601 * second;
+  group.allow_threshold(age);
+  const auto versions_after = [&](Duration step) {
+    for (int ticks = 0; ticks < 20; ++ticks) {
+      group.host().clock += step;
+      group.machine().tick();
+      group.settle();
+    }
+    return group.machine().record().versions;
+  };
+  CHECK(versions_after({}) == 7);
+  CHECK(versions_after(std::chrono::seconds{1}) == 6);
+}
