@@ -47,11 +47,13 @@ inline void reload_keys(Log& log) {
 }
 
 /// SIGTERM and SIGINT end a daemon in order, by `stop`, a second one by `stop_now`; SIGHUP reopens the log and reads the keys anew. Both must outlive the loop's run.
-inline void obey_signals(net::Loop& loop, Log& log, const std::string& farewell, std::function<void()> stop, std::function<void()> stop_now) {
-  loop.on_signal({SIGTERM, SIGINT, SIGHUP}, [&log, farewell, stop = std::move(stop), stop_now = std::move(stop_now), stopping = false](int signal) mutable {
+/// A program in which other threads use the keys gives `reload`, which calls reload_keys() while they stand still.
+inline void obey_signals(net::Loop& loop, Log& log, const std::string& farewell, std::function<void()> stop, std::function<void()> stop_now,
+                         std::function<void()> reload = {}) {
+  loop.on_signal({SIGTERM, SIGINT, SIGHUP}, [&log, farewell, stop = std::move(stop), stop_now = std::move(stop_now), reload = std::move(reload), stopping = false](int signal) mutable {
     if (signal == SIGHUP) {
       if (const auto reopened = log.reopen(); !reopened) log.warning(as_event("trouble", to_string(reopened.error())));
-      reload_keys(log);
+      reload ? reload() : reload_keys(log);
       return;
     }
     log.info(as_event("stopping", farewell));

@@ -93,12 +93,15 @@ enum class Opening : uint8_t {
   asking,    // PostgreSQL's: they ask first whether there is TLS. Those who show no certificate are let in as well
 };
 
+class SharedPort;
+
 struct ListenOptions {
   bool insecure = false;  // takes unencrypted connections of other machines, and speaks to such (Keys::allow_plain)
   ConnectionOptions connection{};
   Opening opening = Opening::straight;
   std::function<void(const std::string& line)> refused{};  // hears who was not let in, and why
   bool in_process = false;  // of a local socket: dialers of the same loop get a connection that needs no system calls
+  std::shared_ptr<SharedPort> shared{};  // with listeners of other threads; null: the port is this one's alone
 };
 
 /// Accepts until destroyed. With keys nobody is let in before he has proven himself, or is found to be on this machine (SE1); those who

@@ -1,3 +1,6 @@
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <map>
 #include <optional>
 #include <utility>
@@ -10,6 +13,7 @@
 #include "net/in_process.hpp"
 #include "net/keys.hpp"
 #include "net/local_socket.hpp"
+#include "net/shared_port.hpp"
 #include "net/socket.hpp"
 
 namespace ddb::net {
@@ -72,17 +76,55 @@ Result<void> bind(Acceptor& acceptor, const Stream::endpoint& endpoint, const Ad
   return {};
 }
 
+/// On its way to another thread. Closed if it does not get there.
+class DealtSocket {
+ public:
+  explicit DealtSocket(int descriptor) : descriptor_{descriptor} {}
+  DealtSocket(DealtSocket&& other) noexcept : descriptor_{std::exchange(other.descriptor_, -1)} {}
+  ~DealtSocket() {
+    if (descriptor_ >= 0) ::close(descriptor_);
+  }
+
+  std::optional<Stream::socket> on(Loop& loop) {
+    int family = AF_UNSPEC;
+    socklen_t size = sizeof family;
+    ::getsockopt(descriptor_, SOL_SOCKET, SO_DOMAIN, &family, &size);
+    Stream::socket socket{loop.io()};
+    boost::system::error_code error;
+    socket.assign(Stream{family, 0}, descriptor_, error);
+    if (error) return std::nullopt;
+    descriptor_ = -1;
+    return socket;
+  }
+
+ private:
+  int descriptor_;
+};
+
 }  // namespace
 
 struct Listener::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& the_loop, const ListenOptions& the_options, std::function<void(ConnectionPtr)> on_accept)
       : loop{the_loop}, options{the_options}, accepted{std::move(on_accept)}, arrivals{loop, options, accepted}, acceptor{loop.io()}, retry{loop} {}
 
+  void take(Stream::socket socket) { arrivals.take(make_connection(loop, std::move(socket), options.connection)); }
+
+  void join() {
+    options.shared->join(this, address, [&own = loop, weak = weak_from_this()](int descriptor) {
+      own.post([weak, dealt = DealtSocket{descriptor}]() mutable {
+        const auto self = weak.lock();
+        if (!self || self->closed) return;
+        if (auto socket = dealt.on(self->loop)) self->take(*std::move(socket));
+      });
+    });
+  }
+
   void accept() {
     acceptor.async_accept([self = shared_from_this()](const boost::system::error_code& error, Stream::socket socket) {
       if (self->closed) return;
       if (!error) {
-        self->arrivals.take(make_connection(self->loop, std::move(socket), self->options.connection));
+        if (self->options.shared) self->options.shared->deal(socket.release());
+        else self->take(std::move(socket));
         if (!self->closed) self->accept();
       } else {
         self->retry.after(accept_retry, [impl = self.get()] { impl->accept(); });
@@ -139,15 +181,23 @@ Listener::Listener(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Listener::~Listener() {
   boost::system::error_code ignored;
   impl_->closed = true;
+  if (impl_->options.shared) impl_->options.shared->leave(impl_.get());
+  const bool was_bound = impl_->acceptor.is_open();
   impl_->arrivals.stop();
   impl_->retry.cancel();
   impl_->acceptor.close(ignored);
   std::erase_if(InProcess::of(impl_->loop).listeners, [&](const auto& one) { return one.second == impl_.get(); });
-  if (impl_->address.is_local()) remove_socket(impl_->address.host, impl_->file);
+  if (was_bound && impl_->address.is_local()) remove_socket(impl_->address.host, impl_->file);
 }
 
 Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& address, const ListenOptions& options,
                                                  std::function<void(ConnectionPtr)> accepted) {
+  if (const auto bound = options.shared ? options.shared->address() : std::nullopt) {
+    auto impl = std::make_shared<Impl>(loop, options, std::move(accepted));
+    impl->address = *bound;
+    impl->join();
+    return std::unique_ptr<Listener>{new Listener{std::move(impl)}};
+  }
   if (auto may = check_keys(address, options); !may) return std::unexpected(may.error());
   const auto endpoint = endpoint_of(loop.io(), address);
   if (!endpoint) return std::unexpected(endpoint.error());
@@ -157,6 +207,7 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   if (address.is_local()) impl->file = socket_file(address.host);
   if (options.in_process) InProcess::of(loop).listeners[to_string(impl->address)] = impl.get();
   if (options.in_process && address.is_local()) reach_in_process(loop, address, impl->address);
+  if (options.shared) impl->join();
   impl->accept();
   return std::unique_ptr<Listener>{new Listener{std::move(impl)}};
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace ddb::net {
 
 namespace {
@@ -19,8 +21,16 @@ void add_label(std::string& labels, std::string_view name, std::string_view valu
 
 void Exposition::family(Type type, std::string_view name, std::string_view help) {
   constexpr std::array types{"counter", "gauge", "histogram"};
-  family_ = name;
-  text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, types[static_cast<size_t>(type)]);
+  begun_ = static_cast<size_t>(std::ranges::find(families_, name, &Family::name) - families_.begin());
+  if (begun_ < families_.size()) return;
+  families_.push_back(
+      {std::string{name}, fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, types[static_cast<size_t>(type)])});
+}
+
+std::string Exposition::text() const {
+  std::string all;
+  for (const Family& family : families_) all += family.text;
+  return all;
 }
 
 void Exposition::sample(Labels labels, const Histogram& histogram) {
@@ -47,8 +57,10 @@ void Exposition::gauge(std::string_view name, std::string_view help, double valu
 void Exposition::line(std::string_view suffix, Labels labels, std::string_view bound, double value) {
   std::string all;
   for (const auto& [name, text] : labels) add_label(all, name, text);
+  if (!common_.first.empty()) add_label(all, common_.first, common_.second);
   if (!bound.empty()) add_label(all, "le", bound);
-  text_ += fmt::format("{}{}{}{} {}\n", family_, suffix, all, all.empty() ? "" : "}", value);
+  Family& family = families_.at(begun_);
+  family.text += fmt::format("{}{}{}{} {}\n", family.name, suffix, all, all.empty() ? "" : "}", value);
 }
 
 }  // namespace ddb::net

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "env/clock.hpp"
 
@@ -32,7 +33,7 @@ struct Histogram {
 
 inline double in_seconds(Duration time) { return std::chrono::duration<double>{time}.count(); }
 
-/// The text of one scrape. Each family is begun once, and followed by its samples, if it has any.
+/// The text of one scrape. A family is begun, and followed by its samples, if it has any. It may be begun again for more.
 class Exposition {
  public:
   enum class Type : uint8_t { counter, gauge, histogram };
@@ -48,13 +49,21 @@ class Exposition {
   void counter(std::string_view name, std::string_view help, double value);
   void gauge(std::string_view name, std::string_view help, double value);
 
-  const std::string& text() const { return text_; }
+  /// The samples from now on have this label too; an empty name ends that.
+  void label_samples(std::string name, std::string value) { common_ = {std::move(name), std::move(value)}; }
+
+  std::string text() const;
 
  private:
   void line(std::string_view suffix, Labels labels, std::string_view bound, double value);
 
-  std::string family_;
-  std::string text_;
+  struct Family {
+    std::string name;
+    std::string text;
+  };
+  std::vector<Family> families_;
+  size_t begun_ = 0;  // of them
+  std::pair<std::string, std::string> common_;
 };
 
 }  // namespace ddb::net

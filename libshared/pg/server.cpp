@@ -213,6 +213,7 @@ void Server::Impl::accepted(net::ConnectionPtr connection) {
 
 void Server::Impl::cancel(const CancelRequest& request) {
   if (const auto client = clients.find(request.process)) client->interrupt(request.secret);
+  if (options.cancel_elsewhere) options.cancel_elsewhere(request.process, request.secret);
 }
 
 /// By one watch for all clients of a database.
@@ -235,6 +236,7 @@ Result<void> Server::Impl::listen(const LockRoom& database) {
 Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, ServerOptions options) {
   auto impl = std::make_shared<Impl>(loop, std::move(options));
   net::ListenOptions listen{.insecure = impl->options.insecure, .connection = {.framed = false}, .opening = net::Opening::asking, .refused = impl->options.refused};
+  listen.shared = impl->options.shared_port;
   listen.connection.frame_bytes_max = 2 * portal_bytes_max;
   listen.connection.output_bytes_max = 4 * portal_bytes_max;
   auto listener = net::Listener::open(loop, impl->options.listen, listen,
@@ -248,6 +250,10 @@ Server::Server(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Server::~Server() = default;
 
 const net::Address& Server::address() const { return impl_->listener->address(); }
+
+void Server::cancel(uint32_t process, uint32_t secret) {
+  if (const auto client = impl_->clients.find(process)) client->interrupt(secret);
+}
 
 void Server::drain(std::function<void()> done) {
   impl_->listener.reset();

@@ -7,6 +7,7 @@
 #include "gateway/all_gateways.hpp"
 #include "gateway/log_ins.hpp"
 #include "net/connection.hpp"
+#include "net/shared_port.hpp"
 #include "pg/databases.hpp"
 
 namespace ddb::pg {
@@ -34,6 +35,9 @@ struct ServerOptions {
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   std::function<void(const std::string& line)> refused = {};  // as net::ListenOptions
   std::string isolation = {};  // that sessions begin with, unless they or the database say another; empty: serializable
+  std::shared_ptr<net::SharedPort> shared_port = {};  // with servers of other threads
+  /// Hears of each cancel request, which may be meant for a session of those; may be empty.
+  std::function<void(uint32_t process, uint32_t secret)> cancel_elsewhere = {};
 };
 
 /// Used on its loop's thread.
@@ -43,6 +47,8 @@ class Server {
   static Result<std::unique_ptr<Server>> open(net::Loop& loop, ServerOptions options);
   ~Server();  // only once stopped, or when no fiber will run again
   const net::Address& address() const;  // with the real port
+  /// Interrupts the statement of that session, if it is here and the secret is its own.
+  void cancel(uint32_t process, uint32_t secret);
 
   /// Takes no more connections, and lets each client finish its statement or transaction before it is told to go (57P01). Calls back when
   /// all are gone.

@@ -115,6 +115,7 @@ int main(int argc, char** argv) {
       .option("--listen", serve.listen, "serve MessagePack-RPC clients at this address, see ddb-rpc(5); port 0: any")
       .option("--pg", serve.pg, "serve PostgreSQL clients at this address, see ddb-pg(7); port 0: any")
       .option("--isolation", serve.isolation, "for --pg: isolation level of sessions that ask for none; default: serializable").one_of({"serializable", "repeatable read", "read committed"})
+      .option("--threads", serve.threads, "for --pg: number of threads that serve clients").between(1, 256)
       .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
       .option("--audit", serve.audit, "for servers: file that records logins, definitions, grants, and the use of audited tables")
       .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
@@ -209,6 +210,7 @@ int main(int argc, char** argv) {
     if (serves && (!filter.commands.empty() || !filter.files.empty() || filter.txn_id || !filter.database.empty()))
       return fail(Code::usage, "--listen and --pg serve programs", "leave out -c, --txn-id, --database and files");
     if (!serve.isolation.empty() && serve.pg.host.empty()) return fail(Code::usage, "--isolation is for --pg", "PRAGMA transaction_isolation sets it otherwise");
+    if (serve.threads > 1 && serve.pg.host.empty()) return fail(Code::usage, "--threads is for --pg", "add --pg, or leave it out");
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen or --pg");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen and --pg serve a cluster", "leave out -r");

@@ -6,16 +6,22 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <bit>
+
 #include "cli/daemon.hpp"
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
 #include "client/oracle_check.hpp"
+#include "crew.hpp"
 #include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
 #include "net/log_pairs.hpp"
 #include "net/metrics_server.hpp"
+#include "net/shared_port.hpp"
 #include "own_node.hpp"
 #include "pg/server.hpp"
 #include "sql/parse/schema.hpp"
@@ -48,11 +54,21 @@ void give_memory_back() {
   if (::mallctl != nullptr) ::mallctl("background_thread", nullptr, nullptr, &on, sizeof on);
 }
 
-/// From an empty process to a serving gateway, and back.
+client::Figures sum_of(const client::Figures& one, const client::Figures& other) {
+  using Counters = std::array<uint64_t, sizeof(client::Figures) / sizeof(uint64_t)>;
+  auto sums = std::bit_cast<Counters>(one);
+  std::ranges::transform(sums, std::bit_cast<Counters>(other), sums.begin(), std::plus{});
+  return std::bit_cast<client::Figures>(sums);
+}
+
+/// From an empty process to a serving gateway, and back. With --threads each further thread has one too, which is another gateway to the
+/// cluster, and serves a share of PostgreSQL's clients.
 class Daemon {
  public:
-  Daemon(server::Cluster& cluster, const ServeOptions& options, cli::Log& log)
-      : options_{options}, log_{log}, loop_{cluster.loop()}, oracles_{cluster.options().oracles}, gateway_{loop_, cluster.options(), [this](const Error& error) { tell_trouble(error); }}, patience_{loop_} {}
+  /// `first`: that of the first thread; null: this is it.
+  Daemon(net::Loop& loop, const client::ClusterOptions& cluster, const ServeOptions& options, cli::Log& log, Daemon* first = nullptr)
+      : options_{options}, cluster_{cluster}, log_{log}, first_{first != nullptr ? *first : *this}, number_{++first_.threads_}, loop_{loop},
+        gateway_{loop_, cluster, [this](const Error& error) { tell_trouble(error); }}, patience_{loop_} {}
 
   Result<void> run() {
     if (!options_.log.empty()) {
@@ -65,7 +81,8 @@ class Daemon {
       });
     }
     if (auto fit = cli::prepare_keys(log_, options_.insecure); !fit) return fit;
-    cli::obey_signals(loop_, log_, "stopping", [this] { drain(); }, [this] { stop(), gateway_.fibers().stop(); });  // asked twice: nobody waits any more
+    cli::obey_signals(loop_, log_, "stopping", [this] { drain(); }, [this] { stop_now(); },
+                      [this] { crew_.visit({}, [this] { cli::reload_keys(log_); }); });
     if (auto served = serve_metrics(); !served) return served;
     const auto served = options_.node.directory.empty() ? open_and_serve() : serve_beside_node();
     if (served) log_.info("event=stopped");
@@ -78,13 +95,46 @@ class Daemon {
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
     (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
+    loop_.run_until([this] { return crew_.has_ended(); });
+    if (!crew_.has_ended()) crew_.tell(&Daemon::stop_now);  // a server on this loop has failed
     return served;
+  }
+
+  bool is_first() const { return &first_ == this; }
+
+  /// Until all serve, or have given up: clients that came before would all be the first thread's.
+  void start_threads() {
+    crew_.start(options_.threads - 1, [this](net::Loop& loop) { return std::make_unique<Daemon>(loop, cluster_, options_, log_, this); },
+                [](Daemon& other) {
+                  const auto served = other.open_and_serve();
+                  if (!served) other.tell_trouble(served.error());
+                  if (!other.pg_) other.report_to_first();
+                });
+    loop_.run_until([this] { return reported_ == crew_.size() || stopping_; });
+  }
+
+  void report_to_first() {
+    first_.loop_.post([&first = first_] { ++first.reported_; });
+  }
+
+  /// The request has come on a connection of its own, and so to any thread.
+  void cancel_everywhere(uint32_t process, uint32_t secret) {
+    const auto cancel = [process, secret](Daemon& one) {
+      if (one.pg_) one.pg_->cancel(process, secret);
+    };
+    first_.loop_.post([&first = first_, cancel] { cancel(first), first.crew_.tell(cancel); });
+  }
+
+  client::Figures figures() {
+    client::Figures all = gateway_.figures();
+    crew_.visit([&](Daemon& other) { all = sum_of(all, other.gateway_.figures()); });
+    return all;
   }
 
   /// The node starts first and stops last: the gateway may need it for both.
   Result<void> serve_beside_node() {
     server::NodeServerOptions options = options_.node;
-    options.oracles = oracles_;
+    options.oracles = cluster_.oracles;
     options.insecure = options_.insecure;
     options.metrics.program = "ddb-node";
     options.metrics.version = cli::version;
@@ -146,14 +196,14 @@ class Daemon {
             .now = net::Loop::now,
             .sleep = [this](Duration time) { gateway_.sleep(time); },
             .told = [this, method](bool in, const gateway::Newcomer& who, const std::string& how) {
-              if (!options_.audit.empty()) audit_.info(fmt::format("log-in {} outcome={}", named(who), in ? "ok" : "refused"));
+              if (!options_.audit.empty()) first_.audit_.info(fmt::format("log-in {} outcome={}", named(who), in ? "ok" : "refused"));
               const auto pairs = [&] { return fmt::format("role={} address={}", net::log_value(who.role), who.address.empty() ? "local" : who.address); };
               if (!in) log_.warning(fmt::format("event=log_in_refused {} reason={}", pairs(), net::log_value(how)));
               else if (method != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
             },
             .audit = options_.audit.empty() ? decltype(gateway::LogIns::Room::audit){}
                                             : [this](const gateway::Newcomer& who, std::string_view tag, std::string_view object, const Error* error) {
-                                                audit_.info(fmt::format("statement {} kind=\"{}\" object={} outcome={}", named(who), tag, sql::quote_name(object), error == nullptr ? "ok" : name_of(error->code)));
+                                                first_.audit_.info(fmt::format("statement {} kind=\"{}\" object={} outcome={}", named(who), tag, sql::quote_name(object), error == nullptr ? "ok" : name_of(error->code)));
                                               }};
   }
 
@@ -161,14 +211,14 @@ class Daemon {
   static std::string named(const gateway::Newcomer& who) { return fmt::format("role={} address={}", sql::quote_name(who.role), who.address.empty() ? "local" : who.address); }
 
   Result<void> serve() {
-    give_memory_back();
+    if (is_first()) give_memory_back();
     const auto method = choose_method();
     if (!method) return std::unexpected(method.error());
     log_ins_.emplace(room(*method));
     const auto refused = [this](const std::string& line) { ++refused_, log_.warning(line); };
     const auto spawn = [this](std::function<void()> body) { gateway_.fibers().spawn(std::move(body)); };
     const auto sleep = [this](Duration time) { gateway_.sleep(time); };
-    if (!options_.listen.host.empty()) {
+    if (is_first() && !options_.listen.host.empty()) {
       auto server = gateway::RpcServer::open(loop_, {.listen = options_.listen,
                                                      .insecure = options_.insecure,
                                                      .spawn = spawn,
@@ -179,7 +229,7 @@ class Daemon {
                                                      .now = [this] { return gateway_.kv().now(); },
                                                      .log_ins = &*log_ins_,
                                                      .refused = refused,
-                                                     .figures = [this] { return gateway_.figures(); }});
+                                                     .figures = [this] { return figures(); }});
       if (!server) return std::unexpected(server.error());
       rpc_ = *std::move(server);
       tell_serving("serves on", rpc_->address());
@@ -200,15 +250,22 @@ class Daemon {
                                              .log_ins = &*log_ins_,
                                              .access = [this] { return access(); },
                                              .refused = refused,
-                                             .isolation = options_.isolation});
+                                             .isolation = options_.isolation,
+                                             .shared_port = first_.port_,
+                                             .cancel_elsewhere = [this](uint32_t process, uint32_t key) { cancel_everywhere(process, key); }});
       if (!server) return std::unexpected(server.error());
       pg_ = *std::move(server);
-      tell_serving("serves PostgreSQL clients on", pg_->address());
     }
     sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_->address()));
     gateways_.serve({gateway_.catalog().gateway_name(), sessions_, statements_, spawn, watch_in(gateway_.main())});
-    cli::tell_started(log_);
-    cli::tell_ready();
+    if (is_first()) {
+      start_threads();
+      if (pg_) tell_serving("serves PostgreSQL clients on", pg_->address());
+      cli::tell_started(log_);
+      cli::tell_ready();
+    } else {
+      report_to_first();
+    }
     loop_.run_until([this] { return stopping_ && leaving_.empty(); });
     lose_patience();
     gateways_.stop([this] { answering_ = false; });
@@ -256,7 +313,7 @@ class Daemon {
     if (options_.metrics.host.empty()) return {};
     auto server = net::MetricsServer::open(loop_, {options_.metrics, "ddb-route", cli::version}, options_.insecure,
                                            {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); },
-                                            .figures = [this](net::Exposition& out) { add_metrics(out); },
+                                            .figures = [this](net::Exposition& out) { add_all_metrics(out); },
                                             .refused = [this](const std::string& line) { log_.warning(line); }});
     if (!server) return std::unexpected(server.error());
     metrics_ = *std::move(server);
@@ -270,7 +327,14 @@ class Daemon {
     client::check_oracle(gateway_.oracle(), net::readiness_timeout, std::move(done));
   }
 
+  void add_all_metrics(net::Exposition& out) {
+    add_metrics(out);
+    crew_.visit([&](Daemon& other) { other.add_metrics(out); });
+    out.label_samples({}, {});
+  }
+
   void add_metrics(net::Exposition& out) {
+    if (options_.threads > 1) out.label_samples("thread", std::to_string(number_));
     statements_.add_to(out);
     gateway::add_session_metrics(out, sessions_);
     gateway::add_cluster_metrics(out, gateway_.figures());
@@ -295,6 +359,7 @@ class Daemon {
 
   void drain() {
     stopping_ = true;
+    crew_.tell(&Daemon::drain);
     dismiss(rpc_, &gateway::RpcServer::drain);
     dismiss(pg_, &pg::Server::drain);
     if (leaving_.empty()) return lose_patience();
@@ -310,15 +375,30 @@ class Daemon {
     lose_patience();
   }
 
+  /// Asked twice: nobody waits any more.
+  void stop_now() {
+    stopping_ = true;
+    crew_.tell(&Daemon::stop_now);
+    stop();
+    gateway_.fibers().stop();
+  }
+
   void lose_patience() {
     patience_.after(stop_patience, [this] { gateway_.fibers().stop(); });
   }
 
   const ServeOptions& options_;
+  const client::ClusterOptions& cluster_;
   cli::Log& log_;
+  // Of the first thread, for all.
   cli::Log audit_;
+  const std::shared_ptr<net::SharedPort> port_ = options_.threads > 1 ? std::make_shared<net::SharedPort>() : nullptr;
+  uint32_t threads_ = 0;  // made so far
+  size_t reported_ = 0;   // of the others: they serve, or have given up
+
+  Daemon& first_;
+  const uint32_t number_;  // of its thread, from 1
   net::Loop& loop_;
-  const std::vector<net::Address> oracles_;
   gateway::Gateway gateway_;
   gateway::Sessions sessions_{secret()};
   gateway::Statements statements_{loop_, slow_log()};
@@ -332,12 +412,13 @@ class Daemon {
   bool answering_ = true;  // other gateways
   bool stopping_ = false;
   std::set<const void*> leaving_;  // servers that are being stopped
+  Crew<Daemon> crew_{loop_};       // the first thread's; it goes first, because the others use what is above
 };
 
 }  // namespace
 
 Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::Log& log) {
-  return Daemon{cluster, options, log}.run();
+  return Daemon{cluster.loop(), cluster.options(), options, log}.run();
 }
 
 }  // namespace ddb::route

@@ -14,6 +14,7 @@ struct ServeOptions {
   net::Address listen;  // MessagePack-RPC; without a host: not served
   net::Address pg;      // PostgreSQL's protocol; likewise
   std::string isolation;  // of its sessions; empty: serializable
+  uint32_t threads = 1;   // that serve these
   std::string log;
   bool insecure = false;
   std::string auth;   // trust, password or certificate; empty: trust on loopback, else password
