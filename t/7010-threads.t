@@ -27,7 +27,7 @@ test_expect_success 'they get the connections in turn, and their counters add up
 	metrics && grep "^ddb_connections_total" metrics >counts && cat counts &&
 	test "$(grep -c "{thread=\"[123]\"} [4-6]$" counts)" = 3 && test "$(grep -c "^# TYPE ddb_connections_total" metrics)" = 1 &&
 	ddb-route status --json "$(sed -n "s/.*serves on .* address=//p" pg.log)" >status && cat status &&
-	grep "\"commits_one_range\":6[0-9][0-9]" status && ddb-status --tsv versions >versions && test "$(grep -c ^gateway versions)" = 1
+	grep "\"commits_one_range\":6[0-9][0-9]" status && ddb-status versions --tsv >versions && test "$(grep -c ^gateway versions)" = 1
 '
 
 test_expect_success 'a cancel request finds its session, whichever thread gets it' '

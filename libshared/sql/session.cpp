@@ -141,20 +141,32 @@ SqlResult<StatementResult> Session::Impl::run(const Request& request, Delivery& 
 SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Delivery& delivery, const std::string& when) {
   const auto at = time_of(when);
   if (!at) return std::unexpected(at.error());
+  // A statement by itself does not lock the rows that it scans, so it may lose against other gateways every time. After some
+  // attempts it locks them, and keeps its place in the queue, as a transaction does (K13).
+  constexpr int tries_without_locks = 2;
+  std::optional<env::HeldLocks> locks;
   for (int tries = 1;; ++tries) {
     delivery.restart();
-    auto outcome = attempt(request, delivery, *at);
-    if (outcome) return deliver(std::move(outcome), delivery);
+    auto outcome = attempt(request, delivery, *at, std::move(locks));
+    if (outcome) return executor.rollback(), deliver(std::move(outcome), delivery);
+    const Error& why = outcome.error().error;
     // Another gateway's row may have brought the very rowid that was drawn here.
-    const bool unlucky = executor.drew_taken_rowid(outcome.error().error);
-    const bool again = (worth_restarting(outcome.error().error) && !*at) || unlucky;
-    if (!again || delivery.started() || tries >= options.attempts_max) return std::unexpected(outcome.error());
-    if (!may_repeat(request.sql, executor.shared_schema())) return std::unexpected(outcome.error());
+    const bool again = ((worth_restarting(why) && !*at) || executor.drew_taken_rowid(why)) && !delivery.started() &&
+                       tries < options.attempts_max && may_repeat(request.sql, executor.shared_schema());
+    locks.reset();
+    if (again && tries >= tries_without_locks)
+      locks = why.code != Code::deadlock && executor.in_transaction() ? executor.transaction().pass_locks() : env::HeldLocks{};
+    executor.rollback();
+    if (!again) return std::unexpected(outcome.error());
   }
 }
 
-SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& delivery, const env::Past& at) {
-  if (auto begun = executor.begin(at, true); !begun) return std::unexpected(to_sql_error(begun.error()));
+/// The caller rolls back what is left. `locks`: that it has from the start; nullopt: it does not lock what it scans.
+SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& delivery, const env::Past& at,
+                                          std::optional<env::HeldLocks> locks) {
+  auto begun = executor.begin(at, !locks);
+  if (begun && locks && locks->id) begun = executor.transaction().take_locks(*std::move(locks));
+  if (!begun) return std::unexpected(to_sql_error(begun.error()));
   const Executor::Counters before = executor.counters;
   auto outcome = executor.run(request, delivery, false);
   if (outcome || executor.kept_changes()) {
@@ -165,7 +177,6 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
       executor.counters.changes = 0;
     }
   }
-  executor.rollback();
   return outcome;
 }
 

@@ -94,7 +94,7 @@ struct Session::Impl {
   // Queries and changes.
   StatementSqlResult run(const Request& request, Delivery& delivery);
   StatementSqlResult autocommit(const Request& request, Delivery& delivery, const std::string& when);
-  SqlResult<Outcome> attempt(const Request& request, Delivery& delivery, const env::Past& at);
+  SqlResult<Outcome> attempt(const Request& request, Delivery& delivery, const env::Past& at, std::optional<env::HeldLocks> locks);
 
   // PRAGMAs.
   StatementSqlResult pragma(const ParsedStatement& s, Delivery& delivery);
