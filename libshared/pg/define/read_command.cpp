@@ -5,6 +5,7 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/translate/respelling.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -172,6 +173,16 @@ SqlResult<std::shared_ptr<Statement>> command_statement(const Node& root, const 
   return Statement::of_command(reading.text, *std::move(command));
 }
 
+/// Releases have taken CREATE FUNCTION both(offset int). Null: it is no such command.
+static std::shared_ptr<Statement> with_keywords_as_names(const Reading& reading, const SqlError& refusal) {
+  Draft draft{reading.text};
+  SqlResult<Tree> tree = std::unexpected(refusal);
+  while (!tree && !draft.is_exhausted() && draft.edit(respelled_at(draft.text(), tree.error()))) tree = Tree::of(draft.text());
+  Reading quoted = reading;
+  quoted.text = draft.text();
+  return tree ? command_statement(tree->root(), quoted).value_or(nullptr) : nullptr;
+}
+
 SqlResult<std::shared_ptr<Statement>> respelled_command(const Reading& reading, const SqlError& refusal) {
   static constexpr auto verbs = std::to_array<std::string_view>(
       {"begin",    "start",   "commit", "end",  "abort", "rollback", "set",     "reset",      "show", "discard",
@@ -189,8 +200,9 @@ SqlResult<std::shared_ptr<Statement>> respelled_command(const Reading& reading, 
   if (!defines && !own) return nullptr;
   if (const auto tree = respelled_tree(reading.text))
     if (auto read = command_statement(tree->root(), reading); !read || *read) return read;
-  if (own) return std::unexpected(refusal);
-  return nullptr;
+  if (!own) return nullptr;
+  if (const auto read = with_keywords_as_names(reading, refusal)) return read;
+  return std::unexpected(refusal);
 }
 
 }  // namespace ddb::pg

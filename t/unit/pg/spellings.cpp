@@ -26,6 +26,15 @@ TEST_CASE("commands take SQLite's spellings, and its dialect in their queries an
   CHECK(rows(talk, "SELECT a FROM t ORDER BY a") == "X ab cd yz");
 }
 
+TEST_CASE("commands take names that are keywords to PostgreSQL alone") {
+  Talk talk;
+  CHECK(does(talk, "CREATE FUNCTION both(offset int) RETURNS int LANGUAGE sql AS 'SELECT $1 + 1'"));
+  CHECK(rows(talk, "SELECT both(1)") == "2");
+  CHECK(does(talk, "DROP FUNCTION both(int); CREATE TYPE user AS ENUM ('a'); DROP TYPE user"));
+  CHECK(does(talk, "BEGIN; DECLARE leading CURSOR FOR SELECT 7"));
+  CHECK(rows(talk, "FETCH leading") == "7");
+}
+
 TEST_CASE("a command that no grammar takes does not reach the SQL session") {
   Talk talk;
   for (const char* text : {"BEGIN TRANSACTION named", "SET ROLE a b", "CREATE FUNCTION f("}) {
