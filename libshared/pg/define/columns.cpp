@@ -24,7 +24,10 @@ std::string modifiers(const Node& type) {
   const bool interval = type["names"].back().text() == "interval";  // whose first one is its fields
   std::string out;
   for (size_t i = interval ? 1 : 0; i < type["typmods"].size(); ++i) {
-    const Node& number = type["typmods"].at(i);
+    const Node& given = type["typmods"].at(i);
+    const bool has_plus = given.is("A_Expr") && !given["lexpr"] && given["name"].back().text() == "+";  // SQLite allows it
+    if (has_plus) given.skip();
+    const Node& number = has_plus ? given["rexpr"] : given;
     if (!number["ival"]) stop("42601", "type modifiers must be integers", type.offset());
     if (number.offset() != std::string_view::npos) append(out, number["ival"].text(), ",");
   }

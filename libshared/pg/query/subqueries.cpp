@@ -32,6 +32,13 @@ Value Writer::subquery(const Node& node, Scope& scope) {
   const size_t wanted = left.form == Form::row ? left.parts.size() : 1;
   if (select.targets.size() != wanted)
     stop("42601", fmt::format("subquery has too {} columns", select.targets.size() > wanted ? "many" : "few"), node.offset());
+  // Releases have taken n = ANY ((SELECT an array)) as it is meant; PostgreSQL compares n with the array, and fails.
+  if (compares && left.form != Form::row && is_array(select.targets.front().value.type()) && !is_array(left.type()) &&
+      left.type() != oid::unknown) {
+    Value array = sole_value(std::move(select));
+    array.sql = fmt::format("coalesce({}, '{{NULL}}')", array.sql);
+    select = elements(array);
+  }
   if (compares) return quantified(symbol, kind == "ALL_SUBLINK", std::move(left), std::move(select), node.offset());
   if (kind == "EXPR_SUBLINK") return sole_value(std::move(select));
   const Select rows = wrapped(std::move(select));

@@ -32,6 +32,19 @@ SqlResult<Written> unread(std::string_view statement) {
   return Written{.sql = *std::move(sql), .by_tree = false};
 }
 
+/// What PostgreSQL has against a type is no matter where SQLite reads the words otherwise: `id 'alias'` is a column with a name, and
+/// CAST(n AS datetime) a number.
+bool is_no_type_to_sqlite(std::string_view statement, const Tokens& tokens, const SqlError& error) {
+  const auto at = [&](size_t i) { return statement.substr(tokens[i].offset, tokens[i].size); };
+  for (size_t i = 1; i + 1 < tokens.size(); ++i) {
+    const bool names_it = tokens[i].kind == sql::TokenKind::string &&
+                          sql::to_lower(error.error.message).contains(sql::to_lower(sql::unquote(at(i - 1))) + '"');
+    if (error.sqlstate == "42704" && names_it) return true;
+    if (error.sqlstate == "42846" && is_among(at(i - 1), {"AS"}) && is_among(at(i), {"datetime"})) return true;
+  }
+  return false;
+}
+
 /// For one statement, and the views that it reads.
 class QueryReader {
  public:
@@ -116,7 +129,7 @@ class QueryReader {
     const bool in_order = is_among(verb_of(reading.text), {"WITH"}) &&
                           !is_among(reading.text.substr(tokens[1].offset, tokens[1].size), {"RECURSIVE"});
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
-                          (error.sqlstate == "42P01" && !in_order);
+                          (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(reading.text, tokens, error);
     if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());

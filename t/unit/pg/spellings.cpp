@@ -35,6 +35,16 @@ TEST_CASE("commands take names that are keywords to PostgreSQL alone") {
   CHECK(rows(talk, "FETCH leading") == "7");
 }
 
+TEST_CASE("what PostgreSQL's grammar takes in another sense than SQLite's keeps the meaning that releases gave it") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (id int, a int[], p DECIMAL(+5,2)); INSERT INTO t VALUES (1, '{1,2}', 1.5), (3, NULL, 2)"));
+  CHECK(rows(talk, "SELECT p FROM t WHERE id = 1") == "1.50");
+  CHECK(rows(talk, "SELECT id 'one', t.id 'two' FROM t WHERE id = 1") == "1|1");
+  CHECK(rows(talk, "SELECT CAST(id AS datetime) FROM t WHERE id = 3") == "3");
+  CHECK(rows(talk, "SELECT id FROM t WHERE id = ANY ((SELECT a FROM t WHERE id = 1))") == "1");
+  CHECK(talk.sql("SELECT colour 'red'").starts_with("E 42704"));
+}
+
 TEST_CASE("a command that no grammar takes does not reach the SQL session") {
   Talk talk;
   for (const char* text : {"BEGIN TRANSACTION named", "SET ROLE a b", "CREATE FUNCTION f("}) {
