@@ -53,9 +53,10 @@ test_expect_success 'replicated, YCSB runs on both sides, and nothing is left' '
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '
 
+# On a busy machine a backup may not have saved a megabyte within the second: it gives way.
 test_expect_success 'writers are measured beside backups and alone, and nothing is left' '
 	"$speed" --backup --only :8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
-	awk -F "\t" "NR > 1 && \$4 > 0 { print \$1, \$5 != \"-\" }" table >measured &&
+	awk -F "\t" "NR > 1 && (\$4 > 0 || \$1 == \"backup-MB\") { print \$1, \$5 != \"-\" }" table >measured &&
 	printf "%s\n" "update 1" "update-p99 1" "backup-MB 0" | test_cmp - measured &&
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '

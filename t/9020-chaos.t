@@ -29,11 +29,20 @@ else
 	kinds=kill,stop,restart
 fi
 
+# hit SEED KINDS: into "hits". On a busy machine each hit takes longer, so it goes on until there have been three, of two kinds.
+hit() {
+	ddb-chaos --duration 18 --calm 1 --down 3 --seed "$1" --kinds "$2" "$cluster" >hits || return
+	for more in 1 2 3 4 5 6; do
+		[ "$(wc -l <hits)" -le 3 ] || [ "$(cut -f 2 hits | sort -u | wc -l)" -le 2 ] || break
+		ddb-chaos --duration 1 --calm 1 --down 3 --seed "$(($1 + more))" --kinds "$2" "$cluster" >further && sed 1d further >>hits || return
+	done
+}
+
 test_expect_success 'a cluster of three, with two gateways' 'cluster_up -n 3 -m 3 -g 2'
 
 test_expect_success 'no violation while members are killed, stopped and restarted' '
 	test_start check ddb-bench check -d 25s --timeout 5s --history h.jsonl &&
-	ddb-chaos --duration 18 --calm 1 --down 3 --seed 5 --kinds "$kinds" "$cluster" >hits &&
+	hit 5 "$kinds" &&
 	wait "$(cat check.pid)" && rm -f check.pid && cat hits check.out && valid check.out
 '
 
@@ -97,7 +106,7 @@ if ip netns add "ddb-test-$$" 2>/dev/null; then
 	'
 	test_expect_success 'no violation while processes are cut off, one way and both, and cut in two' '
 		test_start check ddb-bench check -d 25s --timeout 5s --history h.jsonl &&
-		ddb-chaos --duration 18 --calm 1 --down 3 --seed 3 --kinds cut,partition,mute,deaf "$cluster" >hits &&
+		hit 3 cut,partition,mute,deaf &&
 		wait "$(cat check.pid)" && rm -f check.pid && cat hits check.out && valid check.out &&
 		test "$(wc -l <hits)" -gt 3
 	'

@@ -152,12 +152,13 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     const Error& why = outcome.error().error;
     // Another gateway's row may have brought the very rowid that was drawn here.
     const bool again = ((worth_restarting(why) && !*at) || executor.drew_taken_rowid(why)) && !delivery.started() &&
-                       tries < options.attempts_max && may_repeat(request.sql, executor.shared_schema());
+                       tries < options.attempts_max;
     locks.reset();
     if (again && tries >= tries_without_locks)
       locks = why.code != Code::deadlock && executor.in_transaction() ? executor.transaction().pass_locks() : env::HeldLocks{};
     executor.rollback();
-    if (!again) return std::unexpected(outcome.error());
+    // After a change of a column's type, which is rare, the locks are left to expire.
+    if (!again || !may_repeat(request.sql, executor.shared_schema())) return std::unexpected(outcome.error());
   }
 }
 

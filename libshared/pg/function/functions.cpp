@@ -593,7 +593,7 @@ void regtype(const Call& call) {
   text.starts_with('{') ? call.give(numbers_of_types(*call.environment().schema(), text))
                         : call.give(number_of_type(*call.environment().schema(), text));
 }
-void type_words(const Call& call) {
+void give_type_words(const Call& call) {
   call.type(0) == SQLITE_INTEGER ? call.give(shown_type_words(call, static_cast<uint32_t>(call.integer(0)), -1))
                                  : call.give(call.text(0));
 }
@@ -693,7 +693,7 @@ constexpr std::array functions{
     Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
     Function{"pg_relation", 1, strict<relation>}.steadily(),
     Function{"pg_vector", 1, strict<vector>}.steadily(),
-    Function{"pg_type_words", 1, strict<type_words>}.steadily(),
+    Function{"pg_type_words", 1, strict<give_type_words>}.steadily(),
     Function{"pg_regtype", 1, entry<regtype>}.steadily(),
     Function{"to_regclass", entry<regclass_or_null>}.steadily(),
     Function{"pg_array", -1, entry<array>},

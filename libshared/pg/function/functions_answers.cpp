@@ -92,32 +92,32 @@ void overlay(const Call& call) {
 
 // LIKE.
 
-enum class Match : uint8_t { yes, no, never };  // never: nor if what stands before began later
+enum class Likeness : uint8_t { yes, no, never };  // never: nor if what stands before began later
 
-Match matches(std::string_view text, std::string_view pattern, std::string_view escape) {
+Likeness matches(std::string_view text, std::string_view pattern, std::string_view escape) {
   while (!pattern.empty()) {
     if (pattern.front() == '%' && escape != "%") {
       while (!pattern.empty() && (pattern.front() == '%' || pattern.front() == '_')) {
         if (pattern.front() == '_') {
-          if (text.empty()) return Match::never;
+          if (text.empty()) return Likeness::never;
           (void)take_utf8(text);
         }
         pattern.remove_prefix(1);
       }
-      if (pattern.empty()) return Match::yes;
+      if (pattern.empty()) return Likeness::yes;
       for (;; (void)take_utf8(text)) {
-        const Match found = matches(text, pattern, escape);
-        if (found != Match::no) return found;
-        if (text.empty()) return Match::never;
+        const Likeness found = matches(text, pattern, escape);
+        if (found != Likeness::no) return found;
+        if (text.empty()) return Likeness::never;
       }
     }
     const bool any = pattern.front() == '_' && escape != "_";
     if (!any && !escape.empty() && pattern.starts_with(escape)) pattern.remove_prefix(escape.size());
-    if (text.empty()) return Match::never;
+    if (text.empty()) return Likeness::never;
     const uint32_t c = take_utf8(text);
-    if (take_utf8(pattern) != c && !any) return Match::no;
+    if (take_utf8(pattern) != c && !any) return Likeness::no;
   }
-  return text.empty() ? Match::yes : Match::no;
+  return text.empty() ? Likeness::yes : Likeness::no;
 }
 
 void like(const Call& call, std::string text, std::string pattern) {
@@ -131,7 +131,7 @@ void like(const Call& call, std::string text, std::string pattern) {
        end -= escape.size())
     ++escapes;
   if (escapes % 2 == 1) return call.fail("LIKE pattern must not end with escape character");
-  call.give(int64_t{matches(text, pattern, escape) == Match::yes});
+  call.give(int64_t{matches(text, pattern, escape) == Likeness::yes});
 }
 void like_case(const Call& call) { like(call, call.text(0), call.text(1)); }
 void like_nocase(const Call& call) { like(call, changed(call.text(0), lower), changed(call.text(1), lower)); }

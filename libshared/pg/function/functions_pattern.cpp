@@ -115,7 +115,7 @@ void all_matches(const Call& call) {
   const auto take = [&](const Match& match) { return out.emplace_back(groups(text, match)), flags.contains('g'); };
   if (each_match(call, text, flags, take)) call.give(array_text(out));
 }
-void split(const Call& call) {
+void split_by_pattern(const Call& call) {
   const std::string text = call.text(0);
   Array out;
   size_t from = 0;
@@ -208,7 +208,7 @@ void similar_part(const Call& call) {
 constexpr std::array of_patterns{
     Function{"regexp_match", strict<first_match>},
     Function{"pg_regexp_matches", strict<all_matches>},
-    Function{"regexp_split_to_array", strict<split>},
+    Function{"regexp_split_to_array", strict<split_by_pattern>},
     Function{"regexp_count", strict<count_matches>},
     Function{"regexp", 2, strict<regexp>},
     Function{"pg_substring", strict<substring>},

@@ -118,7 +118,7 @@ int compare(void* texts, int size_a, const void* a, int size_b, const void* b) {
   return order < 0 ? -1 : order > 0 ? 1 : 0;
 }
 
-constexpr std::array functions{
+constexpr std::array of_ranges{
     Function{"pg_range", 2, strict<range>},           Function{"pg_range_of", -1, entry<range_of_ends>},
     Function{"pg_range_end", 3, strict<range_end>},   Function{"pg_range_is", 3, strict<range_is>},
     Function{"pg_range_test", 4, strict<range_test>}, Function{"pg_range_join", 4, strict<range_join>},
@@ -126,7 +126,7 @@ constexpr std::array functions{
 
 }  // namespace
 
-std::span<const Function> range_functions() { return functions; }
+std::span<const Function> range_functions() { return of_ranges; }
 
 int add_range_collation(sqlite3* db) {
   static char texts;
