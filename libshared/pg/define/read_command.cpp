@@ -200,8 +200,8 @@ SqlResult<std::shared_ptr<Statement>> respelled_command(const Reading& reading, 
   if (!defines && !own) return nullptr;
   if (const auto tree = respelled_tree(reading.text))
     if (auto read = command_statement(tree->root(), reading); !read || *read) return read;
-  if (!own) return nullptr;
-  if (const auto read = with_keywords_as_names(reading, refusal)) return read;
+  if (!own || (verb == "reindex" && word(2).empty())) return nullptr;  // SQLite's has a name alone, or none
+  if (auto read = with_keywords_as_names(reading, refusal)) return read;
   return std::unexpected(refusal);
 }
 

@@ -42,6 +42,7 @@ TEST_CASE("what PostgreSQL's grammar takes in another sense than SQLite's keeps 
   CHECK(rows(talk, "SELECT id 'one', t.id 'two' FROM t WHERE id = 1") == "1|1");
   CHECK(rows(talk, "SELECT CAST(id AS datetime) FROM t WHERE id = 3") == "3");
   CHECK(rows(talk, "SELECT id FROM t WHERE id = ANY ((SELECT a FROM t WHERE id = 1))") == "1");
+  CHECK(does(talk, "REINDEX t; REINDEX"));
   CHECK(talk.sql("SELECT colour 'red'").starts_with("E 42704"));
 }
 
