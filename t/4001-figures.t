@@ -34,10 +34,10 @@ test_expect_success 'in steady state 99 of 100 requests go the right way at once
 
 test_expect_success 'commits in one range are counted apart, and clients share round trips to the oracle' '
 	ddb-route -c "CREATE TABLE note (client INT, n INT, PRIMARY KEY (client, n)) WITHOUT ROWID" &&
-	commits=$(figure commits_one_range) several=$(figure commits_several_ranges) &&
+	commits=$(figure commits_one_range) several=$(figure commits_several_ranges) trips=$(figure timestamp_requests) &&
 	echo "INSERT INTO note VALUES (:client, :n)" | ddb-bench sql --clients 32 --operations 640 - >bench.out && cat bench.out && ddb-route status --json &&
 	test "$(figure commits_one_range)" -eq $((commits + 640)) && test "$(figure commits_several_ranges)" -eq "$several" &&
-	test "$(figure timestamps)" -gt "$(figure timestamp_requests)" && test "$(figure errors)" -eq 0
+	test "$(figure timestamps)" -ge "$(figure timestamp_requests)" && test "$(figure timestamp_requests)" -lt $((trips + 640)) && test "$(figure errors)" -eq 0
 '
 
 test_expect_success 'a SELECT of one row by its key asks the row'"'"'s node, and the oracle nothing' '

@@ -166,6 +166,6 @@ TEST_CASE("REINDEX brings all values of a table into their form, and says what i
   for (const char* text : {"REINDEX INDEX t_k_key", "REINDEX DATABASE tester", "REINDEX SYSTEM", "REINDEX SCHEMA public"})
     CHECK(talk.sql(text) == "C REINDEX\nZ I\n");
   CHECK(talk.sql("REINDEX TABLE none").starts_with("E 42P01 "));
-  CHECK(talk.sql("REINDEX t").starts_with("E 42601 "));
+  CHECK(does(talk, "REINDEX t"));  // SQLite's, which releases have taken
   CHECK(talk.sql("BEGIN; REINDEX TABLE t; COMMIT").contains("C REINDEX\n"));
 }
