@@ -86,8 +86,8 @@ TEST_CASE("text search: binary values are those of PostgreSQL") {
 TEST_CASE("text search: what is missing is named") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (body text, data jsonb, v tsvector)"));
-  CHECK(rows(talk, "SELECT to_tsvector('german', 'Häuser')").contains("text search configuration \"german\" does not exist"));
-  CHECK(rows(talk, "SET default_text_search_config = german").starts_with("E 22023"));
+  CHECK(rows(talk, "SELECT to_tsvector('czech', 'domy')").contains("text search configuration \"czech\" does not exist"));
+  CHECK(rows(talk, "SET default_text_search_config = czech").starts_with("E 22023"));
   CHECK(rows(talk, "SELECT to_tsvector(data) FROM t").contains("function to_tsvector(jsonb) does not exist"));
   CHECK(rows(talk, "SELECT v < v FROM t").contains("operator does not exist: tsvector < tsvector"));
   CHECK(rows(talk, "SELECT body <% 'a' FROM t").contains("operator does not exist: text <% unknown"));
