@@ -303,7 +303,10 @@ class Backend {
   Tag define_schema(const SchemaCommand& command, bool alone);
   Tag create_schema(const SchemaCommand& command, bool alone);
   SqlResult<void> create_elements(const SchemaCommand& command);
+  SqlResult<void> perform_all(const std::vector<std::string>& statements);  // in PostgreSQL's dialect, as part of one
   Tag drop_schemas(const SchemaCommand& command, bool alone);
+  Tag create_extension(const std::string& name, bool alone);  // backend_extension.cpp
+  Tag drop_extensions(const ExtensionCommand& command, bool alone);
 
   // The SQL session (backend_session.cpp).
   SqlResult<void> open_session();

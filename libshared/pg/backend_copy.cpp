@@ -140,7 +140,8 @@ SqlResult<void> Backend::copy_rows() {
       if (!fields[i] && copy.filled[i]) return at_line(null_in(copy.command.table, copy.columns[i]));
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
-      auto value = copy.declared[i].exact ? take_digits(*fields[i], format) : take_value(*fields[i], copy.types[i], format, settings_.zone());
+      auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
+                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format) : take_value(*fields[i], copy.types[i], format, settings_.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);
       if (!value) return at_line(value.error());
       parameter.value = *std::move(value);

@@ -1,10 +1,13 @@
 // CREATE and DROP of databases and schemas, and the database that a client has asked for.
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/session_defaults.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/definer.hpp"
+#include "pg/type/extensions.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -107,7 +110,9 @@ Backend::Tag Backend::create_schema(const SchemaCommand& command, bool alone) {
   const std::string& name = command.names.front();
   const auto schema = this->schema();
   const bool is_public = name == "public";
-  const bool exists = is_public ? !schema->tables.empty() || !schema->views.empty() : find_namespace(*schema, name) != nullptr;
+  const bool exists = is_public
+                          ? !schema->tables.empty() || !std::ranges::all_of(schema->views | std::views::values, is_extension_note)
+                          : find_namespace(*schema, name) != nullptr;
   if (exists && !command.conditional) return refuse("42P06", fmt::format("schema \"{}\" already exists", name));
   if (exists || (is_public && command.conditional))
     notice(Severity::notice, "42P06", fmt::format("schema \"{}\" already exists, skipping", name));
@@ -128,9 +133,15 @@ SqlResult<void> Backend::create_elements(const SchemaCommand& command) {
   if (command.elements.empty()) return {};
   const std::string path = *settings_.get("search_path");
   (void)settings_.set("search_path", sql::quote_name(command.names.front()) + ", " + path);
+  auto made = perform_all(command.elements);
+  (void)settings_.set("search_path", path);
+  return made;
+}
+
+SqlResult<void> Backend::perform_all(const std::vector<std::string>& statements) {
   SqlResult<void> made;
-  for (const std::string& element : command.elements) {
-    const auto statement = make_statement(element);
+  for (const std::string& text : statements) {
+    const auto statement = make_statement(text);
     if (!statement) made = std::unexpected(statement.error());
     if (!made) break;
     Portal portal{.statement = *statement};
@@ -138,7 +149,6 @@ SqlResult<void> Backend::create_elements(const SchemaCommand& command) {
     if (auto done = perform(**statement, {}, rows, false); !done) made = std::unexpected(done.error());
     if (!made) break;
   }
-  (void)settings_.set("search_path", path);
   if (!made) made.error().position.reset();
   return made;
 }
@@ -154,7 +164,8 @@ Backend::Tag Backend::drop_schemas(const SchemaCommand& command, bool alone) {
     }
     DropCommand views{.kind = "VIEW", .names = {}}, tables{.kind = "TABLE", .names = {}, .cascades = true};
     for (const auto& [id, view] : schema->views)
-      if (namespace_of(view).empty() && place_of(*schema, view.name).schema == name)
+      if (namespace_of(view).empty() && (command.cascades || !is_extension_note(view)) &&
+          place_of(*schema, view.name).schema == name)
         (Partition::of(view) ? tables : views).names.push_back(view.name);
     for (const auto& [id, table] : schema->tables) {
       const auto sequence = sql::Sequence::of(table);

@@ -346,6 +346,7 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
           [&](const AlterCommand& command) { return alter(command, alone); },
           [&](const DatabaseCommand& command) { return define_database(command, alone); },
           [&](const DefaultsCommand& command) { return define_defaults(command); },
+          [&](const ExtensionCommand& command) { return command.creates ? create_extension(command.names.front(), alone) : drop_extensions(command, alone); },
           [&](const SchemaCommand& command) { return define_schema(command, alone); },
           [&](const TypeCommand& command) { return define_type(command, alone); },
           [&](const DomainCommand& command) { return define_domains(command, alone); },

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/values.hpp"
 
@@ -36,14 +37,22 @@ void put_escaped(Bytes& out, BytesView bytes) {
   }
 }
 
+/// Of an interval, or an array of them.
+std::string in_iso_style(std::string_view text) {
+  if (!text.starts_with('{') || holds_arrays(text)) return interval_of(text).transform(iso_interval_text).value_or(std::string{text});
+  Array all = array_of(text);
+  for (auto& one : all)
+    if (const auto interval = one ? interval_of(*one) : std::nullopt) one = iso_interval_text(*interval);
+  return array_text(all);
+}
+
 }  // namespace
 
 void put_shown(Bytes& out, uint32_t type, const sql::ValueView& value, const Settings& settings) {
   const auto* const blob = std::get_if<codec::BlobView>(&value);
   if (blob != nullptr && settings.get("bytea_output") == "escape") return put_escaped(out, blob->bytes);
-  const auto* const text = type == oid::interval ? std::get_if<std::string_view>(&value) : nullptr;
-  const auto interval = text != nullptr && settings.get("IntervalStyle") == "iso_8601" ? interval_of(*text) : std::nullopt;
-  interval ? void(out += iso_interval_text(*interval)) : put_text(out, type, value, settings.zone());
+  const auto* const text = type == oid::interval || type == oid::interval_array ? std::get_if<std::string_view>(&value) : nullptr;
+  text != nullptr && settings.get("IntervalStyle") == "iso_8601" ? void(out += in_iso_style(*text)) : put_text(out, type, value, settings.zone());
 }
 
 SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {

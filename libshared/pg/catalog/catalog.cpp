@@ -10,10 +10,13 @@
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/stored_pattern.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/extensions.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/money.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/range_type.hpp"
 #include "pg/type/system_relations.hpp"
@@ -153,8 +156,11 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
     const auto tokens = sql::tokenize(text);
     const bool literal = tokens.size() == 2 && tokens[0].kind == sql::TokenKind::string;
-    if (!literal) return text;
     const uint32_t type = declared_type(column.type).oid;
+    if (type == oid::money && !literal)
+      if (const auto cents = cents_of(text)) return sql::quote_text(money_text(*cents)) + "::money";
+    if (!literal) return text;
+    if (is_moment(type)) text = sql::quote_text(without_rank(sql::unquote(text)));
     if (type == oid::numeric && !text.starts_with("'-")) return sql::unquote(text);
     // Without a length, "character" and "bit" would cut it to one.
     if (type == oid::bpchar || type == oid::bit) return text + (type == oid::bit ? "::\"bit\"" : "::bpchar");
@@ -243,7 +249,7 @@ std::string constraint_text(const IndexView& index) {
 }
 
 bool is_relation(const sql::View& view) {
-  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
+  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() && !is_extension_note(view) && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
          !Partition::of(view);
 }
 

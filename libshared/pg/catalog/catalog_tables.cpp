@@ -19,6 +19,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/extensions.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/row_security.hpp"
@@ -499,23 +500,13 @@ Rows pg_am(const Environment&, const Schema&, sqlite3*) {
           {number(3580), text("brin"), text("brinhandler"), text("i")}};
 }
 
-/// What every database of PostgreSQL's has, and its dumps ask for; and pg_trgm and citext, if a dump has to create them for an index or a column.
+/// Dumps create all but plpgsql, which every database of PostgreSQL's has.
 Rows pg_extension(const Environment&, const Schema& schema, sqlite3*) {
-  constexpr int64_t first_dumped = 16'384;
-  Rows rows{{number(13'563), text("plpgsql"), number(owner), number(11), boolean(false), text("1.0"), null(), null()}};
-  const auto has_trigrams = [](const auto& entry) {
-    return std::ranges::any_of(entry.second.indexes, [](const sql::Index& index) { return index.sql.contains("_trgm_ops"); });
-  };
-  if (std::ranges::any_of(schema.tables, has_trigrams))
-    rows.push_back(
-        {number(first_dumped), text("pg_trgm"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
-  const auto has_citext = [](const auto& entry) {
-    return std::ranges::any_of(entry.second.columns,
-                               [](const sql::Column& column) { return checked_type(column.type) == oid::citext; });
-  };
-  if (std::ranges::any_of(schema.tables, has_citext))
-    rows.push_back(
-        {number(first_dumped + 1), text("citext"), number(owner), number(11), boolean(true), text("1.6"), null(), null()});
+  Rows rows;
+  for (const Extension& one : extensions())
+    if (one.is_installed(schema))
+      rows.push_back({number(one.oid), text(one.name), number(owner), number(11), boolean(!one.is_language()), text(one.version),
+                      null(), null()});
   return rows;
 }
 

@@ -52,7 +52,7 @@ CatalogRow type_row(const TypeRow& t) {
           text(std::string{t.category}),
           boolean(false),
           boolean(true),
-          text(","),
+          text(t.oid == oid::box || t.oid == oid::box_array ? ";" : ","),
           number(t.relation),
           text(t.element == 0 ? "-"
                : t.size < 0   ? "array_subscript_handler"
@@ -145,8 +145,9 @@ Rows pg_range(const Environment&, const Schema& schema, sqlite3*) {
 
 /// date_in, but textin: what a type's functions are called tells its age.
 bool is_underscored(uint32_t type) {
-  return is_time(type) || type == oid::json || type == oid::jsonb || type == oid::numeric || type == oid::uuid ||
-         type == oid::inet || type == oid::cidr || type == oid::macaddr || type == oid::xml || type == oid::record;
+  return is_time(type) || is_renamed(type) || type == oid::json || type == oid::jsonb || type == oid::numeric ||
+         type == oid::uuid || type == oid::inet || type == oid::cidr || type == oid::macaddr || type == oid::xml ||
+         type == oid::record;
 }
 
 }  // namespace

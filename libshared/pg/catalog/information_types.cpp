@@ -1,9 +1,12 @@
 #include "pg/catalog/information_types.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/extensions.hpp"
+#include "pg/type/interval.hpp"
 
 namespace ddb::pg {
 
@@ -30,7 +33,7 @@ int64_t precision_bits(uint32_t type) {
 
 std::string data_type_of(uint32_t type) {
   if (type_of(type).category == 'A') return "ARRAY";
-  const bool made = is_enumeration(type) || is_composite(type) || is_made_range(type) || type == oid::citext;
+  const bool made = is_enumeration(type) || is_composite(type) || is_made_range(type) || extension_of(type) != nullptr;
   return made ? "USER-DEFINED" : std::string{type_of(type).words};
 }
 
@@ -58,6 +61,7 @@ TypeSizes sizes_of(const DeclaredType& type) {
   }
   constexpr int64_t microseconds = 6;  // digits
   if (is_time(type.oid)) out.second_digits = type.oid == oid::date ? 0 : type.modifier >= 0 ? type.modifier : microseconds;
+  if (type.oid == oid::interval) out.second_digits = std::min<int64_t>(interval_places(type.modifier), microseconds);
   return out;
 }
 
@@ -71,6 +75,12 @@ void describe_type(NamedRows& rows, const Environment& environment, const sql::S
                                      {"numeric_scale", sizes.scale},
                                      {"datetime_precision", sizes.second_digits}})
     if (size) rows.set(column, number(*size));
+  if (type.oid == oid::interval && !interval_fields(type.modifier).empty()) {
+    std::string fields = type_words(type.oid, type.modifier);
+    std::ranges::transform(fields, fields.begin(),
+                           [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
+    rows.set("interval_type", text(fields.substr(fields.find(' ') + 1)));
+  }
   if (!type.collation.empty()) {
     rows.set("collation_catalog", text(environment.database));
     rows.set("collation_schema", text("pg_catalog"));

@@ -7,6 +7,7 @@
 
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/stored_pattern.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
@@ -81,12 +82,19 @@ class ShownExpression {
     return {.text = "NOT " + operand(negation(), Strength::negation), .strength = Strength::negation};
   }
 
+  /// As PostgreSQL reads a value that is stored otherwise.
+  static void as_literal(Shown& value, uint32_t type) {
+    if (value.is_text && is_moment(type)) value.text = sql::quote_text(without_rank(sql::unquote(value.text)));
+    if (type == oid::money && value.text.find_first_not_of("-.0123456789") == value.text.npos)
+      value.text = "'" + value.text + "'::money";
+  }
   /// Texts beside a column are of its type, and varchar is compared as text.
   void agree(Shown& left, Shown& right) const {
     for (auto [one, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
       const uint32_t type = other->type;
       const bool named = type == oid::text || type == oid::varchar || type == oid::bpchar || type == oid::date ||
                          type == oid::uuid || type == oid::timestamp || type == oid::timestamptz;
+      as_literal(*one, type);
       if (one->is_text && !other->made.empty()) one->text += "::" + other->made;
       if (one->is_text && named)
         one->text +=
@@ -173,6 +181,7 @@ class ShownExpression {
     const std::string type = varying             ? "character varying"
                              : left.made.empty() ? std::string{type_of(left.type).words}
                                                  : left.made;
+    for (Shown& one : values) as_literal(one, left.type);
     std::string list;
     for (const Shown& one : values)
       list += (list.empty() ? "" : ", ") + closed(one) + (one.is_text && left.type != oid::unknown ? "::" + type : "");

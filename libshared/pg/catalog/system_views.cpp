@@ -12,6 +12,7 @@
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/extensions.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
@@ -169,14 +170,18 @@ Rows pg_settings(const Environment& environment, const Schema&, sqlite3*) {
   return out.take();
 }
 
-constexpr std::string_view plpgsql_words = "PL/pgSQL procedural language";
-
-Rows pg_available_extensions(const Environment&, const Schema&, sqlite3*) {
-  return {{text("plpgsql"), text("1.0"), text("1.0"), text(plpgsql_words)}};
+Rows pg_available_extensions(const Environment&, const Schema& schema, sqlite3*) {
+  Rows out;
+  for (const Extension& one : extensions())
+    out.push_back({text(one.name), text(one.version), one.is_installed(schema) ? text(one.version) : null(), text(one.comment)});
+  return out;
 }
-Rows pg_available_extension_versions(const Environment&, const Schema&, sqlite3*) {
-  return {{text("plpgsql"), text("1.0"), boolean(true), boolean(true), boolean(true), boolean(false), text("pg_catalog"), null(),
-           text(plpgsql_words)}};
+Rows pg_available_extension_versions(const Environment&, const Schema& schema, sqlite3*) {
+  Rows out;
+  for (const Extension& one : extensions())
+    out.push_back({text(one.name), text(one.version), boolean(one.is_installed(schema)), boolean(true), boolean(true),
+                   boolean(!one.is_language()), one.is_language() ? text("pg_catalog") : null(), null(), text(one.comment)});
+  return out;
 }
 
 }  // namespace

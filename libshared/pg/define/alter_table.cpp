@@ -49,10 +49,10 @@ bool keeps_values(const DeclaredType& from, const DeclaredType& to) {
 
 /// Whether PostgreSQL converts without being told how (its casts that are "assignment", or "implicit").
 bool converts_itself(uint32_t from, uint32_t to) {
-  const auto moment = [](uint32_t type) { return type == oid::date || type == oid::timestamp || type == oid::timestamptz; };
+  if (from == oid::money || to == oid::money) return is_assignable(from, to);
   if (from == to || queries::is_string(to) || (queries::is_number(from) && queries::is_number(to))) return true;
   return (queries::is_json(from) && queries::is_json(to)) || (from == oid::time && to == oid::interval) ||
-         (moment(from) && (moment(to) || (to == oid::time && from != oid::date)));
+         (is_moment(from) && (is_moment(to) || (to == oid::time && from != oid::date)));
 }
 
 /// USING is absent, or names the column, perhaps with a cast to its new type.

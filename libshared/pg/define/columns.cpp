@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
@@ -42,7 +43,11 @@ std::string type_declaration(const Text& text, const Node& type) {
   if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty()) return made;
   if (names.size() > 1 && !own && names.at(0).text() != "public" && checked_type(name) == oid::unknown)
     stop("42704", fmt::format("type \"{}.{}\" does not exist", names.at(0).text(), name), type.offset());
-  if (array) return std::string{array_type_named(name).name};
+  if (const std::string words{array ? array_type_named(name).name : ""}; array)
+    return declared_type(words + numbers).modifier < 0 ? words : words + numbers;
+  if (is_renamed(type_of_cast(name))) return as_declared(name);
+  if (name == "interval" && type["typmods"])
+    return as_declared(type_words(oid::interval, queries::modifier_of_interval(type["typmods"])));
   if (name == "bit" || name == "varbit") {
     const int32_t length = declared_type("bit text" + numbers).modifier;
     return name == "bit" ? bits_declaration(oid::bit, std::max(length, 1)) : bits_declaration(oid::varbit, length);

@@ -25,7 +25,7 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
-  return with_order(type_words(kind.type, kind.modifier));
+  return with_order(as_declared(type_words(kind.type, kind.modifier)));
 }
 
 std::string column_list(const Node& names) { return names ? " (" + name_list(names_of(names)) + ")" : ""; }

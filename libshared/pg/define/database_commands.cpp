@@ -4,19 +4,13 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
 
 namespace ddb::pg::commands {
 
 namespace {
-
-/// Their functions and types are always there.
-bool is_built_in(std::string_view extension) {
-  static constexpr std::array<std::string_view, 6> all{"pgcrypto",           "uuid-ossp", "plpgsql",
-                                                       "pg_stat_statements", "pg_trgm",   "citext"};
-  return std::ranges::count(all, extension) > 0;
-}
 
 /// The SQL session has no search path.
 void name_relation(const Node& relation, const Reading& reading, sql::Edits& edits) {
@@ -93,18 +87,20 @@ Read drop_schemas(const Node& node, const Reading&) {
 Read create_extension(const Node& node, const Reading& reading) {
   node.skip();
   const std::string name = text_of(node, "extname");
-  if (!is_built_in(name)) return unsupported("CREATE EXTENSION " + name);
+  if (find_extension(name) == nullptr) return unsupported("CREATE EXTENSION " + name);
   const bool language = source_of(reading).find(0, "LANGUAGE") < reading.text.size();  // which has the same tree
   if (language && !node["if_not_exists"]) return refuse("42710", "extension \"" + name + "\" already exists");
-  return NoCommand{"CREATE EXTENSION"};
+  return ExtensionCommand{.names = {name}, .creates = true};
 }
 
 Read drop_extensions(const Node& node, const Reading&) {
   node.skip();
-  for (const Node& name : node["objects"])
-    if (!is_built_in(name.text()) && !node["missing_ok"])
-      return refuse("42704", "extension \"" + std::string{name.text()} + "\" does not exist");
-  return NoCommand{"DROP EXTENSION"};
+  ExtensionCommand out{.names = {}, .cascades = cascades(node)};
+  for (const Node& name : node["objects"]) {
+    if (find_extension(name.text()) != nullptr) out.names.emplace_back(name.text());
+    else if (!node["missing_ok"]) return refuse("42704", "extension \"" + std::string{name.text()} + "\" does not exist");
+  }
+  return out;
 }
 
 /// Only databases and relations have owners here.

@@ -39,6 +39,8 @@ class Call {
   void give(int64_t number) const { sql::set_result(context_, number); }
   void give_value(const ValueView& value) const { sql::set_result(context_, value); }
   void fail(const std::string& message) const { sqlite3_result_error(context_, message.c_str(), -1); }
+  /// With its SQLSTATE.
+  void fail(const SqlError& error) const { environment().raised = error.sqlstate, fail(error.error.message); }
   sqlite3_context* context() const { return context_; }
 
  private:
@@ -102,8 +104,6 @@ std::span<const Function> scalar_functions();
 std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
                                     std::string_view flags);
 
-/// "+01" stands behind a time.
-bool has_zone(std::string_view moment);
 /// What a clock in the session's time zone shows at a moment, or the text alone, if it has no zone. nullopt: it is no moment.
 std::optional<int64_t> wall_time(const Call& call, std::string_view moment);
 
@@ -129,7 +129,12 @@ std::span<const Function> enumeration_functions();
 std::span<const Function> search_functions();
 std::span<const Function> catalog_functions();
 std::span<const Function> query_functions();
+std::span<const Function> hstore_functions();
+std::span<const Function> ltree_functions();
+std::span<const Function> money_functions();
+std::span<const Function> geometry_functions();
 /// SQLite's code.
+int add_money_sum(sqlite3* db);
 int add_enumerations(sqlite3* db, Environment* environment);
 int add_sorted_aggregates(sqlite3* db);
 int add_json_aggregates(sqlite3* db);

@@ -24,6 +24,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/money.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/record.hpp"
 #include "pg/type/system_relations.hpp"
@@ -113,7 +114,7 @@ void cast(const Call& call, uint32_t type) {
   if (call.null(0)) return;
   if (call.type(0) != SQLITE_TEXT) return call.give_value(call.view(0));
   const auto value = take_value(call.text(0), type, Format::text, call.environment().settings->zone());
-  if (!value) return call.fail(value.error().error.message);
+  if (!value) return call.fail(value.error());
   call.give_value(codec::to_view(*value));
 }
 void to_bool(const Call& call) {
@@ -125,6 +126,12 @@ void to_uuid(const Call& call) { cast(call, oid::uuid); }
 void to_inet(const Call& call) { cast(call, oid::inet); }
 void to_cidr(const Call& call) { cast(call, oid::cidr); }
 void to_macaddr(const Call& call) { cast(call, oid::macaddr); }
+/// pg_as(text, the name of a type)
+void to_named_type(const Call& call) {
+  const auto type = std::ranges::find(types(), call.text(1), &Type::name);
+  const auto value = take_value(call.text(0), type == types().end() ? oid::text : type->oid, Format::text);
+  value ? call.give_value(codec::to_view(*value)) : call.fail(value.error());
+}
 
 std::string zoned_wall_time(const Call& call, int64_t moment) {
   constexpr int64_t day = 86'400'000'000;
@@ -300,8 +307,22 @@ int compare_intervals(void*, int size_a, const void* a, int size_b, const void* 
   return difference < 0 ? -1 : difference > 0 ? 1 : 0;
 }
 
+// Negative if the first element is the lower one.
+/// A long double holds every integer that there is.
+long double by_number(const std::string& a, const std::string& b) {
+  return std::strtold(a.c_str(), nullptr) - std::strtold(b.c_str(), nullptr);
+}
+long double by_bytes(const std::string& a, const std::string& b) { return a.compare(b); }
+long double by_lower_case(const std::string& a, const std::string& b) {
+  return sql::tsearch::lower_case(a).compare(sql::tsearch::lower_case(b));
+}
+long double by_moment(const std::string& a, const std::string& b) { return with_rank(a).compare(with_rank(b)); }
+long double by_amount(const std::string& a, const std::string& b) {
+  return static_cast<long double>(cents_of(a).value_or(0)) - cents_of(b).value_or(0);
+}
+
 /// Element by element, NULL behind all others; a shorter one comes before those that it begins.
-template <bool numbers>
+template <auto compare>
 int compare_arrays(void*, int size_a, const void* a, int size_b, const void* b) {
   const Array left = array_of({static_cast<const char*>(a), static_cast<size_t>(size_a)});
   const Array right = array_of({static_cast<const char*>(b), static_cast<size_t>(size_b)});
@@ -310,9 +331,7 @@ int compare_arrays(void*, int size_a, const void* a, int size_b, const void* b) 
       if (left[i] || right[i]) return left[i] ? -1 : 1;
       continue;
     }
-    // A long double holds every integer that there is.
-    const long double difference = numbers ? std::strtold(left[i]->c_str(), nullptr) - std::strtold(right[i]->c_str(), nullptr)
-                                           : left[i]->compare(*right[i]);
+    const long double difference = compare(*left[i], *right[i]);
     if (difference != 0) return difference < 0 ? -1 : 1;
   }
   return left.size() < right.size() ? -1 : left.size() > right.size() ? 1 : 0;
@@ -368,7 +387,7 @@ int64_t number_of_type(const sql::Schema& schema, std::string_view written) {
   const auto is_it = [&](const Type& known) { return bare == known.name || bare == known.words; };
   const auto known = std::ranges::find_if(types(), is_it);
   const bool bits = known != types().end() && is_bits(known->oid);  // which a declaration calls otherwise
-  const uint32_t type = made ? made->type : bits ? known->oid : declared_type(one == "integer" ? "int4" : one).oid;
+  const uint32_t type = made ? made->type : bits ? known->oid : declared_type(one == "integer" ? "int4" : as_declared(one)).oid;
   return name.contains('[') ? array_type_of(type).oid : type;
 }
 /// {int,text} as {23,25}
@@ -392,6 +411,11 @@ void expression(const Call& call) {
   if (call.null(0)) return;
   const std::string text = call.text(0);
   const sql::ParsedStatement s = sql::parse_statement(text);
+  if (const auto length = text.starts_with('\'') && text.ends_with("'::interval")
+                              ? interval_of(text.substr(1, text.rfind('\'') - 1))
+                              : std::nullopt)
+    if (call.environment().settings->get("IntervalStyle") == "iso_8601")
+      return call.give("'" + iso_interval_text(*length) + "'::interval");
   const bool closed = call.integer(2) != 0 && s.symbol(0, "(") && sql::skip_parentheses(s, 0, s.tokens.size()) == s.tokens.size();
   give_definition(call, closed ? text.substr(1, text.size() - 2) : text);
 }
@@ -687,6 +711,7 @@ constexpr std::array functions{
     Function{"pg_inet", 1, entry<to_inet>}.steadily(),
     Function{"pg_cidr", 1, entry<to_cidr>}.steadily(),
     Function{"pg_macaddr", 1, entry<to_macaddr>}.steadily(),
+    Function{"pg_as", 2, strict<to_named_type>}.steadily(),
     Function{"raise_error", -1, entry<raise_error>},
     Function{"pg_regclass", 1, entry<regclass>}.steadily(),
     Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
@@ -765,14 +790,31 @@ constexpr std::array functions{
 std::span<const Function> scalar_functions() {
   static const std::vector<Function> all = [] {
     std::vector<Function> out;
-    for (const std::span<const Function> group :
-         {text_functions(),          time_functions(),        pattern_functions(),
-          array_functions(),         made_json_functions(),   json_path_functions(),
-          json_operator_functions(), format_functions(),      byte_functions(),
-          bit_functions(),           numeric_functions(),     real_functions(),
-          answer_functions(),        client_functions(),      range_functions(),
-          composite_functions(),     enumeration_functions(), search_functions(),
-          catalog_functions(),       query_functions(),       std::span<const Function>{functions}}) {
+    for (const std::span<const Function> group : {text_functions(),
+                                                  time_functions(),
+                                                  pattern_functions(),
+                                                  array_functions(),
+                                                  made_json_functions(),
+                                                  json_path_functions(),
+                                                  json_operator_functions(),
+                                                  format_functions(),
+                                                  byte_functions(),
+                                                  bit_functions(),
+                                                  numeric_functions(),
+                                                  real_functions(),
+                                                  answer_functions(),
+                                                  client_functions(),
+                                                  range_functions(),
+                                                  composite_functions(),
+                                                  enumeration_functions(),
+                                                  search_functions(),
+                                                  catalog_functions(),
+                                                  query_functions(),
+                                                  hstore_functions(),
+                                                  ltree_functions(),
+                                                  money_functions(),
+                                                  geometry_functions(),
+                                                  std::span<const Function>{functions}}) {
       for (Function one : group) {
         const std::set<int> counts =
             one.arguments == Function::as_in_table ? queries::argument_counts(one.name) : std::set{one.arguments};
@@ -831,11 +873,16 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
   if (rc == SQLITE_OK) rc = add_statistics(db);
   if (rc == SQLITE_OK) rc = add_range_collation(db);
   if (rc == SQLITE_OK) rc = add_sole(db);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_interval", SQLITE_UTF8, nullptr, compare_intervals, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_citext", SQLITE_UTF8, nullptr, compare_without_case, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_json", SQLITE_UTF8, nullptr, compare_jsons, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_numbers", SQLITE_UTF8, nullptr, compare_arrays<true>, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_texts", SQLITE_UTF8, nullptr, compare_arrays<false>, nullptr);
+  if (rc == SQLITE_OK) rc = add_money_sum(db);
+  for (const auto& [name, compare] : {std::pair{"pg_interval", &compare_intervals},
+                                      {"pg_citext", compare_without_case},
+                                      {"pg_json", compare_jsons},
+                                      {"pg_numbers", compare_arrays<by_number>},
+                                      {"pg_moments", compare_arrays<by_moment>},
+                                      {"pg_amounts", compare_arrays<by_amount>},
+                                      {"pg_citexts", compare_arrays<by_lower_case>},
+                                      {"pg_texts", compare_arrays<by_bytes>}})
+    if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, compare, nullptr);
   if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
   return {};
 }

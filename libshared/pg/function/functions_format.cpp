@@ -93,8 +93,8 @@ void read_moment(const Call& call) {
   const int64_t moment = date          ? read->wall
                          : read->ahead ? read->wall - int64_t{*read->ahead} * 1'000'000
                                        : zone.to_moment(read->wall);
-  const auto text = timestamp_text(moment, !date);
-  text ? call.give(date ? text->substr(0, 10) : *text) : call.fail("timestamp out of range");
+  const auto text = date ? date_text(day_of(moment)) : timestamp_text(moment, true);
+  text ? call.give(*text) : call.fail("timestamp out of range");
 }
 
 constexpr std::array by_patterns{

@@ -9,6 +9,7 @@
 #include "codec/json.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/numbers.hpp"
@@ -132,7 +133,8 @@ SqlResult<std::string> cast_element(std::string text, uint32_t from, DeclaredTyp
   auto value = to.oid == oid::numeric ? take_digits(text, Format::text) : take_value(text, to.oid, Format::text, zone);
   if (value) value = fitted(*std::move(value), to);
   if (!value) return std::unexpected(value.error());
-  if (const auto* const stored = std::get_if<std::string>(&*value); stored != nullptr && from != oid::timestamptz) return *stored;
+  if (const auto* const stored = std::get_if<std::string>(&*value); stored != nullptr && from != oid::timestamptz)
+    return is_moment(to.oid) ? std::string{without_rank(*stored)} : *stored;
   Bytes out;
   put_text(out, is_text(to.oid) ? from : to.oid, codec::to_view(*value), is_text(to.oid) ? zone : Zone{});
   return out;
@@ -158,6 +160,12 @@ void array_cast(const Call& call) {
                         .exact = true};
   const auto out = cast_elements(call.text(0), static_cast<uint32_t>(call.integer(1)), to, call.environment().settings->zone());
   out ? call.give(*out) : call.fail(out.error().error.message);
+}
+
+/// pg_array_fitted(array, its type, the modifier of its column)
+void array_fitted(const Call& call) {
+  const auto out = fitted(call.text(0), {static_cast<uint32_t>(call.integer(1)), static_cast<int32_t>(call.integer(2))});
+  out ? call.give_value(codec::to_view(*out)) : call.fail(out.error());
 }
 
 // JSON.
@@ -255,6 +263,7 @@ constexpr std::array of_queries{
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},
     Function{"pg_array_cast", -1, strict<array_cast>},
+    Function{"pg_array_fitted", 3, strict<array_fitted>},
     Function{"pg_places_in", strict<places_in>},
     Function{"pg_record_json", 2, entry<record_json>},
     Function{"pg_json_scalar", 2, strict<json_scalar>},

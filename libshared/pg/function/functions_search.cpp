@@ -6,6 +6,7 @@
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/unaccent.hpp"
 #include "pg/type/values.hpp"
 #include "sql/tsearch/headline.hpp"
 #include "sql/tsearch/rank.hpp"
@@ -124,7 +125,15 @@ void show_trigrams(const Call& call) {
   call.give(array_text({trigrams.begin(), trigrams.end()}));
 }
 
+/// ([dictionary,] text)
+void remove_accents(const Call& call) {
+  if (const std::string name = call.text(0); call.count() > 1 && name.substr(name.rfind('.') + 1) != "unaccent")
+    return call.fail(refuse("42704", "text search dictionary \"" + name + "\" does not exist").error());
+  call.give(without_accents(call.text(call.count() - 1)));
+}
+
 constexpr std::array search_table{
+    Function{"unaccent", strict<remove_accents>}.steadily(),
     Function{"get_current_ts_config", entry<current_config>}.steadily(),
     Function{"pg_config_number", 1, strict<config_number>},
     Function{"pg_searched", 1, strict<searched_value>},

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -21,32 +20,28 @@ namespace ddb::pg {
 
 namespace {
 
-using namespace std::chrono;
-
 constexpr int64_t day_length = 86'400'000'000;
-constexpr sys_days day_zero = year{2000} / 1 / 1;
 
 /// A moment taken apart.
 struct Parts {
-  explicit Parts(int64_t moment)
-      : days{moment / day_length - (moment % day_length < 0 ? 1 : 0)}, time{moment - days * day_length} {}
-  sys_days date() const { return day_zero + std::chrono::days{days}; }
-  year_month_day calendar() const { return year_month_day{date()}; }
-  int year() const { return static_cast<int>(calendar().year()); }
-  unsigned month() const { return static_cast<unsigned>(calendar().month()); }
-  unsigned day() const { return static_cast<unsigned>(calendar().day()); }
+  explicit Parts(int64_t moment) : days{day_of(moment)}, time{moment - days * day_length}, date{CalendarDay::at(days)} {}
   int64_t hour() const { return time / 3'600'000'000; }
   int64_t minute() const { return time / 60'000'000 % 60; }
-  int64_t microseconds() const { return time % 60'000'000; }  // of the minute
-  unsigned weekday() const { return std::chrono::weekday{date()}.c_encoding(); }
-  int64_t day_of_year() const { return (date() - sys_days{calendar().year() / 1 / 1}).count() + 1; }
-  sys_days monday() const { return date() - std::chrono::days{(weekday() + 6) % 7}; }
+  int64_t microseconds() const { return time % 60'000'000; }    // of the minute
+  int64_t weekday() const { return ((days + 6) % 7 + 7) % 7; }  // from Sunday
+  int64_t day_of_year() const { return days - new_year(date.year) + 1; }
+  int64_t monday() const { return days - (weekday() + 6) % 7; }
   /// Of its week, which belongs to the year that its Thursday is in.
-  Parts thursday() const { return Parts{(monday() + std::chrono::days{3} - day_zero).count() * day_length}; }
+  Parts thursday() const { return Parts{(monday() + 3) * day_length}; }
   int64_t week() const { return (thursday().day_of_year() + 6) / 7; }
+  /// There is no year 0: -1 is 1 BC.
+  int64_t year() const { return date.year > 0 ? date.year : date.year - 1; }
+  /// The first year of its stretch of so many, of which one begins with the year `first`.
+  int64_t first_year(int64_t years, int64_t first) const { return date.year - ((date.year - first) % years + years) % years; }
 
   int64_t days;
   int64_t time;
+  CalendarDay date;
 };
 
 std::string lower(const Call& call, int i) {
@@ -58,8 +53,8 @@ std::optional<double> part(std::string_view field, int64_t moment) {
   const Parts parts{moment};
   const auto seconds = static_cast<double>(parts.microseconds()) / 1e6;
   if (field == "year") return parts.year();
-  if (field == "month") return parts.month();
-  if (field == "day") return parts.day();
+  if (field == "month") return parts.date.month;
+  if (field == "day") return parts.date.day;
   if (field == "hour") return static_cast<double>(parts.hour());
   if (field == "minute") return static_cast<double>(parts.minute());
   if (field == "second") return seconds;
@@ -71,10 +66,10 @@ std::optional<double> part(std::string_view field, int64_t moment) {
   if (field == "doy") return static_cast<double>(parts.day_of_year());
   if (field == "week") return static_cast<double>(parts.week());
   if (field == "isoyear") return parts.thursday().year();
-  if (field == "quarter") return (parts.month() + 2) / 3;
-  if (field == "decade") return std::floor(parts.year() / 10.0);
-  if (field == "century") return (parts.year() + 99) / 100;
-  if (field == "millennium") return (parts.year() + 999) / 1000;
+  if (field == "quarter") return (parts.date.month + 2) / 3;
+  if (field == "decade") return parts.first_year(10, 0) / 10;
+  if (field == "century") return (parts.year() + (parts.year() > 0 ? 99 : -99)) / 100;
+  if (field == "millennium") return (parts.year() + (parts.year() > 0 ? 999 : -999)) / 1000;
   return std::nullopt;
 }
 
@@ -118,7 +113,7 @@ void date_part(const Call& call) {
     constexpr int64_t first = 2'451'545;
     const Decimal day{parts.days + first};
     if (!exact) return call.give_value(static_cast<double>(parts.days + first) + static_cast<double>(parts.time) / day_length);
-    return call.give((text.size() == 10 ? day : day.plus(Decimal{parts.time}.divided_by(Decimal{day_length}))).text());
+    return call.give((date_number(text) ? day : day.plus(Decimal{parts.time}.divided_by(Decimal{day_length}))).text());
   }
   if (!moment && !interval) return call.fail("neither a time nor an interval: \"" + text + "\"");
   const auto found = moment ? part(field, *moment) : part(field, *interval);
@@ -129,16 +124,16 @@ void date_part(const Call& call) {
 
 std::optional<int64_t> truncated(std::string_view field, int64_t moment) {
   const Parts parts{moment};
-  const auto since = [&](sys_days date) { return (date - day_zero).count() * day_length; };
-  const auto start_of_year = [&](int of) { return since(sys_days{year{of} / 1 / 1}); };
-  if (field == "year") return start_of_year(parts.year());
-  if (field == "decade") return start_of_year(std::max(parts.year() / 10 * 10, 1));
-  if (field == "century") return start_of_year((parts.year() - 1) / 100 * 100 + 1);
-  if (field == "millennium") return start_of_year((parts.year() - 1) / 1000 * 1000 + 1);
-  if (field == "quarter")
-    return since(sys_days{parts.calendar().year() / std::chrono::month{(parts.month() - 1) / 3 * 3 + 1} / 1});
-  if (field == "month") return since(sys_days{parts.calendar().year() / parts.calendar().month() / 1});
-  if (field == "week") return since(parts.monday());
+  const auto start_of = [](int64_t year, int64_t month = 1) {
+    return CalendarDay{year, month}.number().value_or(0) * day_length;
+  };
+  if (field == "year") return start_of(parts.date.year);
+  if (field == "decade") return start_of(parts.first_year(10, 0));
+  if (field == "century") return start_of(parts.first_year(100, 1));
+  if (field == "millennium") return start_of(parts.first_year(1000, 1));
+  if (field == "quarter") return start_of(parts.date.year, (parts.date.month - 1) / 3 * 3 + 1);
+  if (field == "month") return start_of(parts.date.year, parts.date.month);
+  if (field == "week") return parts.monday() * day_length;
   if (field == "day") return parts.days * day_length;
   for (const auto& [name, length] : {std::pair{"hour", 3'600'000'000},
                                      {"minute", 60'000'000},
@@ -165,6 +160,8 @@ std::optional<Interval> truncated(std::string_view field, const Interval& interv
   return std::nullopt;
 }
 
+bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }
+
 void give_moment(const Call& call, std::optional<int64_t> moment, bool zone) {
   const auto text = moment ? timestamp_text(*moment, zone) : std::nullopt;
   if (!text) return call.fail("timestamp out of range");
@@ -174,6 +171,7 @@ void give_moment(const Call& call, std::optional<int64_t> moment, bool zone) {
 void date_trunc(const Call& call) {
   if (call.null(0) || call.null(1)) return;
   const std::string text = call.text(1);
+  if (is_infinite(text)) return call.give(text);
   if (const auto time = time_number(text)) {
     const auto cut = truncated(lower(call, 0), *time);
     return cut ? call.give(time_text(*cut)) : call.fail("unit \"" + call.text(0) + "\" not recognized for type time");
@@ -203,11 +201,13 @@ void date_bin(const Call& call) {
   if (length->months != 0)
     return call.fail("timestamps cannot be binned into intervals containing months or years: not supported");
   if (step <= 0) return call.fail("stride must be greater than zero: out of range");
-  const int64_t behind = ((*moment - *origin) % step + step) % step;
+  int64_t apart = 0;
+  if (__builtin_sub_overflow(*moment, *origin, &apart)) return call.fail("interval out of range");
+  const int64_t behind = (apart % step + step) % step;
   give_moment(call, *moment - behind, has_zone(call.text(1)));
 }
 
-void is_finite(const Call& call) { call.give(int64_t{!call.text(0).ends_with("infinity")}); }
+void is_finite(const Call& call) { call.give(int64_t{!is_infinite(call.text(0))}); }
 
 /// (a, b) OVERLAPS (c, d): each a beginning, and an end or a length; in any order.
 void overlaps(const Call& call) {
@@ -242,8 +242,7 @@ void to_char(const Call& call) {
     return out ? call.give(*out) : call.fail(out.error().error.message);
   }
   if (!written) return call.fail("to_char() of what is neither a number nor a time is not supported");
-  constexpr size_t date_size = 10;
-  const bool date = text.size() == date_size;
+  const bool date = date_number(text).has_value();
   if (!date && !has_zone(text)) return call.give(time_by_pattern({.wall = *written}, format));
   const Zone& zone = call.environment().settings->zone();
   const int64_t moment = date ? zone.to_moment(*written) : *written;
@@ -257,7 +256,7 @@ void moment_of_seconds(const Call& call) {
   if (call.null(0)) return;
   if (call.text(0) == "NaN") return call.fail("timestamp cannot be NaN");
   const double seconds = call.real(0) - 946'684'800;
-  const bool fits = std::abs(seconds) < 1e12;
+  const bool fits = std::abs(seconds) < 9.223372e12;
   give_moment(call, fits ? std::optional{static_cast<int64_t>(std::round(seconds * 1e6))} : std::nullopt, true);
 }
 
@@ -268,7 +267,7 @@ struct Operand {
         number{call.type(i) == SQLITE_INTEGER ? std::optional{call.integer(i)} : std::nullopt},
         moment{number ? std::nullopt : timestamp_number(text)},
         interval{number || moment ? std::nullopt : interval_of(text)},
-        date{moment && text.size() == 10} {}
+        date{moment && date_number(text)} {}
   std::string text;
   std::optional<int64_t> number;
   std::optional<int64_t> moment;
@@ -280,16 +279,17 @@ void moment_sum(const Call& call, bool minus) {
   if (call.null(0) || call.null(1)) return;
   Operand a{call, 0};
   Operand b{call, 1};
-  if (!minus && b.moment) std::swap(a, b);
+  if (!minus && (b.moment || is_infinite(b.text))) std::swap(a, b);
+  if (is_infinite(a.text) && (b.number || b.interval)) return call.give(a.text);
   if (a.number && b.number)
     return call.give(
         static_cast<int64_t>(static_cast<uint64_t>(*a.number) +
                              static_cast<uint64_t>(minus ? -*b.number : *b.number)));  // days between dates, and more
   if (b.interval && minus) b.interval = times(*b.interval, -1);
   if (a.date && b.number) {
-    constexpr int64_t days_max = 4'000'000;
+    constexpr int64_t days_max = INT32_MAX;
     const int64_t days = std::clamp(*b.number, -days_max, days_max) * (minus ? -1 : 1);
-    const auto text = date_text(static_cast<int32_t>(*a.moment / day_length + days));
+    const auto text = date_text(*a.moment / day_length + days);
     return text ? call.give(*text) : call.fail("date out of range");
   }
   if (a.moment && b.interval && !has_zone(a.text)) return give_moment(call, moved(*a.moment, *b.interval), false);
@@ -302,7 +302,7 @@ void moment_sum(const Call& call, bool minus) {
                            : day,
                        true);
   }
-  if (a.date && b.date && minus) return call.give((*a.moment - *b.moment) / day_length);
+  if (a.date && b.date && minus) return call.give(*a.moment / day_length - *b.moment / day_length);
   const auto give_interval = [&](const std::optional<Interval>& interval) {
     if (!interval) return call.fail("interval out of range");
     call.give(interval_text(*interval));
@@ -312,7 +312,8 @@ void moment_sum(const Call& call, bool minus) {
     const auto absolute = [&](const Operand& one, const Operand& other) {  // what has no zone is told by the session's clocks
       return has_zone(other.text) && !has_zone(one.text) ? zone.to_moment(*one.moment) : *one.moment;
     };
-    const int64_t length = absolute(a, b) - absolute(b, a);
+    int64_t length = 0;
+    if (__builtin_sub_overflow(absolute(a, b), absolute(b, a), &length)) return give_interval(std::nullopt);
     return give_interval(Interval{0, length / day_length, length % day_length});
   }
   if (a.interval && b.interval) return give_interval(plus(*a.interval, *b.interval));
@@ -351,12 +352,11 @@ void age(const Call& call) {
   const bool back = end < start;
   const Parts late{std::max(end, start)};
   const Parts early{std::min(end, start)};
-  Interval out{(late.year() - early.year()) * 12 + static_cast<int>(late.month()) - static_cast<int>(early.month()),
-               int64_t{late.day()} - early.day(), late.time - early.time};
+  Interval out{(late.date.year - early.date.year) * 12 + late.date.month - early.date.month, late.date.day - early.date.day,
+               late.time - early.time};
   if (out.microseconds < 0) out.microseconds += day_length, --out.days;
   if (out.days < 0) {
-    const year_month_day of = early.calendar();  // whose month is the one that is not whole
-    out.days += static_cast<unsigned>(year_month_day_last{of.year(), month_day_last{of.month()}}.day());
+    out.days += early.date.days_in_month();  // that month is the one that is not whole
     --out.months;
   }
   const auto signed_out = back ? times(out, -1) : out;
@@ -392,10 +392,16 @@ void time_of_day(const Call& call) {
   call.give(time_text((interval->microseconds % day_length + day_length) % day_length));
 }
 
+/// Of the first three arguments. The year -1 is 1 BC.
+std::optional<int64_t> day_in_arguments(const Call& call) {
+  const int64_t year = call.integer(0);
+  const auto number = CalendarDay{year < 0 ? year + 1 : year, call.integer(1), call.integer(2)}.number();
+  return year != 0 && number && is_in_calendar(*number) ? number : std::nullopt;
+}
+
 void make_date(const Call& call) {
-  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))},
-                            std::chrono::day{static_cast<unsigned>(call.integer(2))}};
-  const auto text = date.ok() ? date_text(static_cast<int32_t>((sys_days{date} - day_zero).count())) : std::nullopt;
+  const auto day = day_in_arguments(call);
+  const auto text = day ? date_text(*day) : std::nullopt;
   text ? call.give(*text) : call.fail("date field value out of range");
 }
 void make_time(const Call& call) {
@@ -407,14 +413,13 @@ void make_time(const Call& call) {
 }
 template <bool zone>
 void make_timestamp(const Call& call) {
-  const year_month_day date{year{static_cast<int>(call.integer(0))}, month{static_cast<unsigned>(call.integer(1))},
-                            std::chrono::day{static_cast<unsigned>(call.integer(2))}};
+  const auto day = day_in_arguments(call);
   const double seconds = call.real(5);
-  if (!date.ok() || call.integer(3) < 0 || call.integer(3) > 23 || call.integer(4) < 0 || call.integer(4) > 59 ||
+  if (!day || call.integer(3) < 0 || call.integer(3) > 23 || call.integer(4) < 0 || call.integer(4) > 59 ||
       !(seconds >= 0 && seconds < 60))
     return call.fail("date/time field value out of range");
-  const int64_t wall = (sys_days{date} - day_zero).count() * day_length + (call.integer(3) * 60 + call.integer(4)) * 60'000'000 +
-                       static_cast<int64_t>(std::round(seconds * 1e6));
+  const int64_t wall =
+      *day * day_length + (call.integer(3) * 60 + call.integer(4)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6));
   const auto there = call.count() > 6 ? Zone::find(call.text(6)) : std::nullopt;
   if (call.count() > 6 && !there) return call.fail("time zone \"" + call.text(6) + "\" not recognized");
   give_moment(call, zone ? (there ? *there : call.environment().settings->zone()).to_moment(wall) : wall, zone);
@@ -445,12 +450,13 @@ std::optional<bool> column_has_zone(const Call& call, int i) {
 /// x AT TIME ZONE z: of a moment what clocks there show, of what they show the moment. A third argument names a column that x is, or is 1 for a moment.
 void at_time_zone(const Call& call) {
   if (call.null(0) || call.null(1)) return;
+  if (is_infinite(call.text(0))) return call.give(call.text(0));
   const auto moment = timestamp_number(call.text(0));
   if (!moment) return call.fail("invalid input syntax for type timestamp: \"" + call.text(0) + "\"");
   const auto zone = Zone::find(call.text(1));
   if (!zone) return call.fail("time zone \"" + call.text(1) + "\" not recognized");
   const std::string text = call.text(0);
-  if (text.size() == 10)
+  if (date_number(text))
     return give_moment(call, zone->to_wall(call.environment().settings->zone().to_moment(*moment)), false);  // a date
   const bool absolute =
       has_zone(text) || (call.count() > 2 && call.type(2) == SQLITE_INTEGER) || column_has_zone(call, 2).value_or(false);
@@ -477,13 +483,16 @@ void cast_moment(const Call& call) {
   if (call.null(0)) return;
   const std::string text = call.text(0);
   const auto moment = timestamp_number(text);
-  if (!moment || text.find("24:") == 11) return give_written(call, type);  // 24:00 is of that day, and the next one's beginning
+  if (!moment || text.contains(" 24:") || text.contains("T24:"))
+    return give_written(call, type);  // 24:00 is of that day, and the next one's beginning
   const Zone& zone = call.environment().settings->zone();
   const bool absolute = has_zone(text);
-  if (type == oid::timestamptz) return call.give(*timestamp_text(absolute ? *moment : zone.to_moment(*moment), true));
+  if (type == oid::timestamptz) return give_moment(call, absolute ? *moment : zone.to_moment(*moment), true);
   const int64_t wall = absolute ? zone.to_wall(*moment) : *moment;
-  const auto out = type == oid::time ? time_text(clock_at(wall)) : timestamp_text(wall, false);
-  out ? call.give(type == oid::date ? out->substr(0, 10) : *out) : call.fail("timestamp out of range");
+  const auto out = type == oid::time   ? time_text(clock_at(wall))
+                   : type == oid::date ? date_text(day_of(wall))
+                                       : timestamp_text(wall, false);
+  out ? call.give(*out) : call.fail("timestamp out of range");
 }
 
 void cast_timetz(const Call& call) {
@@ -499,7 +508,7 @@ void cast_timetz(const Call& call) {
 void moment_among(const Call& call) {
   const auto written = [&](int i) { return call.null(i) ? std::string{} : call.text(i); };
   const std::string first = written(0), second = written(1);
-  const bool zoned = has_zone(first) || has_zone(second) || (first.size() <= 10 && second.size() <= 10);
+  const bool zoned = has_zone(first) || has_zone(second) || (!first.contains(':') && !second.contains(':'));
   zoned ? cast_moment<oid::timestamptz>(call) : cast_moment<oid::timestamp>(call);
 }
 
@@ -509,6 +518,8 @@ void cut_zone(const Call& call) {
   const auto out = stored_time(text, oid::timestamp, call.environment().settings->zone(), beginning(call));
   call.give(out.value_or(text));
 }
+
+void rank_element(const Call& call) { call.give(with_rank(call.text(0))); }
 
 void cut_places(const Call& call) { call.give(in_places(call.text(0), static_cast<int>(call.integer(1)))); }
 
@@ -528,6 +539,7 @@ constexpr std::array of_time{
     Function{"pg_timestamptz", 1, entry<cast_moment<oid::timestamptz>>}.steadily(),
     Function{"pg_moment", 2, entry<moment_among>},
     Function{"pg_without_zone", 1, strict<cut_zone>}.steadily(),
+    Function{"pg_ranked", 1, strict<rank_element>},
     Function{"pg_places", 2, strict<cut_places>},
     Function{"age", strict<age>},
     Function{"justify_hours", strict<justify_hours>},
@@ -555,8 +567,6 @@ constexpr std::array of_time{
 };
 
 }  // namespace
-
-bool has_zone(std::string_view moment) { return moment.size() > 10 && moment.find_first_of("+-Z", 10) != std::string_view::npos; }
 
 std::optional<int64_t> wall_time(const Call& call, std::string_view text) {
   const auto moment = timestamp_number(text);

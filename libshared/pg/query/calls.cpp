@@ -90,6 +90,8 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
     return Value{.sql = fmt::format("iif({0} IS NULL, {1}, {1})", operand(checked(first)), type),
                  .kind = {.type = named ? oid::text : oid::regtype, .nullable = false}};
   }
+  if (name == "hstore" && given.size() == 1 && is_record(first.type())) return hstore_of_record(first);
+  if (name == "populate_record" && given.size() == 2) return populated(std::move(first), std::move(given[1]));
   if (name.starts_with("enum_") && given.size() == 1 && is_enumeration(first.type())) return labels(name, first);
   if ((name == "extract" || name == "date_part") && given.size() == 2) return extract(name, std::move(given), offset);
   // Programs that were written for ddb's first releases count on numbers here.
@@ -119,6 +121,32 @@ Value Writer::json_object(std::vector<Value> given, size_t offset) {
   for (size_t i = 0; i < given.size(); ++i)
     given[i] = i % 2 == 1 ? conversions_.as_json(std::move(given[i])) : as_text(conversions_.resolved(std::move(given[i])));
   return {.sql = fmt::format("pg_json_object({})", listed(given)), .kind = {.type = oid::json, .nullable = false}};
+}
+
+namespace {
+
+/// {id,name}
+Value field_names(const Value& record, const Conversions& conversions) {
+  const auto fields = is_record(record.type()) ? conversions.fields(record.kind) : nullptr;
+  if (!fields) unsupported("a record whose fields are not known, beside an hstore,", record.offset);
+  Array names;
+  for (const NamedKind& field : *fields) names.emplace_back(field.name);
+  return text_constant(array_text(names));
+}
+
+}  // namespace
+
+Value Writer::hstore_of_record(const Value& record) {
+  return {.sql = fmt::format("pg_hstore_of_record({}, {})", field_names(record, conversions_).sql, checked(record).sql),
+          .kind = {.type = oid::hstore}};
+}
+
+/// record #= hstore
+Value Writer::populated(Value record, Value pairs) {
+  const Value text{.sql = fmt::format("pg_hstore_into_record({}, {}, {})", field_names(record, conversions_).sql,
+                                      checked(record).sql, conversions_.convert(std::move(pairs), oid::hstore).sql),
+                   .kind = {.type = oid::text}};
+  return conversions_.convert(text, record.type());
 }
 
 /// enum_range(), enum_first() and enum_last(), which look only at the type.

@@ -10,6 +10,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/interval.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -91,7 +92,17 @@ Value in_precision_of_time(Value value, int32_t places) {
   return called("pg_places", value, value.type(), fmt::format(", {}", places));
 }
 
+/// The fields of an interval tell what a literal means: INTERVAL '3' DAY.
+Value by_fields(Value value, const Kind& kind) {
+  if (kind.type != oid::interval || value.form != Form::untyped) return value;
+  return constant_of(known(take_interval(value.said, kind.modifier), value.offset), kind.type);
+}
+
 }  // namespace
+
+int32_t modifier_of_interval(const Node& modifiers) {
+  return interval_modifier(modifiers.at(0)["ival"].number(), modifiers.size() > 1 ? modifiers.at(1)["ival"].number() : -1);
+}
 
 bool is_implicit(uint32_t from, uint32_t to) {
   if (from == to || from == oid::unknown) return true;
@@ -179,19 +190,18 @@ Kind Conversions::named(const Node& type) const {
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
   const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
   const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, uint32_t>::first);
-  Kind kind = made ? Kind{.type = made->type} : other != others.end() ? Kind{.type = other->second} : kind_of(name, true);
+  Kind kind = made                    ? Kind{.type = made->type}
+              : other != others.end() ? Kind{.type = other->second}
+                                      : kind_of(as_declared(name), true);
   // A column may be declared as an array of these, and holds texts then.
-  constexpr std::string_view unsupported_types = " hstore ltree money macaddr8 point line lseg box path polygon circle ";
-  if (kind.type == oid::unknown && type["arrayBounds"] && unsupported_types.contains(fmt::format(" {} ", name)))
-    kind.type = oid::text;
+  if (name == "macaddr8" && type["arrayBounds"]) kind.type = oid::text;
   if (kind.type == oid::unknown || (!made && !space.empty() && space != "pg_catalog" && space != "public"))
     stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
   std::string numbers;
   for (const Node& number : type["typmods"]) append(numbers, number["ival"].text(), ",");
   if (numbers.contains('-')) unsupported("a negative scale", type.offset(), "call round()");
   if (is_bits(kind.type) && !numbers.empty()) kind.modifier = static_cast<int32_t>(type["typmods"].at(0)["ival"].number());
-  else if (kind.type == oid::interval && !numbers.empty())
-    kind.modifier = type["typmods"].size() > 1 ? type["typmods"].at(1)["ival"].number() : -1;
+  else if (kind.type == oid::interval && !numbers.empty()) kind.modifier = modifier_of_interval(type["typmods"]);
   else if (!numbers.empty()) kind.modifier = declared_type(fmt::format("{}({})", name, numbers)).modifier;
   if (!type["arrayBounds"]) return kind;
   if (array_type_of(kind.type).element != kind.type)
@@ -235,6 +245,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (is_search(type)) return called(type_of(type).name, value, type);
   if (is_object_number(type)) return called("pg_" + words_of(type), called("CAST", value, oid::text, " AS text"), type);
   if (is_bits(type)) return called("pg_bits", value, type);
+  if (is_renamed(type)) return called("pg_as", value, type, fmt::format(", '{}'", type_of(type).name));
   if (type == oid::int2vector || type == oid::oidvector) return called("pg_vector", value, type);
   if (type == oid::regtype_array) return called("pg_regtype", value, type);
   if (is_array(type))
@@ -331,6 +342,11 @@ Value Conversions::convert(Value value, uint32_t type) {
                    type);
   if ((is_bits(from) && is_bits(type)) || (from == oid::jsonb && type == oid::json && value.form == Form::constant))
     return retyped(std::move(value), type);
+  if (type == oid::money && (is_integer(from) || from == oid::numeric))
+    return value.form == Form::constant ? literal(std::move(value), type) : of_string(as_exact(checked(std::move(value))), type);
+  if (from == oid::money && type == oid::numeric) return called("pg_numeric", value, type, ", 2");
+  if (from == oid::hstore && is_json(type)) return called("hstore_to_json", value, type);
+  if (from == oid::text_array && type == oid::hstore) return called("pg_hstore_of_array", value, type);
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
   if (is_plain(from) && type == oid::bytea) return called("CAST", value, type, " AS BLOB");
@@ -350,7 +366,7 @@ Value Conversions::cast(Value value, const Kind& type) {
     const bool first = parameters_.try_emplace(std::stoul(value.said), type.type).second;
     if (first) value = of_string(value, type.type);
   }
-  value = convert(std::move(value), type.type);
+  value = convert(by_fields(std::move(value), type), type.type);
   if (!type.collation.empty()) value.kind.collation = type.collation;
   if (type.modifier < 0 || value.form == Form::null || type.modifier == value.kind.modifier) return value;
   if (is_array(type.type))
@@ -398,7 +414,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
          value.offset);
   // Such a column has all digits of a double, and keeps those that were written.
   if (from == oid::float4 && sql::equal_nocase(column.type, "real")) return called("pg_real", value, type);
-  value = convert(std::move(value), type);
+  value = convert(by_fields(std::move(value), kind), type);
   if (value.form == Form::null) return value;
   if (is_bits(type)) return called("pg_fitted_bits", value, type, fmt::format(", {}, {}", type, kind.modifier));
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
@@ -406,6 +422,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (is_time(type)) return in_precision_of_time(std::move(value), kind.modifier);
   if (value.form == Form::constant)
     return constant_of(known(fitted(value.said, {.oid = type, .modifier = kind.modifier}), value.offset), type);
+  if (is_array(type)) return called("pg_array_fitted", value, type, fmt::format(", {}, {}", type, kind.modifier));
   return called("pg_varchar", without_spaces(std::move(value)), type, fmt::format(", {}", kind.modifier - 4));
 }
 

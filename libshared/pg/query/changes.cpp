@@ -342,6 +342,11 @@ Value Writer::with_element(const Node& subscripts, Value whole, Value element, S
                                  conversions_.convert(std::move(element), oid::jsonb).sql),
               .kind = whole.kind};
   }
+  if (whole.type() == oid::hstore && subscripts.size() == 1 && !subscript["is_slice"])
+    return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql,
+                               conversions_.convert(expression(subscript["uidx"], scope), oid::text).sql,
+                               conversions_.convert(std::move(element), oid::text).sql),
+            .kind = whole.kind};
   if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
     unsupported("assignment to this part of a value", element.offset, "assign the whole value");
   const auto bound = [&](const Node& node) {

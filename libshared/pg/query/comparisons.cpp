@@ -26,8 +26,7 @@ bool has_several_texts(const Kind& kind) {
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || kind.type == oid::citext ||
-         by_collation;
+  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || type == oid::citext || by_collation;
 }
 
 Value as_tuple(Value row) {
@@ -130,6 +129,8 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = as_tuple(std::move(left)), right = as_tuple(std::move(right));
     return;
   }
+  if (is_geometric(left.type()) || is_geometric(right.type()))  // PostgreSQL compares some, by area or length
+    stop("42883", "operator does not exist: geometric values cannot be compared; use ~= or area()", left.offset);
   if (context_.portable && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
     left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
     return;

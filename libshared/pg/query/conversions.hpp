@@ -12,6 +12,8 @@
 
 namespace ddb::pg::queries {
 
+/// Of the typmods of a TypeName, if it has any.
+int32_t modifier_of_interval(const Node& modifiers);
 /// An operator or a function converts its arguments so without being told.
 bool is_implicit(uint32_t from, uint32_t to);
 /// It wins among those of its category.

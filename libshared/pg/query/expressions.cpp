@@ -200,23 +200,7 @@ Value Writer::cast(const Node& node, Scope& scope) {
   if (type.type == oid::regtype && value.form == Form::untyped &&
       made_type(context_.schema, context_.stored_name("", value.said)))
     value = text_constant(context_.stored_name("", value.said));
-  if (const Node& fields = node["typeName"]["typmods"].at(0); fields && type.type == oid::interval)
-    value = interval_fields(std::move(value), fields["ival"].number());
   return conversions_.cast(std::move(value), type);
-}
-
-/// INTERVAL '3' DAY. `fields` has a bit for each unit, and the smallest one counts.
-Value Writer::interval_fields(Value value, int64_t fields) {
-  static constexpr std::array<std::pair<int, std::string_view>, 6> units{
-      {{12, "second"}, {11, "minute"}, {10, "hour"}, {3, "day"}, {1, "month"}, {2, "year"}}};
-  const auto* const unit = std::ranges::find_if(units, [&](const auto& one) { return (fields >> one.first & 1) != 0; });
-  if (value.form == Form::untyped && Decimal::of(trimmed(value.said))) (value.said += ' ') += unit->second;
-  if (value.form == Form::untyped && fields == (1 << 11 | 1 << 12) && std::ranges::count(value.said, ':') == 1)
-    value.said.insert(0, "0:");
-  value = conversions_.convert(std::move(value), oid::interval);
-  if (unit->second == "second") return value;
-  return {.sql = fmt::format("date_trunc('{}', {} || ' 0 seconds')", unit->second, operand(value)),
-          .kind = {.type = oid::interval}};
 }
 
 /// `wanted`: the type that it is cast to, which its elements get at once.
@@ -281,6 +265,12 @@ Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool las
     const Value key = conversions_.resolved(expression(indices["uidx"], scope));
     return {.sql = fmt::format("pg_json_at({}, pg_array({}))", value.sql, key.sql), .kind = {.type = oid::jsonb}};
   }
+  if (value.type() == oid::hstore && !indices["is_slice"])
+    return apply("->", std::move(value), conversions_.convert(expression(indices["uidx"], scope), oid::text), indices.offset());
+  if (value.type() == oid::point && !indices["is_slice"])
+    return {.sql = fmt::format("pg_coordinate({}, {})", value.sql,
+                               conversions_.convert(expression(indices["uidx"], scope), oid::int4).sql),
+            .kind = {.type = oid::float8}};
   if (value.type() == oid::name && !indices["is_slice"])  // its characters count from 0
     return called("substr", value, oid::character,
                   fmt::format(", {} + 1, 1", operand(conversions_.convert(expression(indices["uidx"], scope), oid::int4))));

@@ -66,6 +66,7 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   if (symbol == "-" && is_time(left.type()) && right.form == Form::untyped && !is_named_moment(right.said) &&
       !take_value(right.said, left.type(), Format::text) && interval_of(right.said))
     right = conversions_.convert(std::move(right), oid::interval);
+  if (symbol == "#=") return populated(std::move(left), std::move(right));
   if (symbol == "@@@") symbol = "@@";
   std::vector<Value> both;
   both.push_back(std::move(left)), both.push_back(std::move(right));

@@ -102,6 +102,7 @@ std::string session_function(std::string_view sql) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     if (!s.is_identifier(i) || (!s.symbol(i + 1, "(") && !s.is(i - 1, "COLLATE"))) continue;
+    if (s.is(i - 1, "INTO")) continue;  // a table
     std::string name = s.name(i);
     const bool shared = is_listed(shared_functions, name) || is_listed(shared_typed_functions, name);
     if (name.starts_with("pg_") || name.starts_with("current_") || is_listed(" session_user greatest least ", name) ||
@@ -198,6 +199,7 @@ Value Writer::portable_operator(std::string_view symbol, Value left, Value right
   const bool is_label = right.form == Form::untyped || right.form == Form::constant;
   if (is_enumeration(left.type()) && left.form == Form::column && is_label && is_listed(" < <= > >= ", symbol))
     if (const auto type = Enumeration::find(context_.schema, left.type())) return by_labels(*type, left, symbol, right);
+  if (is_renamed(left.type()) || is_renamed(right.type())) return apply(symbol, std::move(left), std::move(right), offset);
   if (symbol == "->" || symbol == "->>")
     return joined_by(left, symbol, right, Level::concatenation, symbol == "->" && is_json(left.type()) ? left.type() : oid::text);
   const auto is_joined = [](const Value& one) {
@@ -238,7 +240,7 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   const bool has_own_meaning = std::ranges::any_of(given, [&](const Value& one) {
     const bool is_pattern = name == "substring" && &one != &given.front() &&
                             (one.form == Form::untyped || one.form == Form::constant) && !is_number(one.type());
-    return is_range(one.type()) || is_search(one.type()) || one.is_row() || is_pattern;
+    return is_range(one.type()) || is_search(one.type()) || is_renamed(one.type()) || one.is_row() || is_pattern;
   });
   if (shared.empty() || has_own_meaning) {
     if (auto special = special_call(name, given, node.offset())) return *std::move(special);
@@ -267,6 +269,7 @@ Value Writer::portable_cast(const Node& node, Scope& scope) {
                                     : type.type == oid::oid   ? "INTEGER"
                                                               : type_of(type.type).name;
   if (!is_string(type.type)) return {.sql = fmt::format("CAST({} AS {})", value.sql, affinity), .kind = {.type = type.type}};
+  if (value.type() == oid::money) return conversions_.cast(std::move(value), type);
   if (value.type() == oid::boolean)
     return {.sql = fmt::format("CASE {} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END", value.sql), .kind = {.type = oid::text}};
   value = is_literal ? text_constant(std::move(value.said), type.type) : called("CAST", value, type.type, " AS text");

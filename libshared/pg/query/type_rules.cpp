@@ -58,7 +58,7 @@ uint32_t type_of_word(std::string_view word) {
 uint32_t type_of_cast(std::string_view name) {
   if (name == "integer") return oid::int4;
   if (name == "real") return oid::float4;
-  return checked_type(name);
+  return checked_type(as_declared(name));
 }
 
 const Type& array_type_named(std::string_view name) {
@@ -70,7 +70,9 @@ bool is_type(std::string_view name) {
   static constexpr std::array<std::string_view, 8> other{"integer", "int",  "decimal", "dec",
                                                          "float",   "real", "char",    "double precision"};
   return std::ranges::any_of(types(),
-                             [&](const Type& type) { return (type.name == name || type.words == name) && !is_bits(type.oid); }) ||
+                             [&](const Type& type) {
+                               return (type.name == name || type.words == name) && !is_bits(type.oid) && !is_renamed(type.oid);
+                             }) ||
          std::ranges::count(other, name) > 0;
 }
 
@@ -83,6 +85,8 @@ bool is_assignable(uint32_t from, uint32_t to) {
   if (is_text(from) || from == oid::boolean || to == oid::boolean) return false;
   if (is_search(from) || is_search(to)) return false;
   if (is_bits(from) || is_bits(to)) return is_bits(from) && is_bits(to);
+  if (from == oid::money || to == oid::money) return to == oid::numeric || from == oid::numeric || is_integer(from);
+  if (is_renamed(from) || is_renamed(to)) return false;
   if (number(from) || number(to)) return number(from) && number(to);
   if (json(from) || json(to)) return json(from) && json(to);
   if (network(from) || network(to)) return network(from) && network(to);
@@ -116,6 +120,9 @@ std::string collation_of(const Kind& kind) {
   if (is_enumeration(type)) return enumeration_collation(type);
   if (type_of(type).category != 'A') return {};
   const uint32_t element = type_of(type).element;
+  if (element == oid::citext) return "pg_citexts";
+  if (is_moment(element)) return "pg_moments";
+  if (element == oid::money) return "pg_amounts";
   return is_integer(element) || is_real(element) || element == oid::numeric ? "pg_numbers" : "pg_texts";
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "pg/query/refusal.hpp"
+#include "pg/type/datetime.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -175,6 +176,12 @@ Value as_element(Value value) {
     case oid::bpchar: return with_spaces(std::move(value));
     case oid::jsonb: return value.form == Form::constant ? value : called("pg_jsonb", value, oid::jsonb);
     case oid::bytea: return called("pg_bytes_text", value, oid::text);
+    case oid::money: return called("pg_local", value, oid::text, fmt::format(", {}", oid::money));
+    case oid::date:
+    case oid::timestamp:
+    case oid::timestamptz:
+      if (value.form == Form::constant && without_rank(value.said) == value.said) return value;
+      return called("ltrim", value, value.type(), fmt::format(", '{}'", rank_marks));  // which every connection has, for views
     default: return checked(std::move(value));
   }
 }
@@ -187,6 +194,8 @@ Value of_element(std::string sql, const Kind& kind) {
   const bool is_read =
       is_integer(type) || is_real(type) || type == oid::boolean || type == oid::bytea || type == oid::timestamptz;
   if (is_read) value.sql = fmt::format("pg_{}({})", type_of(type).name, value.sql);
+  if (type == oid::date || type == oid::timestamp) value.sql = fmt::format("pg_ranked({})", value.sql);
+  if (type == oid::money) value.sql = fmt::format("pg_as({}, 'money')", value.sql);
   return value;
 }
 
@@ -194,7 +203,7 @@ Value as_shown(Value value) {
   const uint32_t type = value.type();
   if (value.form == Form::null) return value;
   if (type == oid::timestamptz) return called("pg_local", value, oid::text);
-  if (type == oid::timestamptz_array || type == oid::tstzrange)
+  if (type == oid::timestamptz_array || type == oid::tstzrange || type == oid::box_array)
     return called("pg_local", value, oid::text, fmt::format(", {}", type));
   if (is_object_number(type))
     return called(type == regclass       ? "pg_relation"
@@ -222,6 +231,8 @@ std::string order_of(const Kind& kind) {
 }
 
 Value ordered(Value value) {
+  if (is_geometric(value.type()))
+    stop("42883", "could not identify an ordering operator for type " + words_of(value.type()), value.offset);
   value = checked(std::move(value));
   // A column keeps the jsonb 1 as a number.
   if (value.type() == oid::jsonb && value.form != Form::constant && value.level != Level::collation)

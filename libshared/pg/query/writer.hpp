@@ -98,7 +98,6 @@ class Writer {
   Value constant(const Node& node);
   Value column(const Node& node, Scope& scope);
   Value cast(const Node& node, Scope& scope);
-  Value interval_fields(Value value, int64_t fields);
   Value array(const Node& node, Scope& scope, const Kind* wanted);
   Value row(const Node& node, Scope& scope);
   Value indirection(const Node& node, Scope& scope);
@@ -151,6 +150,8 @@ class Writer {
   std::vector<Value> arguments(const Node& call, Scope& scope);
   std::optional<Value> special_call(std::string_view name, std::vector<Value>& given, size_t offset);
   Value json_object(std::vector<Value> given, size_t offset);
+  Value hstore_of_record(const Value& record);
+  Value populated(Value record, Value pairs);
   Value labels(std::string_view name, const Value& value);
   Value extract(std::string_view name, std::vector<Value> given, size_t offset);
 

@@ -153,6 +153,12 @@ struct DatabaseCommand {
   bool if_exists = false;
   bool alters = false;  // gives it to the owner
 };
+/// CREATE or DROP EXTENSION, of those in type/extensions.hpp.
+struct ExtensionCommand {
+  std::vector<std::string> names;
+  bool creates = false;
+  bool cascades = false;  // to the columns and indexes that need them
+};
 /// CREATE or DROP SCHEMA.
 struct SchemaCommand {
   std::vector<std::string> names;
@@ -244,6 +250,6 @@ struct DefineCommand {
 
 using Command = std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
                              DiscardCommand, ScriptCommand, CreateCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
-                             DeallocateCommand, DatabaseCommand, SchemaCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
+                             DeallocateCommand, DatabaseCommand, SchemaCommand, ExtensionCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
 
 }  // namespace ddb::pg

@@ -28,7 +28,7 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
   const auto enumeration = is_enumeration(type.oid) ? Enumeration::find(schema, type.oid) : std::nullopt;
   if (enumeration && !enumeration->place(text))
     return refuse("22P02", "invalid input value for enum " + enumeration->name + ": \"" + text + "\"");
-  auto value = take_value(text, type.oid, Format::text);
+  auto value = type.oid == oid::interval ? take_interval(text, type.modifier) : take_value(text, type.oid, Format::text);
   if (value) value = fitted(*std::move(value), type);
   if (!value) return std::unexpected(value.error());
   Bytes out;
@@ -147,7 +147,9 @@ DeclaredType type_written(const sql::Schema& schema, std::string_view written) {
   const std::string one = sql::unquote(trimmed(written.substr(0, bracket)));
   const auto made = made_type(schema, one);
   // In SQLite's words these have 64 bits.
-  const std::string own = sql::equal_nocase(one, "integer") ? "int" : sql::equal_nocase(one, "real") ? "float4" : one;
+  const std::string own = sql::equal_nocase(one, "integer") ? "int"
+                          : sql::equal_nocase(one, "real")  ? "float4"
+                                                            : as_declared(one);
   const uint32_t known = made ? made->type : checked_type(own);
   if (known == oid::unknown) return {};
   if (bracket != written.npos) return {array_type_of(known).oid, -1};

@@ -1,4 +1,4 @@
-// Takes numbers and bytes off the left of a binary value; what is not there makes it bad.
+// The parts of binary values.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,11 @@
 
 namespace ddb::pg {
 
+inline void put_big_endian(Bytes& out, uint64_t value, int bytes) {
+  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
+}
+
+/// Takes numbers and bytes off the left; what is not there makes it bad.
 class Cut {
  public:
   explicit Cut(BytesView bytes) : rest_{bytes} {}

@@ -18,8 +18,9 @@ namespace {
 using namespace std::chrono;
 
 constexpr sys_days epoch = year{2000} / 1 / 1;
-constexpr int64_t day_min = (sys_days{year{1} / 1 / 1} - epoch).count();
-constexpr int64_t day_max = (sys_days{year{9999} / 12 / 31} - epoch).count();
+constexpr int64_t last_day_of_9999 = (sys_days{year{9999} / 12 / 31} - epoch).count();
+constexpr int64_t cycle_years = 400, cycle_days = 146'097;  // after which the calendar repeats; chrono's years have 16 bits
+constexpr std::string_view before_christ = " BC";
 constexpr int64_t microseconds_a_day = 86'400'000'000;
 /// West of Greenwich the last day of 9999 ends later than there: its last moments are stored as 9999-12-31 29:59:59+00, which sorts.
 constexpr int64_t last_day_max = microseconds_a_day * 5 / 3;
@@ -46,21 +47,28 @@ class Cutter {
   }
   bool at_digit() const { return !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9'; }
   bool done() const { return rest_.empty(); }
+  /// Takes this from the right.
+  bool accept_end(std::string_view end) {
+    const bool found = rest_.ends_with(end);
+    if (found) rest_.remove_suffix(end.size());
+    return found;
+  }
 
  private:
   std::string_view rest_;
 };
 
 std::optional<int64_t> take_days(Cutter& in) {
-  const auto y = in.digits(4);
+  const bool early = in.accept_end(before_christ);
+  auto y = in.digits(4);
+  for (int more = 0; y && more < 2 && in.at_digit(); ++more) y = *y * 10 + *in.digits(1);
   if (!y || !in.accept('-')) return std::nullopt;
   const auto m = in.digits(2);
   if (!m || !in.accept('-')) return std::nullopt;
   const auto d = in.digits(2);
   if (!d) return std::nullopt;
-  const year_month_day date{year{static_cast<int>(*y)}, month{static_cast<unsigned>(*m)}, day{static_cast<unsigned>(*d)}};
-  if (!date.ok() || *y == 0) return std::nullopt;
-  return (sys_days{date} - epoch).count();
+  const auto number = CalendarDay{early ? 1 - *y : *y, *m, *d}.number();
+  return *y != 0 && number && is_in_calendar(*number) ? number : std::nullopt;
 }
 
 /// hh:mm[:ss[.ffffff]] in microseconds.
@@ -98,26 +106,73 @@ std::optional<int64_t> take_zone(Cutter& in) {
   return east ? offset : -offset;
 }
 
+/// `time`: what follows the day, before its era.
+std::string day_text(int64_t number, std::string_view time) {
+  const CalendarDay date = CalendarDay::at(number);
+  const bool early = date.year <= 0;
+  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}{}{}"), early ? 1 - date.year : date.year, date.month, date.day, time, early ? before_christ : "");
+}
+
+std::string stored_day(int64_t number, std::string_view time) {
+  constexpr int64_t first_day = (sys_days{year{1} / 1 / 1} - epoch).count();
+  return number >= first_day && number <= last_day_of_9999 ? day_text(number, time) : with_rank(day_text(number, time));
+}
+
 }  // namespace
 
-std::optional<std::string> date_text(int32_t days_since) {
-  if (days_since < day_min || days_since > day_max) return std::nullopt;
-  const year_month_day date{sys_days{days{(epoch.time_since_epoch().count()) + int64_t{days_since}}}};
-  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}"), static_cast<int>(date.year()), static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
+std::string_view without_rank(std::string_view stored) {
+  if (!stored.starts_with('/') && !stored.starts_with('>')) return stored;
+  return stored.substr(std::min(stored.find_first_not_of(rank_marks), stored.size()));
+}
+
+std::string with_rank(std::string_view shown) {
+  const size_t digits = shown.find_first_not_of("0123456789");
+  std::string rank;
+  if (digits == 4 && shown.ends_with(before_christ)) {
+    rank = "/";
+    for (const char digit : shown.substr(0, digits)) rank += rank_marks[static_cast<size_t>('9' - digit)];
+  } else if (digits > 4 && digits != shown.npos && shown[digits] == '-') {
+    rank.assign(digits - 4, '>');
+  }
+  return rank += shown;
+}
+
+CalendarDay CalendarDay::at(int64_t number) {
+  const year_month_day date{epoch + days{number % cycle_days}};
+  return {static_cast<int>(date.year()) + number / cycle_days * cycle_years, static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day())};
+}
+
+int64_t CalendarDay::days_in_month() const {
+  const std::chrono::year alike{static_cast<int>(year % cycle_years)};
+  return static_cast<unsigned>((alike / static_cast<int>(month) / last).day());
+}
+
+std::optional<int64_t> CalendarDay::number() const {
+  if (std::abs(year) > 1'000'000'000 || month < 1 || month > 12 || day < 1 || day > days_in_month()) return std::nullopt;
+  const std::chrono::year alike{static_cast<int>(year % cycle_years)};
+  return (sys_days{alike / static_cast<int>(month) / static_cast<int>(day)} - epoch).count() + year / cycle_years * cycle_days;
+}
+
+int64_t day_of(int64_t since) { return since / microseconds_a_day - (since % microseconds_a_day < 0 ? 1 : 0); }
+
+int64_t new_year(int64_t of) { return CalendarDay{.year = of}.number().value_or(0); }
+
+bool is_in_calendar(int64_t number) { return number >= -2'451'545 && number < 106'751'983; }
+
+std::optional<std::string> date_text(int64_t number) {
+  return is_in_calendar(number) ? std::optional{stored_day(number, "")} : std::nullopt;
 }
 
 std::optional<std::string> timestamp_text(int64_t since, bool zone) {
-  const int64_t day = since / microseconds_a_day - (since % microseconds_a_day < 0 ? 1 : 0);
-  const int64_t rest = since - day * microseconds_a_day;
-  if (zone && day == day_max + 1 && rest < last_day_max - microseconds_a_day) return timestamp_text(since - rest - 1, false)->substr(0, 11) + time_text(rest + microseconds_a_day) + "+00";
-  const auto date = date_text(static_cast<int32_t>(day));  // 64 bits of microseconds are few enough days
-  if (!date) return std::nullopt;
-  return *date + " " + time_text(rest) + (zone ? "+00" : "");
+  int64_t number = day_of(since);
+  if (!is_in_calendar(number)) return std::nullopt;
+  if (zone && number == last_day_of_9999 + 1 && since - last_day_of_9999 * microseconds_a_day < last_day_max) --number;
+  return stored_day(number, " " + time_text(since - number * microseconds_a_day) + (zone ? "+00" : ""));
 }
 
-std::string wall_text(int64_t wall) {
-  const auto text = timestamp_text(wall, false);
-  return text ? *text : "10000-01-01 " + time_text((wall - (day_max + 1) * microseconds_a_day) % microseconds_a_day);
+std::string wall_text(int64_t wall, std::string_view offset) {
+  const int64_t number = day_of(wall);
+  return day_text(number, (" " + time_text(wall - number * microseconds_a_day)) += offset);
 }
 
 std::string time_text(int64_t microseconds) {
@@ -137,6 +192,11 @@ std::optional<int64_t> time_number(std::string_view text) {
   return time && in.done() && *time <= microseconds_a_day ? time : std::nullopt;
 }
 
+bool has_zone(std::string_view moment) {
+  const size_t time = moment.find_first_of(" T", 10);
+  return time != moment.npos && moment.find_first_of("+-Z", time) != moment.npos;
+}
+
 bool is_named_moment(std::string_view text) {
   static constexpr std::array<std::string_view, 4> names{"now", "today", "tomorrow", "yesterday"};
   const std::string lower = sql::to_lower(text);
@@ -144,19 +204,19 @@ bool is_named_moment(std::string_view text) {
 }
 
 std::optional<int64_t> date_number(std::string_view text) {
-  Cutter in{text};
+  Cutter in{without_rank(text)};
   const auto date = take_days(in);
   return in.done() ? date : std::nullopt;
 }
 
 std::optional<int64_t> timestamp_number(std::string_view text) {
-  Cutter in{text};
+  Cutter in{without_rank(text)};
   const auto date = take_days(in);
   if (!date) return std::nullopt;
   if (in.done()) return *date * microseconds_a_day;
   if (!in.accept(' ') && !in.accept('T')) return std::nullopt;
   const auto time = take_time(in);
-  const int64_t time_max = *date == day_max && text.ends_with("+00") ? last_day_max - 1 : microseconds_a_day;
+  const int64_t time_max = *date == last_day_of_9999 && text.ends_with("+00") ? last_day_max - 1 : microseconds_a_day;
   const auto zone = time && *time <= time_max ? take_zone(in) : std::nullopt;
   if (!zone || !in.done()) return std::nullopt;
   return *date * microseconds_a_day + *time - *zone;

@@ -35,15 +35,15 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
   const uint32_t type = checked_type(declared);
   if (type == oid::unknown || is_enumeration(type) || type_of(type).category == 'S') return std::nullopt;
   const DeclaredType kind = declared_type(declared);
-  auto value = kind.exact ? take_digits(text, Format::text) : take_value(text, type, Format::text);
-  if (value && (type == oid::numeric || is_time(type))) value = fitted(*std::move(value), kind);
+  const auto value =
+      type == oid::numeric || is_time(type) ? take_fitted(text, kind, Format::text) : take_value(text, type, Format::text);
   if (!value) return std::nullopt;
   if (type == oid::boolean) return *value == codec::Value{int64_t{1}} ? "TRUE" : "FALSE";
   if (const auto* const blob = std::get_if<codec::Blob>(&*value)) return "x'" + to_hex(blob->bytes) + "'";
   if (const auto* const written = std::get_if<std::string>(&*value); written != nullptr && (type != oid::numeric || kind.exact))
     return *written == text ? std::nullopt : std::optional{sql::quote_text(*written)};
   Bytes number;
-  put_text(number, type, codec::to_view(*value), Zone{});
+  put_text(number, type == oid::money ? oid::numeric : type, codec::to_view(*value), Zone{});
   return number;
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <functional>
 #include <utility>
@@ -90,8 +89,37 @@ const Unit* unit_of(std::string_view word) {
   return found == units.end() ? nullptr : &*found;
 }
 
-/// "04:05:06.7", signed.
-std::optional<int64_t> clock_of(std::string_view word) {
+constexpr int32_t month_bit = 1 << 1, year_bit = 1 << 2, day_bit = 1 << 3, hour_bit = 1 << 10, minute_bit = 1 << 11,
+                  second_bit = 1 << 12;
+constexpr int32_t all_fields = 0x7fff, any_places = 0xffff;
+struct FieldRange {
+  std::string_view words;
+  int32_t bits;
+};
+constexpr std::array field_ranges{
+    FieldRange{"", all_fields},
+    FieldRange{"year", year_bit},
+    FieldRange{"month", month_bit},
+    FieldRange{"day", day_bit},
+    FieldRange{"hour", hour_bit},
+    FieldRange{"minute", minute_bit},
+    FieldRange{"second", second_bit},
+    FieldRange{"year to month", year_bit | month_bit},
+    FieldRange{"day to hour", day_bit | hour_bit},
+    FieldRange{"day to minute", day_bit | hour_bit | minute_bit},
+    FieldRange{"day to second", day_bit | hour_bit | minute_bit | second_bit},
+    FieldRange{"hour to minute", hour_bit | minute_bit},
+    FieldRange{"hour to second", hour_bit | minute_bit | second_bit},
+    FieldRange{"minute to second", minute_bit | second_bit},
+};
+
+const Unit& last_field(int32_t modifier) {
+  const std::string_view words = interval_fields(modifier);
+  return *unit_of(words.empty() ? "second" : words.substr(words.rfind(' ') + 1));
+}
+
+/// "04:05:06.7", signed. `of_minutes`: "05:06" is.
+std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
   const bool negative = word.starts_with('-');
   if (negative || word.starts_with('+')) word.remove_prefix(1);
   // There may be more hours than a day has.
@@ -101,7 +129,7 @@ std::optional<int64_t> clock_of(std::string_view word) {
   const auto [end, failed] = std::from_chars(word.data(), word.data() + colon, hours);
   if (failed != std::errc{} || end != word.data() + colon || hours > static_cast<int64_t>(amount_max)) return std::nullopt;
   std::string behind{word.substr(colon)};
-  const bool minutes = behind.find(':', 1) == behind.npos && behind.contains('.');  // 05:06.7
+  const bool minutes = behind.find(':', 1) == behind.npos && (of_minutes || behind.contains('.'));  // 05:06.7
   if (minutes && hours > 59) return std::nullopt;
   if (minutes) behind = (hours < 10 ? ":0" : ":") + std::to_string(std::exchange(hours, 0)) + behind;
   for (size_t at = behind.find(':'); at != behind.npos; at = behind.find(':', at + 1))
@@ -196,6 +224,32 @@ std::optional<Interval> iso_interval_of(std::string_view text) {
 
 }  // namespace
 
+int32_t interval_modifier(int64_t fields, int64_t places) {
+  if (std::ranges::count(field_ranges, fields, &FieldRange::bits) == 0) fields = all_fields;
+  if (fields == all_fields && places < 0) return -1;
+  return static_cast<int32_t>(fields << 16 | (places < 0 ? any_places : std::min<int64_t>(places, 6)));
+}
+
+std::optional<int32_t> interval_modifier(std::string_view fields, int64_t places) {
+  const auto found = std::ranges::find(field_ranges, fields, &FieldRange::words);
+  return found == field_ranges.end() ? std::nullopt : std::optional{interval_modifier(found->bits, places)};
+}
+
+std::string_view interval_fields(int32_t modifier) {
+  const auto found = modifier < 0 ? field_ranges.end() : std::ranges::find(field_ranges, modifier >> 16, &FieldRange::bits);
+  return found == field_ranges.end() ? "" : found->words;
+}
+
+int32_t interval_places(int32_t modifier) { return modifier & any_places; }
+
+Interval within_fields(Interval interval, int32_t modifier) {
+  const Unit& last = last_field(modifier);
+  if (last.length.months != 0) return {interval.months - interval.months % last.length.months, 0, 0};
+  if (last.length.days != 0) return {interval.months, interval.days, 0};
+  if (last.name != "second") interval.microseconds -= interval.microseconds % last.length.microseconds;
+  return interval;
+}
+
 long double length_of(const Interval& interval) {
   const long double days = static_cast<long double>(interval.months) * 30 + static_cast<long double>(interval.days);
   return days * day + static_cast<long double>(interval.microseconds);
@@ -237,14 +291,14 @@ std::optional<Interval> divided(const Interval& interval, double divisor) {
 }
 
 /// By the rules of PostgreSQL's DecodeInterval(): from the end on, for units stand behind their numbers.
-std::optional<Interval> interval_of(std::string_view text) {
+std::optional<Interval> interval_of(std::string_view text, int32_t modifier) {
   if (text.starts_with('P')) {
     const auto found = iso_interval_of(text.substr(1));
     return found ? found : iso_digits_of(text.substr(1));
   }
   const auto fields = written_fields(text);
   if (!fields) return std::nullopt;
-  const Unit* unit = unit_of("second");
+  const Unit* unit = &last_field(modifier);
   std::vector<const Interval*> taken;  // each unit stands there once
   std::optional<Interval> sum = Interval{};
   bool back = false;
@@ -258,7 +312,7 @@ std::optional<Interval> interval_of(std::string_view text) {
       continue;
     }
     const bool clock = field.text.contains(':');
-    const auto length = clock ? clock_of(field.text) : std::nullopt;
+    const auto length = clock ? clock_of(field.text, modifier >> 16 == (minute_bit | second_bit)) : std::nullopt;
     if (clock && !length) return std::nullopt;
     const auto part = clock ? std::optional{Interval{0, 0, *length}} : number_of(field.text, *unit);
     const bool of_months = !clock && field.text.find('-', 1) != std::string::npos;
@@ -267,7 +321,7 @@ std::optional<Interval> interval_of(std::string_view text) {
     taken.push_back(kind);
     any = true;
     sum = plus(*sum, *part);
-    if (clock) unit = unit_of("day");
+    if (*kind == unit_of("hour")->length) unit = unit_of("day");
   }
   if (!any || !sum) return std::nullopt;
   return back ? times(*sum, -1) : sum;
@@ -313,16 +367,17 @@ std::string iso_interval_text(const Interval& interval) {
 }
 
 std::optional<int64_t> moved(int64_t moment, const Interval& by) {
-  using namespace std::chrono;
-  constexpr int64_t months_max = 12 * 10'000;
-  constexpr int64_t days_max = 366 * 10'000;
-  if (std::abs(by.months) > months_max || std::abs(by.days) > days_max) return std::nullopt;
-  constexpr sys_days epoch = year{2000} / 1 / 1;
-  const int64_t whole = moment / day - (moment % day < 0 ? 1 : 0);
-  year_month_day date{epoch + days{whole}};
-  date += months{by.months};
-  if (!date.ok()) date = date.year() / date.month() / last;
-  const int64_t start = ((sys_days{date} - epoch).count() + by.days) * day + (moment - whole * day);
+  constexpr int64_t years_max = 300'000;
+  if (std::abs(by.months) > 12 * years_max || std::abs(by.days) > 366 * years_max) return std::nullopt;
+  const int64_t whole = day_of(moment);
+  CalendarDay date = CalendarDay::at(whole);
+  const int64_t months = date.year * 12 + date.month - 1 + by.months;
+  date.month = (months % 12 + 12) % 12 + 1;
+  date.year = (months - (date.month - 1)) / 12;
+  date.day = std::min(date.day, date.days_in_month());
+  const int64_t number = date.number().value_or(0) + by.days;
+  if (!is_in_calendar(number)) return std::nullopt;
+  const int64_t start = number * day + (moment - whole * day);
   int64_t out = 0;
   if (__builtin_add_overflow(start, by.microseconds, &out)) return std::nullopt;
   return out;

@@ -15,8 +15,22 @@ struct Interval {
   bool operator==(const Interval&) const = default;
 };
 
-/// Of "1 year 2 mons 3 days 04:05:06.7", "90 minutes", "-1.5 hours", "1-2" (years and months), "P1Y2M3DT4H5M6.7S".
-std::optional<Interval> interval_of(std::string_view text);
+// The modifier of interval day to second(3) is PostgreSQL's: a bit for each field in its upper half, and the precision in its lower one.
+
+/// `fields`: those bits, as the grammar has them. `places`: negative if none are given. Negative: there is nothing to modify.
+int32_t interval_modifier(int64_t fields, int64_t places);
+/// The same of "day to second", or of "" for all; nullopt: these are no fields.
+std::optional<int32_t> interval_modifier(std::string_view fields, int64_t places);
+/// "day to second"; empty: all.
+std::string_view interval_fields(int32_t modifier);
+/// Digits of the seconds; above 6: none were given.
+int32_t interval_places(int32_t modifier);
+/// Without what is below the last field.
+Interval within_fields(Interval interval, int32_t modifier);
+
+/// Of "1 year 2 mons 3 days 04:05:06.7", "90 minutes", "-1.5 hours", "1-2" (years and months), "P1Y2M3DT4H5M6.7S". A number without a unit
+/// counts the modifier's last field.
+std::optional<Interval> interval_of(std::string_view text, int32_t modifier = -1);
 /// "1 year 2 mons 3 days 04:05:06.7"; "00:00:00" of nothing.
 std::string interval_text(const Interval& interval);
 /// "P1Y2M3DT4H5M6.7S"; "PT0S" of nothing.

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
@@ -26,6 +27,10 @@ SqlResult<int64_t> within(int64_t value, uint32_t type) {
   return value;
 }
 
+ptrdiff_t characters_in(std::string_view text) {
+  return std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
+}
+
 /// Characters, spaces at the end aside where they are too many.
 SqlResult<codec::Value> text_of_length(std::string text, DeclaredType type) {
   if (type.oid == oid::bpchar) text.erase(text.find_last_not_of(' ') + 1);  // they are shown, and count nowhere else
@@ -37,6 +42,23 @@ SqlResult<codec::Value> text_of_length(std::string text, DeclaredType type) {
     return refuse("22001", "value too long for type " + type_words(type.oid, type.modifier));
   text.erase(end);
   return text;
+}
+
+/// Of all dimensions.
+SqlResult<codec::Value> fitted_elements(const std::string& array, const DeclaredType& element, int depth = 0) {
+  const bool nested = holds_arrays(array) && depth < 6;
+  Array items = array_of(array);
+  std::string inner;
+  for (auto& item : items) {
+    if (!item) continue;
+    const auto value = nested ? fitted_elements(*item, element, depth + 1) : take_fitted(*item, element, Format::text);
+    if (!value) return value;
+    item->clear();
+    put_text(*item, element.oid, codec::to_view(*value));
+    if (nested) (inner += inner.empty() ? "" : ",") += *item;
+    else if (element.oid == oid::bpchar) item->append(static_cast<size_t>(element.modifier - 4 - characters_in(*item)), ' ');
+  }
+  return nested ? "{" + inner + "}" : array_text(items);
 }
 
 }  // namespace
@@ -98,6 +120,9 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
     auto bits = fitted_bits(std::move(*text), type.oid, type.modifier);
     return bits ? SqlResult<codec::Value>{*std::move(bits)} : std::unexpected(bits.error());
   }
+  if (const auto* text = std::get_if<std::string>(&value); text != nullptr && type.modifier >= 0 && text->starts_with('{'))
+    if (const uint32_t element = type_of(type.oid).element; element != oid::unknown)
+      return fitted_elements(*text, {.oid = element, .modifier = type.modifier, .exact = element == oid::numeric});
   if (type.oid != oid::numeric) return value;
   std::optional<Decimal> number;
   if (const auto* integer = std::get_if<int64_t>(&value)) number = Decimal{*integer};
@@ -111,6 +136,13 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
     return fits ? SqlResult<codec::Value>{fits->text()} : std::unexpected(fits.error());
   }
   return stored_number(*number, digits < 0 ? 0 : digits >> 16, digits < 0 ? 0 : digits & 0x7ff);
+}
+
+SqlResult<codec::Value> take_fitted(BytesView bytes, const DeclaredType& type, Format format, const Zone& zone) {
+  auto value = type.exact                                            ? take_digits(bytes, format)
+               : type.oid == oid::interval && format == Format::text ? take_interval(bytes, type.modifier)
+                                                                     : take_value(bytes, type.oid, format, zone);
+  return value ? fitted(*std::move(value), type) : value;
 }
 
 SqlResult<std::string> stored_value(std::string_view written, std::string_view declared) {
@@ -128,6 +160,7 @@ SqlResult<std::string> stored_value(std::string_view written, std::string_view d
     if (!value) return std::unexpected(value.error());
     return sql::quote_text(std::get<std::string>(*value));
   }
+  if (type.oid == oid::money) return number->rounded(2).text();
   if (type.oid == oid::float4) {  // whose nearest number is another one than a double's
     Bytes nearest;
     put_double(nearest, static_cast<double>(std::strtof(std::string{written}.c_str(), nullptr)));

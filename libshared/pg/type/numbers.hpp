@@ -8,6 +8,7 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/types.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -26,6 +27,8 @@ SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type);
 
 /// A value that take_value() made, cut to what the declaration says: varchar(3), numeric(10,2), timestamp(0). 22001, 22003, 0A000.
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type);
+/// The same of a value as take_value() reads it.
+SqlResult<codec::Value> take_fitted(BytesView bytes, const DeclaredType& type, Format format, const Zone& zone = {});
 
 /// The same for a number as it is written in a statement, and so given back.
 SqlResult<std::string> stored_value(std::string_view written, std::string_view declared);

@@ -26,8 +26,8 @@ bool is_discrete(uint32_t type) { return type == oid::int4range || type == oid::
 SqlResult<std::string> next(uint32_t type, const std::string& value) {
   if (type == oid::daterange) {
     const auto days = date_number(value);
-    const auto text = days ? date_text(static_cast<int32_t>(*days) + 1) : std::nullopt;
-    return text ? SqlResult<std::string>{*text} : refuse("22008", "date out of range");
+    const auto text = days ? date_text(*days + 1) : std::nullopt;
+    return text ? SqlResult<std::string>{without_rank(*text)} : refuse("22008", "date out of range");
   }
   int64_t number = 0;
   std::from_chars(value.data(), value.data() + value.size(), number);
@@ -78,7 +78,7 @@ std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::st
     const double x = real_of(a), y = real_of(b);
     return x < y ? std::strong_ordering::less : x > y ? std::strong_ordering::greater : std::isnan(x) <=> std::isnan(y);
   }
-  return a <=> b;
+  return is_text(type) || type == oid::uuid ? a <=> b : with_rank(a) <=> with_rank(b);
 }
 
 SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone) {

@@ -5,12 +5,13 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cstdlib>
 #include <span>
 #include <vector>
 
+#include "pg/type/datetime.hpp"
 #include "pg/type/pattern_parts.hpp"
+#include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -18,10 +19,7 @@ namespace ddb::pg {
 namespace time_pattern {
 namespace {
 
-using namespace std::chrono;
-
 constexpr int64_t day_length = 86'400'000'000;
-constexpr sys_days day_zero = year{2000} / 1 / 1;
 constexpr int julian_zero = 2'451'545;
 
 enum class Word : uint8_t {
@@ -179,12 +177,11 @@ struct Fields {
   std::string zone = {};
   int32_t ahead = 0;
 
-  int weekday() const { return static_cast<int>(((number + 6) % 7 + 7) % 7); }             // 2000-01-01 was a Saturday
-  sys_days thursday() const { return day_zero + days{number - (weekday() + 6) % 7 + 3}; }  // its week is in that day's year
-  int64_t iso_year() const { return static_cast<int>(year_month_day{thursday()}.year()); }
-  int64_t iso_week() const {
-    return (thursday() - sys_days{std::chrono::year{static_cast<int>(iso_year())} / 1 / 1}).count() / 7 + 1;
-  }
+  int weekday() const { return static_cast<int>(((number + 6) % 7 + 7) % 7); }  // 2000-01-01 was a Saturday
+  int64_t thursday() const { return number - (weekday() + 6) % 7 + 3; }         // its week is in that day's year
+  int64_t iso_year() const { return CalendarDay::at(thursday()).year; }
+  int64_t iso_week() const { return (thursday() - new_year(iso_year())) / 7 + 1; }
+  int64_t in_era(int64_t of) const { return of > 0 || interval ? of : 1 - of; }
   int64_t iso_day_of_year() const { return (iso_week() - 1) * 7 + (weekday() + 6) % 7 + 1; }
 };
 
@@ -198,12 +195,9 @@ void set_time(Fields& out, int64_t time) {
 Fields fields_of(const ShownTime& time) {
   const int64_t clock = (time.wall % day_length + day_length) % day_length;
   Fields out{.number = (time.wall - clock) / day_length, .zone = time.zone, .ahead = time.ahead};
-  const sys_days date = day_zero + days{out.number};
-  const year_month_day calendar{date};
-  out.year = static_cast<int>(calendar.year());
-  out.month = static_cast<unsigned>(calendar.month());
-  out.day = static_cast<unsigned>(calendar.day());
-  out.day_of_year = (date - sys_days{calendar.year() / 1 / 1}).count() + 1;
+  const CalendarDay date = CalendarDay::at(out.number);
+  out.year = date.year, out.month = date.month, out.day = date.day;
+  out.day_of_year = out.number - new_year(date.year) + 1;
   set_time(out, clock);
   return out;
 }
@@ -244,7 +238,7 @@ std::string roman_month_of(const Fields& at, const Node& node) {
 }
 
 std::string century_of(const Fields& at, const Node& node) {
-  const int64_t century = at.interval ? at.year / 100 : (at.year - 1) / 100 + 1;
+  const int64_t century = at.interval ? at.year / 100 : at.year > 0 ? (at.year - 1) / 100 + 1 : at.year / 100 - 1;
   return std::abs(century) <= 99 ? padded(century, node.fill ? 0 : 2) : std::to_string(century);
 }
 
@@ -292,7 +286,7 @@ std::string shown(const Fields& at, const Node& node) {
     case Word::hour: return padded(at.hour, two);
     case Word::hour12: return padded(at.hour % 12 == 0 ? 12 : at.hour % 12, two);
     case Word::iso_week: return within(at.iso_week(), two);
-    case Word::iso_year: return year_of(at.iso_year(), node);
+    case Word::iso_year: return year_of(at.in_era(at.iso_year()), node);
     case Word::julian: return std::to_string(at.number + julian_zero);
     case Word::minute: return padded(at.minute, two);
     case Word::month: return padded(at.month, two);
@@ -310,8 +304,8 @@ std::string shown(const Fields& at, const Node& node) {
     case Word::zone: return node.text == "tz" ? sql::to_lower(at.zone) : at.zone;
     case Word::week: return within((at.day_of_year - 1) / 7 + 1, two);
     case Word::week_of_month: return std::to_string((at.day - 1) / 7 + 1);
-    case Word::grouped_year: return fmt::format("{},{:03}", at.year / 1000, at.year % 1000);
-    case Word::year: return year_of(at.year, node);
+    case Word::grouped_year: return fmt::format("{},{:03}", at.in_era(at.year) / 1000, at.in_era(at.year) % 1000);
+    case Word::year: return year_of(at.in_era(at.year), node);
   }
   return "";
 }
@@ -609,29 +603,15 @@ int64_t year_said(const Said& said) {
   return century == 0 ? 0 : century > 0 ? (century - 1) * 100 + 1 : century * 100 + 1;
 }
 
-struct Date {
-  int64_t year = 0;
-  int64_t month = 1;
-  int64_t day = 1;
-};
-
-Date date_at(sys_days when) {
-  const year_month_day calendar{when};
-  return {static_cast<int>(calendar.year()), static_cast<unsigned>(calendar.month()), static_cast<unsigned>(calendar.day())};
-}
-
 /// The Monday that the first week of an ISO year begins with.
-sys_days first_monday(int64_t of) {
-  const sys_days fourth = std::chrono::year{static_cast<int>(of)} / 1 / 4;
-  return fourth - days{(std::chrono::weekday{fourth}.c_encoding() + 6) % 7};
-}
+int64_t first_monday(int64_t of) { return Fields{.number = new_year(of) + 3}.thursday() - 3; }
 
-SqlResult<Date> date_said(Said said, bool iso) {
-  Date out{.year = year_said(said)};
-  if (said.julian != 0) out = date_at(day_zero + days{said.julian - julian_zero});
+SqlResult<CalendarDay> date_said(Said said, bool iso) {
+  CalendarDay out{.year = year_said(said)};
+  if (said.julian != 0) out = CalendarDay::at(said.julian - julian_zero);
   if (said.week != 0 && iso) {
     const int weekday = said.weekday == 0 ? 0 : said.weekday > 1 ? said.weekday - 2 : 6;
-    out = date_at(first_monday(out.year) + days{(said.week - 1) * 7 + weekday});
+    out = CalendarDay::at(first_monday(out.year) + (said.week - int64_t{1}) * 7 + weekday);
   } else if (said.week != 0) {
     said.day_of_year = (said.week - 1) * 7 + 1;
   }
@@ -640,9 +620,9 @@ SqlResult<Date> date_said(Said said, bool iso) {
   if (said.month != 0) out.month = said.month;
   if (said.day_of_year == 0 || (out.month > 1 && out.day > 1)) return out;
   if (out.year == 0 && said.before_christ == 0) return refuse("22007", "cannot calculate day of year without year information");
-  if (iso) return date_at(first_monday(out.year) + days{said.day_of_year - 1});
-  if (said.day_of_year < 1 || said.day_of_year > 366) return Date{out.year, 13, 1};  // which is out of range
-  const Date found = date_at(sys_days{std::chrono::year{static_cast<int>(out.year)} / 1 / 1} + days{said.day_of_year - 1});
+  if (iso) return CalendarDay::at(first_monday(out.year) + said.day_of_year - 1);
+  if (said.day_of_year < 1 || said.day_of_year > 366) return CalendarDay{out.year, 13, 1};  // which is out of range
+  const CalendarDay found = CalendarDay::at(new_year(out.year) + said.day_of_year - 1);
   if (out.month <= 1) out.month = found.year > out.year ? 13 : found.month;
   if (out.day <= 1) out.day = found.day;
   return out;
@@ -681,7 +661,6 @@ SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string
 }
 
 SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format) {
-  using namespace std::chrono;
   const auto nodes = time_pattern::nodes_of(format);
   const bool iso = std::ranges::any_of(
       nodes, [](time_pattern::Word word) { return time_pattern::calendar_of(word) == time_pattern::Calendar::iso; },
@@ -693,20 +672,14 @@ SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_vi
   if (said->twelve_hours && (hour < 1 || hour > 12))
     return refuse("22007", fmt::format("hour \"{}\" is invalid for the 12-hour clock", hour),
                   "Use the 24-hour clock, or give an hour between 1 and 12.");
-  constexpr int64_t years_max = 9999;
-  const int64_t year_found = time_pattern::year_said(*said);
-  const auto far = [&](int64_t of) { return of < 0 || of > years_max; };
-  const auto date = far(year_found) ? SqlResult<time_pattern::Date>{time_pattern::Date{.year = year_found}}
-                                    : time_pattern::date_said(*said, iso);
+  if (!CalendarDay{.year = time_pattern::year_said(*said)}.number()) return out_of_range();
+  const auto date = time_pattern::date_said(*said, iso);
   if (!date) return std::unexpected(date.error());
   const auto time = time_pattern::time_said(*said);
-  if (!time || date->month < 1 || date->month > 12 || date->day < 1 || date->day > 31) return out_of_range();
-  if (far(date->year) || date->year == 0)
-    return refuse("0A000", fmt::format("years before 1 and after 9999 are not supported: \"{}\"", text));
-  const year_month_day day{year{static_cast<int>(date->year)}, month{static_cast<unsigned>(date->month)},
-                           std::chrono::day{static_cast<unsigned>(date->day)}};
-  if (!day.ok()) return out_of_range();
-  ReadMoment out{.wall = (sys_days{day} - time_pattern::day_zero).count() * time_pattern::day_length + *time, .ahead = {}};
+  const auto day = date->number();
+  if (!time || !day) return out_of_range();
+  if (!is_in_calendar(*day)) return beyond_calendar(text, false);
+  ReadMoment out{.wall = *day * time_pattern::day_length + *time, .ahead = {}};
   constexpr int zone_hours_max = 15;
   if (said->zone_sign == 0) return out;
   if (said->zone_hour < 0 || said->zone_hour > zone_hours_max || said->zone_minute < 0 || said->zone_minute > 59)

@@ -2,6 +2,8 @@
 
 #include "codec/json.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/datetime.hpp"
+#include "pg/type/hstore.hpp"
 #include "pg/type/json.hpp"
 #include "pg/type/values.hpp"
 
@@ -14,6 +16,8 @@ bool is_number(std::string_view text) { return !text.empty() && text.find_first_
 
 std::string text_to_json(std::string_view text, uint32_t type) {
   if (type == oid::json || type == oid::jsonb) return std::string{text};
+  if (type == oid::hstore)
+    if (const auto pairs = hstore_of(text)) return hstore_json(*pairs, false);
   if (type == oid::boolean) return text == "t" || text == "true" || text == "1" ? "true" : "false";
   const bool number = is_integer(type) || is_real(type) || type == oid::numeric;
   if (number && is_number(text)) return std::string{text};
@@ -38,9 +42,9 @@ std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zo
   Bytes text;
   put_text(text, type, value, zone);
   if (type == oid::timestamp || type == oid::timestamptz) {  // ISO 8601
-    if (text.size() > 10) text[10] = 'T';
-    const size_t sign = type == oid::timestamptz ? text.find_last_of("+-") : text.npos;
-    if (sign != text.npos && sign > 10 && text.size() - sign == 3) text += ":00";
+    if (const size_t time = text.find(' '); time != text.npos) text[time] = 'T';
+    const size_t sign = type == oid::timestamptz && has_zone(text) ? text.find_last_of("+-") : text.npos;
+    if (sign != text.npos && text.find(':', sign) == text.npos) text.insert(std::min(sign + 3, text.size()), ":00");
   }
   return text_to_json(text, type);
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/type/collation.hpp"
+#include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -95,6 +96,29 @@ constexpr std::array type_table{
     Type{oid::bit, "bit", "bit", -1, 'V'},
     Type{oid::varbit, "varbit", "bit varying", -1, 'V'},
     Type{oid::citext, "citext", "citext", -1, 'S'},
+    Type{9000, "_citext", "citext[]", -1, 'A', oid::citext},
+    Type{oid::money, "money", "money", 8, 'N'},
+    Type{791, "_money", "money[]", -1, 'A', oid::money},
+    Type{oid::point, "point", "point", 16, 'G'},
+    Type{1017, "_point", "point[]", -1, 'A', oid::point},
+    Type{oid::lseg, "lseg", "lseg", 32, 'G'},
+    Type{1018, "_lseg", "lseg[]", -1, 'A', oid::lseg},
+    Type{oid::path, "path", "path", -1, 'G'},
+    Type{1019, "_path", "path[]", -1, 'A', oid::path},
+    Type{oid::box, "box", "box", 32, 'G'},
+    Type{oid::box_array, "_box", "box[]", -1, 'A', oid::box},
+    Type{oid::polygon, "polygon", "polygon", -1, 'G'},
+    Type{1027, "_polygon", "polygon[]", -1, 'A', oid::polygon},
+    Type{oid::line, "line", "line", 24, 'G'},
+    Type{629, "_line", "line[]", -1, 'A', oid::line},
+    Type{oid::circle, "circle", "circle", 24, 'G'},
+    Type{719, "_circle", "circle[]", -1, 'A', oid::circle},
+    Type{oid::hstore, "hstore", "hstore", -1, 'U'},
+    Type{9003, "_hstore", "hstore[]", -1, 'A', oid::hstore},
+    Type{oid::ltree, "ltree", "ltree", -1, 'U'},
+    Type{9005, "_ltree", "ltree[]", -1, 'A', oid::ltree},
+    Type{oid::lquery, "lquery", "lquery", -1, 'U'},
+    Type{9007, "_lquery", "lquery[]", -1, 'A', oid::lquery},
 };
 
 /// Names in declarations that are not in the table, or mean something else in SQLite.
@@ -103,7 +127,10 @@ constexpr std::pair<std::string_view, uint32_t> aliases[] = {
     {"bigserial", oid::int8},    {"serial8", oid::int8},      {"smallserial", oid::int2},      {"real", oid::float8},
     {"double", oid::float8},     {"float", oid::float8},      {"decimal", oid::numeric},       {"char", oid::bpchar},
     {"character", oid::bpchar},  {"blob", oid::bytea},        {"datetime", oid::timestamp},    {"string", oid::text},
-    {long_numeric, oid::numeric}, {"bit text", oid::bit},     {"varbit text", oid::varbit},
+    {long_numeric, oid::numeric}, {"bit text", oid::bit},     {"varbit text", oid::varbit},  {"money numeric", oid::money},
+    {"point text", oid::point},  {"lseg text", oid::lseg},    {"path text", oid::path},        {"box text", oid::box},
+    {"line text", oid::line},    {"circle text", oid::circle}, {"polygon text", oid::polygon}, {"hstore text", oid::hstore},
+    {"ltree text", oid::ltree},  {"lquery text", oid::lquery},
 };
 
 /// A declaration's words in lower case, one space between them, and the numbers in its parentheses.
@@ -111,6 +138,7 @@ struct Words {
   std::string name;
   std::vector<int32_t> numbers;
   std::string collation = {};
+  std::string fields = {};  // of an interval
 };
 
 Words words_of(std::string_view declared) {
@@ -131,6 +159,8 @@ Words words_of(std::string_view declared) {
     if (inside && token.kind == sql::TokenKind::integer) {
       int32_t number = 0;
       if (std::from_chars(text.begin(), text.end(), number).ec == std::errc{}) out.numbers.push_back(number);
+    } else if (token.kind == sql::TokenKind::string) {
+      out.fields = sql::unquote(text);
     } else if (!inside && (token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted)) {
       out.name += (out.name.empty() ? "" : " ") + sql::to_lower(sql::unquote(text));
     }
@@ -162,7 +192,7 @@ uint32_t named(std::string_view name) {
   constexpr std::string_view array = " array";  // text ARRAY, as earlier versions have stored it
   if (name.ends_with(array)) return array_type_of(named(name.substr(0, name.size() - array.size()))).oid;
   const auto found = std::ranges::find_if(type_table, [&](const Type& type) { return type.name == name || type.words == name; });
-  return found == type_table.end() || is_bits(found->oid) ? oid::unknown : found->oid;
+  return found == type_table.end() || is_bits(found->oid) || is_renamed(found->oid) ? oid::unknown : found->oid;
 }
 
 /// SQLite's rules (https://sqlite.org/datatype3.html, section 3.1).
@@ -176,8 +206,11 @@ uint32_t by_affinity(std::string_view name) {
   return oid::numeric;
 }
 
-int32_t modifier_of(uint32_t type, const std::vector<int32_t>& numbers) {
+int32_t modifier_of(uint32_t type, const Words& words) {
   constexpr int32_t header = 4;
+  const std::vector<int32_t>& numbers = words.numbers;
+  if (!numbers.empty() && type_of(type).element != oid::unknown) return modifier_of(type_of(type).element, words);
+  if (type == oid::interval) return interval_modifier(words.fields, numbers.empty() ? -1 : numbers[0]).value_or(-1);
   if (is_time(type)) return !numbers.empty() && numbers[0] <= 6 ? numbers[0] : -1;
   if (numbers.empty() || numbers[0] < 1 || numbers[0] > 10'485'760) return -1;
   if (is_bits(type)) return numbers[0];
@@ -247,7 +280,7 @@ DeclaredType declared_type(std::string_view declared) {
   const uint32_t range = made_range_of(words);
   const uint32_t known = range != oid::unknown ? range : named(words.name);
   const uint32_t type = known != oid::unknown ? known : by_affinity(words.name);
-  return {type, modifier_of(type, words.numbers), words.name == long_numeric, words.collation};
+  return {type, modifier_of(type, words), words.name == long_numeric, words.collation};
 }
 
 std::string numeric_declaration(int32_t modifier) {
@@ -261,6 +294,16 @@ std::string numeric_declaration(int32_t modifier) {
 
 std::string bits_declaration(uint32_t type, int32_t length) {
   return std::string{type_of(type).name} + " text" + (length < 0 ? "" : "(" + std::to_string(length) + ")");
+}
+
+std::string as_declared(std::string_view words) {
+  for (const auto& [alias, type] : aliases)
+    if (is_renamed(type) && alias.substr(0, alias.find(' ')) == words) return std::string{alias};
+  constexpr std::string_view interval = "interval ";
+  if (!words.starts_with(interval)) return std::string{words};
+  const std::string_view fields = words.substr(interval.size(), words.find('(') - interval.size());
+  if (fields.empty() || !interval_modifier(fields, -1)) return std::string{words};
+  return std::string{interval} + sql::quote_text(fields) + std::string{words.substr(interval.size() + fields.size())};
 }
 
 std::string with_order(std::string declaration) {
@@ -296,7 +339,12 @@ uint32_t checked_type(std::string_view declared) {
 std::string type_words(uint32_t type, int32_t modifier) {
   std::string out{type_of(type).words};
   const int32_t number = modifier - 4;
+  if (modifier >= 0 && type_of(type).element != oid::unknown) return type_words(type_of(type).element, modifier) + "[]";
   if (is_bits(type) && modifier >= 0) return out + "(" + std::to_string(modifier) + ")";
+  if (type == oid::interval && modifier >= 0) {
+    if (!interval_fields(modifier).empty()) (out += ' ') += interval_fields(modifier);
+    return interval_places(modifier) > 6 ? out : out + "(" + std::to_string(interval_places(modifier)) + ")";
+  }
   if (is_time(type) && modifier >= 0) return out.insert(std::min(out.find(' '), out.size()), "(" + std::to_string(modifier) + ")");
   if (modifier < 4) return out;
   if (type == oid::numeric) return out + "(" + std::to_string(number >> 16) + "," + std::to_string(number & 0x7ff) + ")";

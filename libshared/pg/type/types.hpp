@@ -25,8 +25,10 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
                    time = 1083, timestamp = 1114, timestamptz = 1184, interval = 1186, timetz = 1266, numeric = 1700, uuid = 2950,
                    int4range = 3904, numrange = 3906, tsrange = 3908, tstzrange = 3910, daterange = 3912, int8range = 3926,
                    jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869, tsvector = 3614, tsquery = 3615,
-                   regconfig = 3734, bit = 1560, varbit = 1562;
-constexpr uint32_t citext = 9001;  // as an extension's type it has no fixed number there; these are kept free
+                   regconfig = 3734, bit = 1560, varbit = 1562, money = 790, point = 600, lseg = 601, path = 602, box = 603,
+                   polygon = 604, line = 628, circle = 718, box_array = 1020;
+// The types of extensions have no fixed numbers there; these are kept free.
+constexpr uint32_t citext = 9001, hstore = 9002, ltree = 9004, lquery = 9006;
 }  // namespace oid
 
 /// Those of CREATE TYPE ... AS RANGE (range_type.hpp) have numbers that tell what they are ranges of, by its place here: it never moves.
@@ -73,6 +75,14 @@ constexpr bool is_text(uint32_t type) {
          type == oid::name || type == oid::character || type == oid::citext;
 }
 constexpr bool is_bits(uint32_t type) { return type == oid::bit || type == oid::varbit; }
+constexpr bool is_geometric(uint32_t type) {
+  return (type >= oid::point && type <= oid::polygon) || type == oid::line || type == oid::circle;
+}
+/// Releases took these names for SQLite's, which hold anything, so their columns are declared otherwise: see as_declared().
+constexpr bool is_renamed(uint32_t type) {
+  return is_geometric(type) || type == oid::money || type == oid::hstore || type == oid::ltree || type == oid::lquery;
+}
+constexpr bool is_moment(uint32_t type) { return type == oid::date || type == oid::timestamp || type == oid::timestamptz; }
 constexpr bool is_time(uint32_t type) {  // or a part of it, or a length
   return type == oid::date || type == oid::time || type == oid::timetz || type == oid::timestamp || type == oid::timestamptz ||
          type == oid::interval;
@@ -108,6 +118,9 @@ constexpr std::string_view long_numeric = "numeric text";
 std::string numeric_declaration(int32_t modifier);
 /// The same of bit(8) and bit varying, which are "bit text(8)" and "varbit text". Under their own names SQLite would store numbers.
 std::string bits_declaration(uint32_t type, int32_t length);
+/// The declaration that means what these words do to PostgreSQL: "hstore text", "money numeric", "interval 'day to second'(3)", which
+/// releases read as "interval(3)". Other words stay.
+std::string as_declared(std::string_view words);
 /// As the text of a table has a declaration. Keys of citext are equal if they differ in the case of ASCII letters.
 std::string with_order(std::string declaration);
 

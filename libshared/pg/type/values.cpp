@@ -5,16 +5,22 @@
 #include <bit>
 #include <charconv>
 #include <cmath>
+#include <functional>
 #include <limits>
 #include <optional>
 
 #include "pg/type/address.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
+#include "pg/type/cut.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/geometry.hpp"
+#include "pg/type/hstore.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/ltree.hpp"
+#include "pg/type/money.hpp"
 #include "pg/type/numeric.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/search.hpp"
@@ -28,10 +34,6 @@ namespace {
 using codec::BlobView;
 using codec::Value;
 using codec::ValueView;
-
-void put_big_endian(Bytes& out, uint64_t value, int bytes) {
-  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
-}
 
 uint64_t big_endian(BytesView bytes) {
   uint64_t value = 0;
@@ -119,8 +121,8 @@ SqlResult<Value> boolean_of(std::string_view text) {
 SqlResult<Value> moment_of_text(std::string_view text, uint32_t type, const Zone& zone) {
   const std::string_view written = trimmed(text);
   const auto plain = type == oid::date ? date_number(written) : type == oid::time ? time_number(written) : std::nullopt;
-  if (plain) return type == oid::date ? std::string{written} : time_text(*plain);
-  const bool zoned = written.size() > 10 && written.find_first_of("+-Z", 10) != written.npos;
+  if (plain) return type == oid::time ? time_text(*plain) : written.size() == 10 ? std::string{written} : *date_text(*plain);
+  const bool zoned = has_zone(written);
   const bool stamp = type == oid::timestamptz || (type == oid::timestamp && !zoned);
   if (const auto moment = stamp ? timestamp_number(written) : std::nullopt) {
     const bool local = type == oid::timestamptz && !zoned;
@@ -143,6 +145,11 @@ SqlResult<Value> value_of_text(SqlResult<std::string> text) {
   return text ? SqlResult<Value>{*std::move(text)} : std::unexpected(text.error());
 }
 
+template <class Read>
+SqlResult<std::string> written_by(auto write, const SqlResult<Read>& value) {
+  return value ? SqlResult<std::string>{std::invoke(write, *value)} : std::unexpected(value.error());
+}
+
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone);
 
 /// It begins as an array, and has no end, or more than one.
@@ -163,7 +170,7 @@ bool is_broken_array(std::string_view text) {
 /// With each element as a value of its type is written. Arrays within arrays stay.
 SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zone& zone) {
   if (is_broken_array(text)) return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
-  const std::string plain = plain_array(text);
+  const std::string plain = element == oid::box ? plain_array(boxes_with_commas(text)) : plain_array(text);
   const bool as_written = element == oid::text || element == oid::varchar || element == oid::name || element == oid::bpchar;
   if (as_written || !plain.starts_with('{') || holds_arrays(plain)) return plain;
   Array out = array_of(plain);
@@ -186,7 +193,15 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
   if (range_of(type)) return integer_of(text, type);
   if (is_search(type)) return value_of_text(search_text(text, type));
   if (is_bits(type)) return value_of_text(bits_of(text));
+  if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of(text, type)));
   switch (type) {
+    case oid::hstore: return value_of_text(written_by(hstore_text, hstore_of(text)));
+    case oid::ltree: return value_of_text(ltree_of(text));
+    case oid::lquery: return value_of_text(written_by(&LabelPattern::text, LabelPattern::of(text)));
+    case oid::money: {
+      const auto cents = cents_of(text);
+      return cents ? money_of_cents(*cents) : std::unexpected(cents.error());
+    }
     case oid::float4:
     case oid::float8: return real_of(text, type);
     case oid::numeric: return numeric_of(text);
@@ -208,11 +223,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
       auto json = jsonb_text(text);
       return json ? SqlResult<Value>{*std::move(json)} : invalid(oid::json, text);
     }
-    case oid::interval: {
-      const auto interval = interval_of(text);
-      return interval ? SqlResult<Value>{interval_text(*interval)}
-                      : refuse("22007", fmt::format("invalid input syntax for type interval: \"{}\"", text));
-    }
+    case oid::interval: return take_interval(text, -1);
     case oid::date:
     case oid::time:
     case oid::timestamp:
@@ -228,23 +239,35 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
 }
 
 SqlResult<Value> moment_of(std::optional<std::string> text) {
-  if (!text) return refuse("22008", "date or timestamp out of range: years are 1 to 9999");
+  if (!text) return refuse("22008", "date or timestamp out of range: years are 4713 BC to 294276");
   return *std::move(text);
 }
+
+/// The largest number of a date's or a timestamp's size is infinity, and the smallest, which follows it, -infinity.
+uint64_t infinite_bits(uint32_t type) { return type == oid::date ? INT32_MAX : INT64_MAX; }
 
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_composite(type)) return refuse("0A000", "binary parameters of composite types are not supported", "send text");
   if (is_search(type)) return value_of_text(search_text_of_bytes(bytes, type));
   if (is_bits(type)) return value_of_text(unpacked_bits(bytes));
+  if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of_bytes(bytes, type)));
   const Type& known = type_of(type);
-  const bool sized = range_of(type) || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
+  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
                      type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
   if (known.element != oid::unknown) return take_array(bytes, known);
   const uint64_t bits = sized ? big_endian(bytes) : 0;
+  if (is_moment(type) && bits == infinite_bits(type)) return std::string{"infinity"};
+  if (is_moment(type) && bits == infinite_bits(type) + 1) return std::string{"-infinity"};
   switch (type) {
+    case oid::money: return money_of_cents(static_cast<int64_t>(bits));
+    case oid::hstore: return value_of_text(written_by(hstore_text, hstore_of_bytes(bytes)));
+    case oid::ltree:
+    case oid::lquery:
+      if (!bytes.starts_with('\1')) return refuse("22P03", fmt::format("unsupported {} version number", known.words));
+      return take_text(bytes.substr(1), type, {});
     case oid::int2: return int64_t{static_cast<int16_t>(bits)};
     case oid::int4: return int64_t{static_cast<int32_t>(bits)};
     case oid::int8: return static_cast<int64_t>(bits);
@@ -354,7 +377,9 @@ void put_double(Bytes& out, double value) { put_shortest(out, value); }
 void put_real(Bytes& out, float value) { put_shortest(out, value); }
 
 void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zone) {
-  if (const auto* integer = std::get_if<int64_t>(&value)) {
+  if (const auto cents = type == oid::money ? cents_in(value) : std::nullopt) {
+    out += money_text(*cents);
+  } else if (const auto* integer = std::get_if<int64_t>(&value)) {
     char digits[24];
     if (type == oid::boolean && (*integer == 0 || *integer == 1)) {
       out += *integer != 0 ? 't' : 'f';
@@ -379,13 +404,13 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
       out += range ? range->text(zone) : std::string{*text};
       return;
     }
-    const bool moment = type == oid::timestamptz && text->size() >= 19 && (*text)[4] == '-' && (*text)[13] == ':';
-    const bool has_zone = moment && text->find_first_of("+-Z", 11) != text->npos;
-    const auto number = has_zone ? timestamp_number(*text) : std::nullopt;
-    const auto shown = number ? std::optional{wall_text(zone.to_wall(*number))} : std::nullopt;
-    const auto json = type == oid::jsonb ? jsonb_text(*text) : std::nullopt;
-    out += json ? *json : shown ? *shown + zone.offset(*number) : *text;
-    if (moment && !has_zone) out += "+00";  // CURRENT_TIMESTAMP is without
+    if (type == oid::box_array) return void(out += boxes_with_semicolons(*text));
+    const std::string_view plain = is_moment(type) ? without_rank(*text) : *text;
+    const bool moment = type == oid::timestamptz && plain.size() >= 19 && plain.contains(':');
+    const auto number = moment ? timestamp_number(plain) : std::nullopt;
+    const auto json = type == oid::jsonb ? jsonb_text(plain) : std::nullopt;
+    if (number && has_zone(plain)) out += wall_text(zone.to_wall(*number), zone.offset(*number));
+    else (out += json ? *json : plain) += number ? "+00" : "";  // CURRENT_TIMESTAMP is without
   } else if (const auto* blob = std::get_if<BlobView>(&value)) {
     out += "\\x" + to_hex(blob->bytes);
   }
@@ -423,6 +448,8 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   const bool moment = type == oid::timestamp || type == oid::timestamptz;
   if (type == oid::date || type == oid::time || moment) {
     const auto* text = std::get_if<std::string_view>(&value);
+    if (text != nullptr && type != oid::time && (*text == "infinity" || *text == "-infinity"))
+      return put_big_endian(out, infinite_bits(type) + (text->starts_with('-') ? 1 : 0), type_of(type).size), SqlResult<void>{};
     const auto number = text == nullptr     ? std::nullopt
                         : moment            ? timestamp_number(*text)
                         : type == oid::time ? time_number(*text)
@@ -444,6 +471,19 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
     const auto* const text = std::get_if<std::string_view>(&value);
     const auto bytes = text == nullptr ? no_binary(type, value) : search_bytes(*text, type);
     if (!bytes) return std::unexpected(bytes.error());
+    out += *bytes;
+    return {};
+  }
+  if (type == oid::money) {
+    const auto cents = cents_in(value);
+    if (!cents) return no_binary(type, value);
+    return put_big_endian(out, static_cast<uint64_t>(*cents), 8), SqlResult<void>{};
+  }
+  if (type == oid::hstore || is_geometric(type)) {
+    Bytes text;
+    put_text(text, type, value);
+    const auto bytes = type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
+    if (!bytes) return no_binary(type, value);
     out += *bytes;
     return {};
   }
@@ -469,6 +509,8 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
       put_big_endian(out, static_cast<uint64_t>(interval->months), 4);
       return {};
     }
+    case oid::ltree:
+    case oid::lquery:
     case oid::jsonb: return out += '\1', put_text(out, type, value), SqlResult<void>{};  // a version, then the text
     case oid::timetz:
       return refuse("0A000", fmt::format("type {} has no binary form here", type_of(type).words),
@@ -479,6 +521,12 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
 
 SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const Zone& zone) {
   return format == Format::text ? take_text(bytes, type, zone) : take_binary(bytes, type);
+}
+
+SqlResult<Value> take_interval(std::string_view text, int32_t modifier) {
+  const auto interval = interval_of(text, modifier);
+  if (!interval) return refuse("22007", fmt::format("invalid input syntax for type interval: \"{}\"", text));
+  return interval_text(*interval);
 }
 
 SqlResult<Value> take_digits(BytesView bytes, Format format) {

@@ -26,6 +26,9 @@ SqlResult<codec::Value> take_value(BytesView bytes, uint32_t type, Format format
 /// The same of a numeric that has to keep all its digits, with the zeros at their end: a text.
 SqlResult<codec::Value> take_digits(BytesView bytes, Format format);
 
+/// The same of an interval in text, whose numbers count the fields of a modifier (interval.hpp).
+SqlResult<codec::Value> take_interval(std::string_view text, int32_t modifier);
+
 /// The byte at which UTF-8 ends to be valid, or at which a NUL stands; npos: none.
 size_t invalid_utf8(std::string_view text);
 /// 22021, naming the byte.

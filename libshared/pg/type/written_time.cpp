@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <string>
 #include <vector>
@@ -21,11 +20,8 @@ namespace ddb::pg {
 namespace time_reader {  // its names are many, and short
 namespace {
 
-using namespace std::chrono;
-
 constexpr int64_t second = 1'000'000;
 constexpr int64_t day_length = 86'400 * second;
-constexpr sys_days epoch = year{2000} / 1 / 1;
 
 // Abbreviations of zones that PostgreSQL knows by default (timezonesets/Default): those with one offset, in minutes east of UTC...
 struct Abbreviation {
@@ -211,6 +207,7 @@ class Decoder {
   Wrong finish();
   Wrong check_date();
   void fraction(std::string_view digits);
+  void set_day(const CalendarDay& to) { year_ = to.year, month_ = to.month, day_ = to.day, settled_ = true; }
 
   TimeReading reading_;
   const Zone& session_;
@@ -226,6 +223,7 @@ class Decoder {
   int64_t microsecond_ = 0;
   bool month_in_letters_ = false;
   bool two_digits_ = false;  // the year has
+  bool settled_ = false;     // the year is a CalendarDay's already
   bool time_follows_ = false;
   bool day_count_follows_ = false;  // since 4714 BC
   bool before_christ_ = false;
@@ -436,17 +434,13 @@ Wrong Decoder::month_name(int number) {
 Wrong Decoder::named_day(int64_t days_ahead) {
   if (!now_) return Wrong::format;
   const int64_t wall = session_.to_wall(*now_);
-  return day_at(wall / day_length - (wall % day_length < 0 ? 1 : 0) + days_ahead);
+  return day_at(day_of(wall) + days_ahead);
 }
 
 /// So many days after 2000-01-01.
 Wrong Decoder::day_at(int64_t number) {
-  constexpr int64_t days_max = 10'000 * 366;
-  if (std::abs(number) > days_max) return Wrong::year_range;
-  const year_month_day calendar{epoch + days{number}};
-  year_ = static_cast<int>(calendar.year());
-  month_ = static_cast<unsigned>(calendar.month());
-  day_ = static_cast<unsigned>(calendar.day());
+  if (!is_in_calendar(number)) return Wrong::year_range;
+  set_day(CalendarDay::at(number));
   return add(date);
 }
 
@@ -454,7 +448,7 @@ Wrong Decoder::word(const std::vector<Field>& fields, size_t i) {
   const std::string& text = fields[i].text;
   const auto complete = [&](WrittenTime time) {
     out_ = time;
-    out_.day = time.wall / day_length - (time.wall % day_length < 0 ? 1 : 0);
+    out_.day = day_of(time.wall);
     special_ = true;
     return add(date | hours | zones);
   };
@@ -467,8 +461,7 @@ Wrong Decoder::word(const std::vector<Field>& fields, size_t i) {
   if (text == "yesterday" || text == "today" || text == "tomorrow")
     return reading_ == TimeReading::moment ? named_day(text == "today" ? 0 : text == "tomorrow" ? 1 : -1) : Wrong::format;
   if (text == "allballs") return out_.ahead = 0, add(hours | zones);
-  if (reading_ == TimeReading::moment && text == "epoch")
-    return complete({.wall = (sys_days{year{1970} / 1 / 1} - epoch).count() * day_length, .ahead = 0});
+  if (reading_ == TimeReading::moment && text == "epoch") return complete({.wall = new_year(1970) * day_length, .ahead = 0});
   if (reading_ == TimeReading::moment && (text == "infinity" || text == "+infinity"))
     return complete({.kind = WrittenTime::Kind::infinity, .ahead = {}});
   if (reading_ == TimeReading::moment && text == "-infinity")
@@ -500,22 +493,17 @@ Wrong Decoder::field(const std::vector<Field>& fields, size_t i) {
 }
 
 Wrong Decoder::check_date() {
-  constexpr int64_t years_max = 9999;
-  if (has(years)) {
+  if (has(years) && !settled_) {
     if (two_digits_ && !before_christ_) year_ += year_ < 70 ? 2000 : year_ < 100 ? 1900 : 0;
     if (year_ <= 0) return Wrong::range;
-    if (before_christ_ || year_ > years_max) return Wrong::year_range;
+    if (before_christ_) year_ = 1 - year_;
   }
-  if (has(day_numbers)) {
-    const year_month_day found{sys_days{year{static_cast<int>(year_)} / 1 / 1} + days{day_of_year_ - 1}};
-    year_ = static_cast<int>(found.year());
-    month_ = static_cast<unsigned>(found.month());
-    day_ = static_cast<unsigned>(found.day());
-  }
+  if (!CalendarDay{.year = year_}.number()) return Wrong::year_range;
+  if (has(day_numbers)) set_day(CalendarDay::at(new_year(year_) + day_of_year_ - 1));
   if ((has(months) && (month_ < 1 || month_ > 12)) || (has(days_of_month) && (day_ < 1 || day_ > 31))) return Wrong::day_range;
-  const year_month_day whole{year{static_cast<int>(year_)}, month{static_cast<unsigned>(month_)},
-                             std::chrono::day{static_cast<unsigned>(day_)}};
-  return has(date) && !whole.ok() ? Wrong::range : Wrong::no;
+  if (!has(date)) return Wrong::no;
+  const auto number = CalendarDay{year_, month_, day_}.number();
+  return !number ? Wrong::range : is_in_calendar(*number) ? Wrong::no : Wrong::year_range;
 }
 
 Wrong Decoder::finish() {
@@ -528,16 +516,14 @@ Wrong Decoder::finish() {
   if (hour_ > 24 || minute_ > 59 || second_ > 60 || time > day_length) return Wrong::range;
   if (!has(reading_ == TimeReading::moment ? date : hours)) return Wrong::format;
   out_.kind = reading_ == TimeReading::moment ? WrittenTime::Kind::moment : WrittenTime::Kind::time;
-  const year_month_day day{year{static_cast<int>(year_)}, month{static_cast<unsigned>(month_)},
-                           std::chrono::day{static_cast<unsigned>(day_)}};
-  const int64_t midnight = has(date) ? (sys_days{day} - epoch).count() * day_length : 0;
+  const int64_t midnight = has(date) ? CalendarDay{year_, month_, day_}.number().value_or(0) * day_length : 0;
   out_.wall = reading_ == TimeReading::moment ? midnight + time : time;
   out_.day = midnight / day_length;
   if (!abbreviation_.empty()) out_.ahead = abbreviated_zone(abbreviation_, midnight + time);
   if (!zone_) return Wrong::no;
   const auto ahead = [&](int64_t wall) { return static_cast<int32_t>((wall - zone_->to_moment(wall)) / second); };
-  const bool steady = ahead(midnight) == ahead(midnight + 183 * day_length);
-  if (!has(date) && !steady) return Wrong::format;  // summer or winter?
+  const bool steady = has(date) || ahead(midnight) == ahead(midnight + 183 * day_length);
+  if (!steady) return Wrong::format;  // summer or winter?
   out_.ahead = ahead(midnight + time);
   return Wrong::no;
 }
@@ -622,6 +608,11 @@ std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall) {
   return zone ? std::optional{zone->offset_of(absl::AsciiStrToUpper(lower), zone->to_moment(wall))} : std::nullopt;
 }
 
+std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date) {
+  return refuse("22008", fmt::format("{} out of range: \"{}\"", date ? "date" : "timestamp", text),
+                "years are 4713 BC to 294276");
+}
+
 SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading reading, std::string_view words, const Zone& session,
                                          std::optional<int64_t> now) {
   constexpr size_t length_max = 150;  // of PostgreSQL, without the space between
@@ -634,8 +625,7 @@ SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading read
     case time_reader::Wrong::day_range:
       return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text),
                     "Perhaps you need a different \"datestyle\" setting.");
-    case time_reader::Wrong::year_range:
-      return refuse("0A000", fmt::format("years before 1 and after 9999 are not supported: \"{}\"", text));
+    case time_reader::Wrong::year_range: return beyond_calendar(text, words == "date");
     case time_reader::Wrong::zone_range: return refuse("22009", fmt::format("time zone displacement out of range: \"{}\"", text));
     case time_reader::Wrong::zone_name: break;
   }
@@ -684,12 +674,16 @@ SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Z
   const int64_t moment = type != oid::timestamptz ? read->wall
                          : read->ahead            ? read->wall - *read->ahead * time_reader::second
                                                   : session.to_moment(read->wall);
-  auto out = type == oid::date ? date_text(static_cast<int32_t>(read->day)) : timestamp_text(moment, type == oid::timestamptz);
-  if (!out) return refuse("0A000", fmt::format("years before 1 and after 9999 are not supported: \"{}\"", text));
+  auto out = type == oid::date ? date_text(read->day) : timestamp_text(moment, type == oid::timestamptz);
+  if (!out) return beyond_calendar(text, type == oid::date);
   return *std::move(out);
 }
 
-std::string in_places(std::string stored, int places) {
+std::string in_places(std::string stored, int32_t places) {
+  if (const auto length = places > UINT16_MAX ? interval_of(stored) : std::nullopt) {
+    stored = interval_text(within_fields(*length, places));
+    places = interval_places(places);
+  }
   if (!stored.contains('.') || places >= 6) return stored;
   int64_t unit = 1;
   for (int i = places; i < 6; ++i) unit *= 10;

@@ -29,6 +29,9 @@ struct WrittenField {
 /// Without the space and the punctuation between; nullopt: there is a letter that belongs to no time.
 std::optional<std::vector<WrittenField>> written_fields(std::string_view text);
 
+/// 22008, of a date or a timestamp that datetime.hpp has no text for.
+std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date);
+
 /// What a text is read as. A time of day may have a date before it, which says nothing but the offset of a zone.
 enum class TimeReading : uint8_t { moment, time_of_day };
 
@@ -38,12 +41,12 @@ SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading read
                                          std::optional<int64_t> now);
 
 /// The form in which SQLite stores a date, a time, or a timestamp, which is the one of datetime.hpp. A zone counts where the type has one;
-/// a timetz without any keeps none where the session's depends on the day and `now` is missing. Errors are those above, and 0A000 of
-/// years that are not 1 to 9999.
+/// a timetz without any keeps none where the session's depends on the day and `now` is missing. Errors are those above.
 SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now);
 
-/// What time(3) makes of a time, a timestamp or an interval that is stored so: halves go away from zero. `places`: 0 to 6.
-std::string in_places(std::string stored, int places);
+/// What time(3) makes of a time, a timestamp or an interval that is stored so: halves go away from zero. `places`: 0 to 6, or the
+/// modifier of an interval, whose fields count too.
+std::string in_places(std::string stored, int32_t places);
 
 /// Seconds east of UTC of "cet" or "msk", in any case, at a moment that a clock there shows; nullopt: no such abbreviation.
 std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall);

@@ -49,7 +49,7 @@ TEST_CASE("catalogs that only some clients ask for are there") {
   CHECK(rows(talk, "SELECT relname, indexrelname, idx_scan FROM pg_stat_user_indexes ORDER BY 2") == "t|i|0 t|t_pkey|0");
   CHECK(rows(talk, "SELECT relname FROM pg_statio_all_tables WHERE schemaname = 'public'") == "t");
   CHECK(rows(talk, "SELECT numbackends > 0, deadlocks FROM pg_stat_database") == "t|0");
-  CHECK(rows(talk, "SELECT name, installed_version FROM pg_available_extensions") == "plpgsql|1.0");
+  CHECK(rows(talk, "SELECT name, installed_version FROM pg_available_extensions WHERE installed_version > ''") == "plpgsql|1.0");
   CHECK(rows(talk, "SELECT utc_offset, is_dst FROM pg_timezone_names WHERE name = 'Asia/Kolkata'") == "05:30:00|f");
   CHECK(rows(talk, "SELECT utc_offset, is_dst FROM pg_timezone_abbrevs WHERE abbrev = 'CEST'") == "02:00:00|t");
 }

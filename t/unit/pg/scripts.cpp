@@ -47,6 +47,13 @@ TEST_CASE("script: commands, and definitions of types and routines") { run_scrip
 TEST_CASE("script: tables, indexes and sequences mean what their trees say") { run_script("tables"); }
 TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }
 TEST_CASE("script: catalogs and calls for servers of APIs, and hashes") { run_script("tools"); }
+TEST_CASE("script: hstore, and CREATE and DROP EXTENSION") { run_script("hstore"); }
+TEST_CASE("script: ltree") { run_script("ltree"); }
+TEST_CASE("script: money") { run_script("money"); }
+TEST_CASE("script: geometric values") { run_script("shapes"); }
+TEST_CASE("script: years before 1 and after 9999 sort, compare and are shown as others") { run_script("years"); }
+TEST_CASE("script: fields of intervals, and lengths of the elements of arrays") { run_script("modifiers"); }
+TEST_CASE("script: text search in other languages, unaccent, and arrays of citext") { run_script("languages"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }

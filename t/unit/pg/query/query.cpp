@@ -66,7 +66,7 @@ TEST_CASE("offsets of frames, windows in rows, and rare casts") {
   REQUIRE(does(talk, two_prices));
   CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM (VALUES (0.5), (2.5), (4.6)) v (p)") == "1 2 1");
   CHECK(rows(talk, "SELECT (row_number() OVER (), 1) IN (SELECT id, 1 FROM m) FROM m") == "t t");
-  CHECK(rows(talk, "SELECT 1234::numeric(5,-1), '{a=>1}'::hstore[]") == "1230|{a=>1}");
+  CHECK(rows(talk, "SELECT 1234::numeric(5,-1), '{a}'::macaddr8[]") == "1230|{a}");
   CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 

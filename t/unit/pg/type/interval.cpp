@@ -34,7 +34,7 @@ TEST_CASE("months end where the shorter one does") {
   CHECK(after("2024-01-31 12:00", "1 month") == "2024-02-29 12:00:00");
   CHECK(after("2024-03-01", "-1 day") == "2024-02-29 00:00:00");
   CHECK(after("1999-12-31 23:59:59", "1 second") == "2000-01-01 00:00:00");
-  CHECK(!moved(0, *interval_of("20000 years")));
+  CHECK(!moved(0, *interval_of("295000 years")));
 }
 
 TEST_CASE("intervals have a length") {

@@ -1,0 +1,72 @@
+#include "pg/type/extensions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/type/namespaces.hpp"
+#include "pg/type/types.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr std::string_view extension_suffix = "$extension";
+
+/// pg_dump leaves out those whose numbers are below 16384.
+constexpr std::array built_in_extensions{
+    Extension{"plpgsql", 13'563, "1.0", "PL/pgSQL procedural language"},
+    Extension{"pg_trgm", 16'384, "1.6", "similarity of texts, and indexes for LIKE"},
+    Extension{"citext", 16'385, "1.6", "texts that are compared without regard to case"},
+    Extension{"hstore", 16'386, "1.8", "sets of keys with values"},
+    Extension{"ltree", 16'387, "1.2", "paths in trees"},
+    Extension{"unaccent", 16'388, "1.1", "texts without their accents"},
+    Extension{"pgcrypto", 16'389, "1.3", "hashes and random identifiers"},
+    Extension{"uuid-ossp", 16'390, "1.1", "random identifiers"},
+    Extension{"pg_stat_statements", 16'391, "1.10", "statistics of statements"},
+    Extension{"btree_gist", 16'392, "1.7", "plain types in gist indexes"},
+    Extension{"btree_gin", 16'393, "1.3", "plain types in gin indexes"},
+};
+
+}  // namespace
+
+std::string Extension::note() const { return fmt::format("{}{}", name, extension_suffix); }
+
+bool Extension::is_installed(const sql::Schema& schema) const {
+  return is_language() || schema.find_view(note()) != nullptr || !dropping_dependents(schema).empty();
+}
+
+std::vector<std::string> Extension::dropping_dependents(const sql::Schema& schema) const {
+  std::vector<std::string> out;
+  if (name != "pg_trgm" && std::ranges::count(types(), name, &Type::name) == 0) return out;
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const uint32_t type = checked_type(column.type), element = type_of(type).element;
+      if (extension_of(element == oid::unknown ? type : element) == this)
+        out.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", shown_place(place_of(schema, table.name), true),
+                                  sql::quote_name(column.name)));
+    }
+    for (const sql::Index& index : table.indexes)
+      if (name == "pg_trgm" && index.sql.contains("_trgm_ops"))
+        out.push_back("DROP INDEX " + shown_place(place_of(schema, index.name), true));
+  }
+  return out;
+}
+
+std::span<const Extension> extensions() { return built_in_extensions; }
+
+const Extension* find_extension(std::string_view name) {
+  const auto* const found = std::ranges::find(built_in_extensions, name, &Extension::name);
+  return found == built_in_extensions.end() ? nullptr : found;
+}
+
+const Extension* extension_of(uint32_t type) { return find_extension(type == oid::lquery ? "ltree" : type_of(type).name); }
+
+bool is_extension_note(const sql::View& view) {
+  const std::string_view name = view.name;
+  return name.ends_with(extension_suffix) && find_extension(name.substr(0, name.size() - extension_suffix.size())) != nullptr;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,56 @@
+#include "pg/type/money.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include "pg/type/decimal.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr int64_t cents_max = 999'999'999'999'999;
+
+}  // namespace
+
+SqlResult<int64_t> cents_of(std::string_view text) {
+  const size_t first = std::min(text.find_first_not_of(" \t\r\n$+-("), text.size());
+  const size_t end = std::min(text.find_first_not_of("0123456789,.", first), text.size());
+  const std::string_view before = text.substr(0, first), behind = text.substr(end);
+  std::string digits = fmt::format("0{}", text.substr(first, end - first));
+  std::erase(digits, ',');
+  const auto amount = Decimal::of(digits);
+  const auto signs = std::ranges::count_if(before, [](char c) { return c == '+' || c == '-' || c == '('; });
+  if (!amount || signs > 1 || behind.find_first_not_of(" \t\r\n$+-)") != std::string_view::npos)
+    return refuse("22P02", fmt::format("invalid input syntax for type money: \"{}\"", text));
+  digits = amount->times(Decimal{100}).rounded(0).text();
+  int64_t cents = 0;
+  if (std::from_chars(digits.data(), digits.data() + digits.size(), cents).ec != std::errc{})
+    return refuse("22003", fmt::format("value \"{}\" is out of range for type money", text));
+  return text.contains('-') || before.contains('(') ? -cents : cents;
+}
+
+std::string money_text(int64_t cents) {
+  std::string whole = std::to_string(std::abs(cents / 100));
+  for (size_t at = whole.size(); at > 3;) whole.insert(at -= 3, ",");
+  return fmt::format("{}${}.{:02}", cents < 0 ? "-" : "", whole, std::abs(cents % 100));
+}
+
+SqlResult<codec::Value> money_of_cents(int64_t cents) {
+  if (cents < -cents_max || cents > cents_max)
+    return refuse("22003", "money out of range: it has at most 15 digits", "use numeric for larger amounts");
+  return cents % 100 == 0 ? codec::Value{cents / 100} : codec::Value{static_cast<double>(cents) / 100};
+}
+
+std::optional<int64_t> cents_in(const codec::ValueView& stored) {
+  const auto* const whole = std::get_if<int64_t>(&stored);
+  const auto* const real = std::get_if<double>(&stored);
+  if (whole == nullptr && real == nullptr) return std::nullopt;
+  const double cents = (whole != nullptr ? static_cast<double>(*whole) : *real) * 100;
+  return std::abs(cents) < cents_max + 1 ? std::optional<int64_t>{std::llround(cents)} : std::nullopt;
+}
+
+}  // namespace ddb::pg
