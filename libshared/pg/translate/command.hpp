@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "pg/translate/block.hpp"
-#include "pg/translate/routine_calls.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/lock_mode.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/translate/routine_calls.hpp"
 #include "pg/translate/type_command.hpp"
 #include "pg/type/error.hpp"
 
@@ -57,8 +57,8 @@ struct DiscardCommand {
 /// How sessions begin from now on.
 struct DefaultsCommand {
   std::string tag;
-  std::string database;  // empty: any
-  std::string role;      // empty: any
+  std::string database;                                         // empty: any
+  std::string role;                                             // empty: any
   std::variant<SetCommand, ShowCommand, ResetCommand> setting;  // ShowCommand: as it is in the session
   bool own_role = false;                                        // CURRENT_USER, in place of `role`
 };
@@ -121,14 +121,14 @@ struct Relief {
 /// ALTER TABLE, one change after the other.
 struct AlterCommand {
   struct Action {
-    std::string sql;     // empty: it changes nothing here
-    std::string column;  // with IF EXISTS or IF NOT EXISTS: which, or which constraint
-    bool wanted = true;  // whether it has to be there
-    std::string constraint = {};  // to be dropped; a UNIQUE one is an index
-    std::string dropped = {};     // a column
-    std::string new_name = {};    // of the constraint, which stays then
+    std::string sql;                    // empty: it changes nothing here
+    std::string column;                 // with IF EXISTS or IF NOT EXISTS: which, or which constraint
+    bool wanted = true;                 // whether it has to be there
+    std::string constraint = {};        // to be dropped; a UNIQUE one is an index
+    std::string dropped = {};           // a column
+    std::string new_name = {};          // of the constraint, which stays then
     std::optional<Relief> relief = {};  // instead of all that
-    std::string index = {};  // that `sql` makes, from its ON on; a number behind its name if that is taken
+    std::string index = {};             // that `sql` makes, from its ON on; a number behind its name if that is taken
   };
   std::string table;
   bool if_exists = false;
@@ -163,8 +163,8 @@ struct ExtensionCommand {
 struct SchemaCommand {
   std::vector<std::string> names;
   bool creates = false;
-  bool conditional = false;  // IF EXISTS, IF NOT EXISTS
-  bool cascades = false;     // to all that is in them
+  bool conditional = false;                // IF EXISTS, IF NOT EXISTS
+  bool cascades = false;                   // to all that is in them
   std::vector<std::string> elements = {};  // statements that make what it begins with
 };
 /// LISTEN and UNLISTEN.
@@ -178,7 +178,7 @@ struct NotifyCommand {
 };
 /// Roles and rights, which an SQL session understands.
 struct AccessCommand {
-  std::string sql;                        // with the stored names of relations
+  std::string sql;  // with the stored names of relations
   std::string tag = {};
   std::string owner = {};                 // of ALTER ... OWNER TO
   std::string renamed = {};               // a role
@@ -199,10 +199,10 @@ struct ConstraintsCommand {
   std::vector<std::string> names = {};  // empty: ALL
 };
 struct CopyCommand {
-  bool from = true;             // the client
-  std::string table;            // empty: query
+  bool from = true;   // the client
+  std::string table;  // empty: query
   std::vector<std::string> columns;
-  std::string query;            // of COPY (query) TO; PostgreSQL's
+  std::string query;  // of COPY (query) TO; PostgreSQL's
   bool csv = false;
   bool binary = false;
   bool header = false;
@@ -248,8 +248,12 @@ struct DefineCommand {
   std::shared_ptr<const Definition> definition;
 };
 
-using Command = std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
-                             DiscardCommand, ScriptCommand, CreateCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand, RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand, CreateAsCommand, PrepareCommand, ExecuteCommand,
-                             DeallocateCommand, DatabaseCommand, SchemaCommand, ExtensionCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand, AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
+using Command =
+    std::variant<SqlCommand, LockCommand, BeginCommand, EndCommand, SetCommand, SetTransactionCommand, ShowCommand, ResetCommand,
+                 DiscardCommand, ScriptCommand, CreateCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand,
+                 RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand,
+                 CreateAsCommand, PrepareCommand, ExecuteCommand, DeallocateCommand, DatabaseCommand, SchemaCommand,
+                 ExtensionCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand,
+                 AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
 
 }  // namespace ddb::pg
