@@ -16,7 +16,6 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/identifier.hpp"
-#include "pg/type/money.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/range_type.hpp"
 #include "pg/type/system_relations.hpp"
@@ -156,10 +155,8 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
     const auto tokens = sql::tokenize(text);
     const bool literal = tokens.size() == 2 && tokens[0].kind == sql::TokenKind::string;
-    const uint32_t type = declared_type(column.type).oid;
-    if (type == oid::money && !literal)
-      if (const auto cents = cents_of(text)) return sql::quote_text(money_text(*cents)) + "::money";
     if (!literal) return text;
+    const uint32_t type = declared_type(column.type).oid;
     if (is_moment(type)) text = sql::quote_text(without_rank(sql::unquote(text)));
     if (type == oid::numeric && !text.starts_with("'-")) return sql::unquote(text);
     // Without a length, "character" and "bit" would cut it to one.

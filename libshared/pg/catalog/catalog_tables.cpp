@@ -18,6 +18,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/system_relations.hpp"
@@ -29,6 +30,17 @@
 namespace ddb::pg {
 
 namespace {
+
+/// Years before 1 and after 9999 are without their rank.
+std::string shown_bound(const Partition& partition) {
+  std::string out = partition.words;
+  const PartitionBound bound = partition.bound();
+  for (const auto* values : {&bound.listed, &bound.from, &bound.to})
+    for (const PartitionBound::Value& value : *values)
+      if (const size_t at = out.find(value.text); at != out.npos && timestamp_number(value.text))
+        out.erase(at, value.text.size() - without_rank(value.text).size());
+  return out;
+}
 
 using codec::Value;
 using namespace catalog;
@@ -107,7 +119,7 @@ void add_partitioning(CatalogRow& row, const Schema& schema, const sql::Table& t
   row[relforcerowsecurity] = boolean(forced);
   if (const auto partition = Partition::find(schema, table.name)) {
     row[relispartition] = boolean(true);
-    row[relpartbound] = text(partition->words);
+    row[relpartbound] = text(shown_bound(*partition));
   }
   if (!PartitionKey::of(table)) return;
   row[relam] = number(0);

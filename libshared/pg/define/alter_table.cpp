@@ -49,6 +49,7 @@ bool keeps_values(const DeclaredType& from, const DeclaredType& to) {
 
 /// Whether PostgreSQL converts without being told how (its casts that are "assignment", or "implicit").
 bool converts_itself(uint32_t from, uint32_t to) {
+  if (queries::is_array(from) && queries::is_array(to)) return converts_itself(type_of(from).element, type_of(to).element);
   if (from == oid::money || to == oid::money) return is_assignable(from, to);
   if (from == to || queries::is_string(to) || (queries::is_number(from) && queries::is_number(to))) return true;
   return (queries::is_json(from) && queries::is_json(to)) || (from == oid::time && to == oid::interval) ||

@@ -121,8 +121,9 @@ std::optional<std::string> shared_default(const Node& node) {
   if (function == "now" || function == "transaction_timestamp" || function == "statement_timestamp" ||
       function == "clock_timestamp")
     return std::string{now_default};
-  if (function == "gen_random_uuid" || function == "uuid_generate_v4" || function.starts_with("uuid_generate_v1"))
-    return fmt::format("({})", uuid_default);
+  if (function == "gen_random_uuid") return fmt::format("({})", uuid_default);
+  if (function == "uuid_generate_v4" || function.starts_with("uuid_generate_v1"))
+    return fmt::format("({} /* default: {}() */)", uuid_default, function);
   if (node["op"].text().starts_with("SVFOP_CURRENT_TIMESTAMP")) return "CURRENT_TIMESTAMP";  // the column rounds it
   return std::nullopt;
 }

@@ -560,10 +560,12 @@ void routine_definition(const Call& call) {
   if (const auto routine = find_routine(*call.environment().schema(), call.integer(0))) call.give(routine->definition);
 }
 void trigger_definition(const Call& call) {
-  if (const std::string text =
-          trigger_text_of(*call.environment().schema(), call.integer(0), parentheses_for(call.integer(1) != 0));
-      !text.empty())
-    call.give(text);
+  constexpr std::string_view action = "EXECUTE FUNCTION ";
+  std::string text = trigger_text_of(*call.environment().schema(), call.integer(0), parentheses_for(call.integer(1) != 0));
+  if (text.empty()) return;
+  const size_t function = text.find(action) + action.size();
+  if (!looks_in_public(call) && text.find('.', function) > text.find('(', function)) text.insert(function, "public.");
+  call.give(text);
 }
 /// RAISE EXCEPTION: a text, and its SQLSTATE.
 void raise_error(const Call& call) {

@@ -69,6 +69,9 @@ void path_length(const Call& call, const Coordinates& path) {
   give_measure(call, length);
 }
 
+/// pg_path_with(path, whether it is to be open)
+void path_with_ends(const Call& call, const Coordinates& path) { call.give(Shape{oid::path, path, call.integer(1) != 0}.text()); }
+
 void point_distance(const Call& call, const Coordinates& a, const Coordinates& b) { give_measure(call, between_centers(a, b)); }
 
 /// pg_translated(point, by, 1 or -1)
@@ -128,6 +131,7 @@ constexpr std::array geometry_table{
     Function{"pg_center", strict<of_shapes<shape_center>>},
     Function{"pg_area", strict<of_shapes<shape_area>>},
     Function{"pg_path_length", strict<of_shapes<path_length>>},
+    Function{"pg_path_with", 2, strict<of_shapes<path_with_ends>>},
     Function{"pg_distance", strict<of_shapes<point_distance>>},
     Function{"pg_translated", 3, strict<of_shapes<point_translated>>},
     Function{"pg_same_shape", strict<of_shapes<same_shape>>},

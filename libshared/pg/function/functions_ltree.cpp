@@ -24,6 +24,14 @@ std::optional<std::vector<std::string>> paths_at(const Call& call, int i) {
 
 void count_labels(const Call& call) { call.give(std::ssize(labels_of_path(call.text(0)))); }
 
+void join_paths(const Call& call) {
+  const std::string first = call.text(0), second = call.text(1);
+  call.give(first + (first.empty() || second.empty() ? "" : ".") + second);
+}
+
+/// What sorts after a path and its descendants, and before all later paths: a slash is between the point and the characters of labels.
+void descendants_end(const Call& call) { call.give(call.text(0).empty() ? "\xf4\x8f\xbf\xbf" : call.text(0) + "/"); }
+
 /// From 0, without `end`.
 void give_labels(const Call& call, const std::vector<std::string_view>& labels, int64_t first, int64_t end) {
   if (first < 0 || first >= std::ssize(labels) || first > end) return call.fail(refuse("22023", "invalid positions").error());
@@ -95,6 +103,8 @@ void path_matches_any(const Call& call) {
 
 constexpr std::array ltree_table{
     Function{"nlevel", strict<count_labels>},
+    Function{"pg_ltree_join", strict<join_paths>},
+    Function{"pg_descendants_end", 1, strict<descendants_end>}.steadily(),
     Function{"subltree", strict<labels_between>},
     Function{"subpath", strict<labels_from>},
     Function{"pg_ltree_index", strict<find_labels>},

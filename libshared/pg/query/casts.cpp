@@ -399,7 +399,11 @@ Value Conversions::condition(Value value) {
 
 Value Conversions::stored(Value value, const Kind& kind, const sql::Column& column) {
   const uint32_t from = value.type(), type = kind.type;
-  if (context_.portable) {
+  // What SQLite cannot convert by affinity.
+  const bool converts =
+      is_renamed(type) || is_renamed(from) || (type == oid::interval && value.form == Form::untyped && kind.modifier >= 0);
+  if (context_.portable && !converts) {
+    if (is_string(type) && (from == oid::date || from == oid::timestamp)) value = as_text(std::move(value));
     value = as_literal_of(checked(std::move(value)), type);
     return kind.exact && value.form == Form::constant && is_number(value.type()) ? as_exact(std::move(value)) : value;
   }

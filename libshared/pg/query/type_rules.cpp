@@ -62,7 +62,7 @@ uint32_t type_of_cast(std::string_view name) {
 }
 
 const Type& array_type_named(std::string_view name) {
-  const uint32_t element = type_of_cast(name);
+  const uint32_t element = name == "bit" ? oid::bit : name == "varbit" ? oid::varbit : type_of_cast(name);
   return array_type_of(element == oid::unknown ? declared_type(name).oid : element);
 }
 
