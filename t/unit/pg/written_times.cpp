@@ -62,7 +62,7 @@ TEST_CASE("what is no time is told from what is out of range") {
   CHECK(stored("2024-01-05 25:00") == "22008");
   CHECK(stored("2024-01-05 10:11 +16") == "22009");
   CHECK(stored("2024-01-05 10:11 Nowhere/City") == "22023");
-  CHECK(stored("0044-03-15 BC") == "/?\?//0044-03-15 00:00:00 BC");
+  CHECK(stored("0044-03-15 BC") == "/?\?//0044-03-15 00:00:00+00 BC");
 }
 
 TEST_CASE("no text makes the readers of times and patterns fail otherwise than with an error") {
