@@ -14,7 +14,10 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "pg/wording.hpp"
+#include "sql/catalog/shadow_reader.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
 
@@ -78,16 +81,26 @@ std::shared_ptr<const sql::Schema> Backend::schema() {
   return seen ? shown(*std::move(seen)) : surroundings_.schema();  // the statement will fail of the same
 }
 
-void Backend::note_temporary(const std::string& table, std::string create) {
+void Backend::note_temporary(const std::string& table) {
+  const std::string text = session_->temporary_text(table), name = sql::to_lower(table);
+  if (const auto known = temporary_texts_.find(name); known != temporary_texts_.end() && known->second == text) return;
+  temporary_texts_.erase(name);
   const auto found = session_->describe("SELECT * FROM temp." + sql::quote_name(table));
   std::erase_if(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, table); });
   with_.reset();
   if (!found && !session_->in_transaction()) return;
   sql::Table made;
   made.name = table;
-  made.sql = std::move(create);
   made.id = found ? 0 : 1;  // dropped: a rollback may bring it back
   if (!found) return temporaries_.push_back(std::move(made));
+  // A view, and a table whose definition takes the session's functions, have only their columns.
+  sql::PrivateDb copy;
+  auto read = !text.empty() && copy.run(text) ? sql::read_schema(copy.get(), {}).value_or(sql::Schema{}) : sql::Schema{};
+  if (read.tables.size() == 1) {
+    temporary_texts_[name] = text;
+    temporaries_.push_back(std::move(read.tables.begin()->second));
+    return void(temporaries_.back().id = 0);
+  }
   for (const auto& column : found->columns) {
     sql::Column& known = made.columns.emplace_back();
     known.id = made.next_column_id++;
@@ -101,7 +114,7 @@ std::shared_ptr<const sql::Schema> Backend::with_temporaries() {
   auto all = schema();
   if (!temporaries_.empty() && !temporaries_sure_ && !failed_) {
     temporaries_sure_ = true;
-    for (const sql::Table& one : std::vector{temporaries_}) note_temporary(one.name, one.sql);
+    for (const sql::Table& one : std::vector{temporaries_}) note_temporary(one.name);
   }
   return joined(std::move(all));
 }
@@ -119,6 +132,7 @@ std::shared_ptr<const sql::Schema> Backend::joined(std::shared_ptr<const sql::Sc
   for (sql::Table one : temporaries_) {
     if (one.id > 0) continue;
     std::erase_if(with.tables, [&](const auto& other) { return sql::same_name(other.second.name, one.name); });
+    for (sql::Index& index : one.indexes) index.id = --id;
     one.id = --id;
     with.tables.emplace(id, std::move(one));
   }
@@ -298,6 +312,7 @@ Report Backend::report_of(const SqlError& error, std::string_view near) {
     const std::string stored = "\"" + report.schema + ".";
     for (size_t at = report.message.find(stored); at != std::string::npos; at = report.message.find(stored, at)) report.message.replace(at, stored.size(), "\"");
   }
+  report.message = sql::without_twin_marks(std::move(report.message));
   return report;
 }
 

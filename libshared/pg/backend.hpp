@@ -237,7 +237,7 @@ class Backend {
   std::shared_ptr<Statement> make_shared_statement(const LiftedStatement& one);
   /// nullopt: there is no schema beside public.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
-  void note_temporary(const std::string& table, std::string create);
+  void note_temporary(const std::string& table);
   std::shared_ptr<const sql::Schema> shown(std::shared_ptr<const sql::Schema> seen);
   /// Of that, what the client may know of.
   std::shared_ptr<const sql::Schema> known(std::shared_ptr<const sql::Schema> all);
@@ -402,6 +402,7 @@ class Backend {
   std::shared_ptr<const std::set<std::string>> hidden_;
   std::shared_ptr<const sql::Schema> known_;        // without that
   std::vector<sql::Table> temporaries_;             // that the session has made
+  std::map<std::string, std::string> temporary_texts_;  // that their keys and indexes were read from, by name
   bool temporaries_sure_ = true;                    // none of them has gone since
   std::shared_ptr<const sql::Schema> without_;      // temporaries
   std::shared_ptr<const sql::Schema> with_;         // the same with them

@@ -201,15 +201,16 @@ class Backend::CopyRows final : public sql::RowSink {
   CopyRows(Backend& backend, const CopyCommand& command, const Statement& statement) : backend_{backend}, command_{command}, statement_{statement}, encoding_{encoding_of(command, backend.settings_)} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
-    put_copy_response(backend_.out_, 'H', columns.size(), command_.binary ? Format::binary : Format::text);
-    Bytes line;
     fields_ = fields_of(statement_, columns, {Format::binary}, {});
+    put_copy_response(backend_.out_, 'H', fields_.size(), command_.binary ? Format::binary : Format::text);
+    Bytes line;
     for (const Field& field : fields_) put_copy_field(line, command_, &field == &fields_.front(), field.name);
     if (command_.binary) put_copy_data(backend_.out_, Bytes{copy_signature} + Bytes(8, '\0'));
     if (command_.header) put_copy_data(backend_.out_, encoding_.shown(line) + '\n');
     return {};
   }
   Result<void> row(std::span<const sql::ValueView> values) override {
+    values = values.first(fields_.size());  // see no_columns
     if (auto put = command_.binary ? put_binary_row(values) : put_line(values); !put) return std::unexpected(put.error().error);
     if (backend_.out_.size() >= output_batch_bytes && !backend_.flush()) return ddb::fail(Code::io, "the client is gone");
     return {};

@@ -53,6 +53,15 @@ std::vector<std::string> children_first(std::vector<std::string> tables, const s
   return out;
 }
 
+/// The one that belongs to a column, and that no other draws from.
+std::vector<std::string> drops_of_sequence(const sql::Schema& schema, const sql::Table& table, const std::string& column) {
+  const std::string name = sql::drawn_by(*table.find_column(column));
+  const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
+  const auto draws = [&](const sql::Column& one) { return sql::drawn_by(one) == name; };
+  if (!found || std::ranges::count_if(table.columns, draws) > 1 || !is_named(sql::sequences_of(schema, table), found->table->name)) return {};
+  return {"DROP TABLE " + sql::quote_name(found->table->name)};
+}
+
 }  // namespace
 
 /// One that stands alone is a transaction by itself. Several are one, which ends with them if nothing else belongs to it.
@@ -251,20 +260,10 @@ Backend::Tag Backend::define_sequence(const SequenceCommand& command, bool alone
                           numbers_a_column(sql::unquote(command.script.statements[0].substr(rename.size())));
     return followed ? command.script.tag : run_script(command.script, alone);
   }
-  if (command.creates) {
-    if (dropped_sequences_.erase(name) > 0) return command.script.tag;
-    if (!command.conditional) return refuse("42P07", "relation \"" + name + "\" already exists");
-    notice(Severity::notice, "42P07", "relation \"" + name + "\" already exists, skipping");
-    return command.script.tag;
-  }
-  std::vector<std::string> statements;
-  for (const auto& statement : command.script.statements) {
-    const bool of_column = statement.contains(" ALTER COLUMN owned ") || statement.contains(" ALTER COLUMN max_value ");
-    if (!of_column && !statement.starts_with("SELECT"))
-      return refuse("0A000", "sequence " + name + " numbers the rows of its table: it can be set, and not altered otherwise");
-    if (!of_column) statements.push_back(statement);
-  }
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  if (!command.creates) return run_script(command.script, alone);
+  if (dropped_sequences_.erase(name) > 0) return command.script.tag;
+  if (!command.conditional) return refuse("42P07", "relation \"" + name + "\" already exists");
+  notice(Severity::notice, "42P07", "relation \"" + name + "\" already exists, skipping");
   return command.script.tag;
 }
 
@@ -329,9 +328,12 @@ Backend::Tag Backend::alter(const AlterCommand& command, bool alone) {
     std::string sql = said;
     std::string constraint = called;
     // What has no name of its own is called as its table is, schema and all.
-    const std::string whole = stored_name(place_of(*schema, command.table).schema, called);
-    const bool is_given = called == whole || schema->find_table_of_index(called) != nullptr ||
-                          std::ranges::count(constraints_of(*schema), called, &ConstraintView::name) > 0;
+    const Place place = place_of(*schema, command.table);
+    const std::string whole = called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
+                                  ? command.table + called.substr(place.name.size())
+                                  : stored_name(place.schema, called);
+    const auto is_called = [&](const ConstraintView& one) { return one.table == table && one.name == called; };
+    const bool is_given = called == whole || schema->find_table_of_index(called) == table || std::ranges::any_of(constraints_of(*schema), is_called);
     if (!called.empty() && !is_given) {
       constraint = whole;
       const std::string name = "CONSTRAINT " + sql::quote_name(called);
@@ -369,6 +371,7 @@ Backend::Tag Backend::alter(const AlterCommand& command, bool alone) {
       statements.push_back("DROP INDEX " + sql::quote_name(constraint));
     }
     if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
+    if (!dropped.empty() && table != nullptr) std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
     if (auto done = run_together(statements, sole); !done) return std::unexpected(done.error());
   }
   if (auto given = give_triggers(*triggers); !given) return std::unexpected(given.error());

@@ -10,6 +10,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/slt.hpp"
@@ -273,7 +274,8 @@ std::string Backend::named_whole(std::string_view statement) {
   std::string text = folded(statement);
   const auto schema = with_temporaries();
   const auto path = search_path(*schema);
-  if (auto edits = path ? qualified_names(text, *schema, *path) : std::nullopt) text = edits->apply();
+  const bool twins = std::ranges::any_of(schema->tables, [](const auto& entry) { return sql::is_twin(entry.second.name); });
+  if (auto edits = path || twins ? qualified_names(text, *schema, path.value_or(std::vector<std::string>{})) : std::nullopt) text = edits->apply();
   return text;
 }
 

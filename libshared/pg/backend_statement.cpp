@@ -490,8 +490,7 @@ Backend::Tag Backend::run_sql(const Statement& statement, std::span<const sql::P
   if (statement.kind == StatementKind::rollback_to) failed_ = false, temporaries_sure_ = false;
   if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop || statement.kind == StatementKind::alter) {
     const sql::Head head = sql::parse_statement(statement.sql()).head;
-    const std::string keys = head.temporary && !head.object.empty() ? session_->temporary_text(head.object.back()) : std::string{};
-    if (head.temporary && !head.object.empty()) note_temporary(head.object.back(), head.tag != "CREATE TABLE" ? std::string{} : keys.empty() ? statement.sql() : keys);
+    if (head.temporary && !head.object.empty()) note_temporary(head.object.back());
     else temporaries_sure_ = false;
   }
   return tag_of(*result);

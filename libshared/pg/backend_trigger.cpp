@@ -98,7 +98,7 @@ class SameColumns final : public sql::RowSink {
 /// A new row has its number before a trigger sees it.
 SqlResult<std::vector<Value>> Backend::numbered(const sql::Table& table, std::vector<Value> row) {
   const size_t key = table.rowid_alias == 0 ? row.size() : table.position(table.rowid_alias);
-  if (key >= row.size() || row[key].index() != 0) return row;
+  if (key >= row.size() || row[key].index() != 0 || table.id >= temporary_ids) return row;
   ReturnedRows drawn;
   const auto done = session_->execute("SELECT " + nextval_text(sequence_name(table.name, table.columns[key].name)), {}, drawn);
   if (!done) return std::unexpected(done.error());

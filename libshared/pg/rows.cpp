@@ -73,6 +73,7 @@ void put_field(Bytes& out, const Field& field, const sql::ValueView& value, cons
 
 SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<const sql::ValueView> values, const Settings& settings) {
   MessageWriter row{out, 'D'};
+  if (fields.empty()) values = {};  // see no_columns
   row.u16(static_cast<uint16_t>(values.size()));
   for (size_t i = 0; i < values.size(); ++i) {
     if (codec::is_null(values[i])) {
@@ -100,6 +101,7 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
   const auto& typed = statement.written.columns;
   const bool read = typed.size() == columns.size();
   std::vector<Field> fields;
+  if (has_no_columns(typed)) return fields;
   fields.reserve(columns.size());
   for (size_t i = 0; i < columns.size(); ++i) {
     Field field{.name = read ? typed[i].name : columns[i].name};

@@ -101,7 +101,6 @@ class Executor {
   Result<void> change_savepoints(StatementKind kind, std::string_view name);
   /// What is or would be temporary; the DDL among it goes through run().
   const Temporary& temporary() const { return temporary_; }
-  std::string temporary_text(std::string_view table) const { return temporary_keys_.text_of(table); }
   /// ON COMMIT DELETE ROWS of the temporary table that has just been made.
   void empty_at_commit() { temporary_.empty_at_commit(); }
 

@@ -319,7 +319,7 @@ SqlResult<void> Session::defer_constraint(std::string_view constraint, bool defe
   return impl_->executor.defer_constraint(constraint, defer);
 }
 void Session::empty_at_commit() { impl_->executor.empty_at_commit(); }
-std::string Session::temporary_text(std::string_view table) const { return impl_->executor.temporary_text(table); }
+std::string Session::temporary_text(std::string_view table) const { return impl_->executor.temporary().text_of(table); }
 void Session::lock_reads(env::LockMode mode) {
   if (impl_->open) impl_->executor.lock_reads(mode);
 }

@@ -159,7 +159,7 @@ class Session {
   SqlResult<void> defer_constraint(std::string_view constraint, bool defer);
   /// The temporary table that the last CREATE TABLE has made, if any, is emptied by each commit from now on.
   void empty_at_commit();
-  /// The temporary table's CREATE TABLE, where each REFERENCES names the columns; empty: it has no part in a foreign key.
+  /// The temporary table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string temporary_text(std::string_view table) const;
   /// It has changed some row whose key begins so.
   bool has_changed(BytesView prefix) const;

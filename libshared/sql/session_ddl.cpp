@@ -33,6 +33,8 @@ SqlError unfit(const AlterTable& added) {
     for (size_t i = 0; i < names.tokens.size(); i += 2) columns += (i == 0 ? "" : ", ") + added.table + "." + names.name(i);
     return to_sql_error({Code::exists, "UNIQUE constraint failed: " + columns, "two rows have the same values", {}}, SQLITE_CONSTRAINT_UNIQUE);
   }
+  if (added.change == AlterTable::Change::add_exclusion)
+    return to_sql_error({Code::failed, "EXCLUDE constraint failed: " + added.name, "the table has such rows: change them first", {}});
   const std::string what = null    ? "NOT NULL constraint failed: " + added.table + "." + added.name
                            : check ? "CHECK constraint failed: " + added.name
                                    : "FOREIGN KEY constraint failed";
@@ -205,8 +207,7 @@ SqlResult<StatementResult> Session::Impl::alter_now(const ParsedStatement& s, co
 SqlResult<StatementResult> Session::Impl::alter(const ParsedStatement& s, const AlterTable& added) {
   if (builds_on_later(s)) return put_off(s, added.table);
   const Draft::Mark mark = executor.definitions();
-  const bool index = added.change == AlterTable::Change::add_unique;
-  if (auto done = index ? executor.define(s.cut({0, s.tokens.size()})) : executor.alter(added); !done) return std::unexpected(done.error());
+  if (auto done = added.is_index() ? executor.define(s.cut({0, s.tokens.size()})) : executor.alter(added); !done) return std::unexpected(done.error());
   if (unfit_rows(added).empty()) return result_of(s);
   executor.lock_all_reads();
   auto found = has_unfit(added);
@@ -232,10 +233,15 @@ SqlResult<StatementResult> Session::Impl::rebuild(const ParsedStatement& s) {
   auto done = run_rebuild(**table);
   executor.foreign_keys = keys;
   executor.counters = counters;
-  if (done && keys && (*table)->new_values) {
-    const AlterTable its_keys{.table = (*table)->of, .name = {}, .change = AlterTable::Change::add_foreign_key, .text = {}};
-    const auto unfitting = has_unfit(its_keys);
-    if (!unfitting || *unfitting) done = std::unexpected(unfitting ? unfit(its_keys) : unfitting.error());
+  if (done && (*table)->new_values) {
+    std::vector<AlterTable> constraints;  // that the copy has not looked at
+    if (keys) constraints.push_back({.table = (*table)->of, .name = {}, .change = AlterTable::Change::add_foreign_key, .text = {}});
+    for (const std::string& text : (*table)->after)
+      if (auto index = parse_deferred_unique(parse_statement(text))) constraints.push_back(*std::move(index));
+    for (const AlterTable& one : constraints) {
+      const auto unfitting = done ? has_unfit(one) : false;
+      if (!unfitting || *unfitting) done = std::unexpected(unfitting ? unfit(one) : unfitting.error());
+    }
   }
   if (done) {
     std::ranges::move(successors(*before, executor.schema()), std::back_inserter(rebuilt));

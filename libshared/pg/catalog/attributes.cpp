@@ -33,6 +33,7 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
                    .type = shown_type(query->text(2)),
                    .position = query->integer(0) + 1,
                    .of_view = true});
+  if (has_no_columns(out)) return {};
   const auto describe = [db](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
     const auto planned = sql::Query::prepare(db, sql);
     if (!planned) return refuse("42000", planned.error().message);
@@ -60,8 +61,10 @@ std::vector<Attribute> attributes_of(const sql::Table& table) {
                    .position = static_cast<int64_t>(out.size()) + 1,
                    .not_null = column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid())),
                    .default_sql = default_text(table, column),
-                   .generated = generation_text(table, column)});
+                   .generated = generation_text(table, column),
+                   .identity = sql::identity_of(column)});
   }
+  if (has_no_columns(out)) out.clear();
   return out;
 }
 

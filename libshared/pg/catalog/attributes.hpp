@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/type/types.hpp"
+#include "sql/catalog/sequence.hpp"
 #include "sql/parse/schema.hpp"
 
 struct sqlite3;
@@ -23,6 +24,7 @@ struct Attribute {
   std::string default_sql = {};
   std::string generated = {};  // what it is computed from, or empty
   bool of_view = false;
+  sql::Identity identity = sql::Identity::none;
 };
 
 /// Of tables and views; sequences have none. `db`: a connection that knows the schema.

@@ -23,6 +23,8 @@
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/comments.hpp"
 #include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/exclusion.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -62,13 +64,39 @@ std::string key_text(const IndexView& index, size_t position, Parentheses parent
 }
 
 /// (a, b DESC) INCLUDE (c)
-std::string columns_text(const IndexView& index, Parentheses parentheses) {
+std::string columns_text(const IndexView& index, Parentheses parentheses, bool operators = false) {
   std::string out = "(";
   for (size_t i = 0; i < index.columns.size(); ++i) {
     if (i > 0) out += i == index.keys ? ") INCLUDE (" : ", ";
     out += key_text(index, i, parentheses);
+    if (operators && i < index.excludes.size()) out += " WITH " + index.excludes[i];
   }
   return out + ")";
+}
+
+std::string options_text(const IndexView& index) {
+  std::string out;
+  for (const std::string& option : index.words.options) {
+    const std::string value = option.substr(option.find('=') + 1);
+    out += (out.empty() ? " WITH (" : ", ") + option.substr(0, option.find('=') + 1) + (shown_identifier(value) == value ? value : sql::quote_text(value));
+  }
+  return out.empty() ? out : out + ")";
+}
+
+/// Its keys come into the order in which they were declared.
+void take_exclusion(IndexView& index, const sql::Exclusion& exclusion) {
+  index.constraint = true, index.deferrable = exclusion.deferrable, index.deferred = exclusion.deferred;
+  index.excludes.resize(index.keys);
+  const std::vector<sql::KeyColumn> stored = index.columns;
+  for (size_t i = 0; i < exclusion.keys.size(); ++i)
+    index.columns[exclusion.keys[i].place] = stored[i], index.excludes[exclusion.keys[i].place] = exclusion.keys[i].symbol;
+}
+
+/// range_of('tsrange', a, b, '[)') is tsrange(a, b, '[)').
+void show_constructor(std::string& expression) {
+  constexpr std::string_view call = "range_of('", behind = "', ";
+  const size_t end = expression.starts_with(call) ? expression.find(behind) : std::string::npos;
+  if (end != std::string::npos) expression.replace(end, behind.size(), "(").erase(0, call.size());
 }
 
 /// t_a_b_key: what PostgreSQL calls UNIQUE (a, b).
@@ -79,6 +107,21 @@ std::string constraint_name(const sql::Table& table, const sql::Index& index) {
     out += "_" + (column == nullptr ? std::string{"expr"} : column->name);
   }
   return out + "_key";
+}
+
+/// Of a UNIQUE in CREATE TABLE, which may have given it one.
+std::string declared_name(const sql::Table& table, const sql::Index& index) {
+  const std::string usual = constraint_name(table, index);
+  const sql::ParsedStatement s = sql::parse_statement(sql::to_lower(table.sql).contains("constraint") ? std::string_view{table.sql} : std::string_view{});
+  for (size_t i = 2, part = 0; i < s.tokens.size(); ++i) {
+    if (part == 0 ? s.symbol(i, "(") : s.symbol(i, ",")) part = i + 1;
+    else if (s.symbol(i, "(")) i = sql::skip_parentheses(s, i, s.tokens.size()) - 1;
+    if (!s.is(i, "UNIQUE") || !s.is(i - 2, "CONSTRAINT")) continue;
+    std::string its = table.name + (part == i - 2 ? "" : "_" + s.name(part));
+    for (size_t at = i + 2; part == i - 2 && at < s.tokens.size() && !s.symbol(at - 1, ")"); at += 2) its += "_" + s.name(at);
+    if (sql::same_name(its + "_key", usual)) return s.name(i - 1);
+  }
+  return usual;
 }
 
 /// As CREATE TABLE has it, or PostgreSQL would call it.
@@ -96,8 +139,10 @@ bool is_constraint(const sql::Table& table, const sql::Index& index) {
 }
 
 void take_type_of_column(SequenceView& one) {
-  const uint32_t type = declared_type(declaration_of(*one.table, one.table->columns[one.position - 1])).oid;
-  if (type != oid::int4 && type != oid::int2) return;
+  const sql::Column& column = one.table->columns[one.position - 1];
+  const uint32_t type = declared_type(declaration_of(*one.table, column)).oid;
+  one.identity = sql::identity_of(column);
+  if ((type != oid::int4 && type != oid::int2) || one.type != oid::int8 || one.sequence.increment < 0) return;
   one.type = type;
   one.sequence.max = std::min<int64_t>(one.sequence.max, type == oid::int4 ? INT32_MAX : INT16_MAX);
 }
@@ -109,8 +154,9 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     const sql::Column* key = table.column(table.rowid_alias);
     if (const auto sequence = sql::Sequence::of(table)) {
-      out.push_back({.oid = oid_of(id), .name = table.name, .sequence = *sequence});
-    } else if (key != nullptr) {
+      out.push_back({.oid = oid_of(id), .name = table.name, .sequence = *sequence,
+                     .type = sequence->bytes == 2 ? oid::int2 : sequence->bytes == 4 ? oid::int4 : oid::int8});
+    } else if (key != nullptr && id < temporary_ids) {
       out.push_back({.oid = oid_of(id) + sequence_oids, .name = sequence_name(table.name, key->name), .sequence = {}, .table = &table,
                      .position = table.position(key->id) + 1});
     }
@@ -142,6 +188,7 @@ static std::string words_of_made(std::string_view made) {
 }
 
 std::string default_text(const sql::Table& table, const sql::Column& column) {
+  if (sql::identity_of(column) != sql::Identity::none) return {};
   const bool key = column.id == table.rowid_alias && !sql::Sequence::of(table);
   std::string text = key ? nextval_text(sequence_name(table.name, column.name)) : shown_definition(column.default_sql);
   if (!key && sql::drawn_by(column).empty()) {
@@ -165,7 +212,12 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
   }
   if (const size_t schema = text.find("'public."); schema != text.npos) text.erase(schema + 1, 7);  // it is searched anyway
-  if (table.name.contains('.') && text.contains("'\"")) std::erase(text, '"');                      // 'shop.item_id_seq'
+  text = sql::without_twin_marks(std::move(text));
+  if (const size_t quote = text.find("'\""), point = text.find('.'); table.name.contains('.') && quote < point && point != text.npos) {
+    const std::string name = sql::unquote(text.substr(quote + 1, text.rfind('"') - quote));  // 'shop.item_id_seq'
+    const size_t own = name.find('.');
+    if (own != name.npos) text.replace(quote + 1, text.rfind('"') - quote, shown_place({name.substr(0, own), name.substr(own + 1)}, true));
+  }
   return text.insert(text.rfind(')'), "::regclass");
 }
 
@@ -197,11 +249,13 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
   for (const sql::Index& index : table.indexes) {
     if (index.origin == sql::IndexOrigin::text) continue;
     if (index.state != sql::IndexState::public_ || index.origin == sql::IndexOrigin::primary_key) continue;
-    std::string name = index.origin == sql::IndexOrigin::create ? index.name : constraint_name(table, index);
+    std::string name = index.origin == sql::IndexOrigin::create ? index.name : declared_name(table, index);
     const bool deferrable = sql::is_deferred_unique(index);
     out.push_back({.table = &table, .oid = oid_of(index.id), .name = std::move(name), .unique = index.unique || deferrable, .primary = false,
                    .constraint = deferrable || is_constraint(table, index), .deferrable = deferrable, .deferred = deferrable && !sql::is_immediate_at_first(index), .columns = index.columns, .where = index.where});
     take_words(index.sql);
+    if (const auto exclusion = sql::Exclusion::of(index.sql)) take_exclusion(out.back(), *exclusion);
+    for (sql::KeyColumn& key : out.back().columns) show_constructor(key.expression);
   }
   return out;
 }
@@ -220,9 +274,11 @@ std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid) {
 std::string index_text(const IndexView& index, Parentheses parentheses) {
   std::string out = index.unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ";
   // "shop.item_a_idx" ON shop.item
-  const size_t point = index.table->name.find('.');
-  const std::string table = point == std::string::npos ? "public." + shown_identifier(index.table->name) : shown_identifier(index.table->name.substr(0, point)) + "." + shown_identifier(index.table->name.substr(point + 1));
-  out += shown_identifier(index.name.substr(index.name.find('.') + 1)) + " ON " + table + " USING " + index.method() + " " + columns_text(index, parentheses);
+  const std::string of = sql::without_twin_marks(index.table->name), name = sql::without_twin_marks(index.name);
+  const size_t point = of.find('.');
+  const std::string_view space = index.table->id >= temporary_ids ? "pg_temp" : point == of.npos ? "public" : std::string_view{of}.substr(0, point);
+  out += shown_identifier(name.substr(name.find('.') + 1)) + " ON " + shown_place({space, std::string_view{of}.substr(point + 1)}, true) + " USING " + index.method() + " " +
+         columns_text(index, parentheses) + options_text(index);
   return index.where.empty() ? out : out + " WHERE " + index_condition(index, parentheses);
 }
 
@@ -242,7 +298,10 @@ std::string index_column(const IndexView& index, size_t position) {
 }
 
 std::string constraint_text(const IndexView& index) {
-  return (index.primary ? "PRIMARY KEY " : "UNIQUE ") + columns_text(index, Parentheses::all) + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
+  std::string out = index.primary ? "PRIMARY KEY " : index.unique ? "UNIQUE " : "EXCLUDE USING " + index.method() + " ";
+  out += columns_text(index, Parentheses::all, true);
+  if (!index.excludes.empty()) out += options_text(index) + (index.where.empty() ? "" : " WHERE (" + index_condition(index) + ")");
+  return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
 }
 
 bool is_relation(const sql::View& view) {
@@ -276,7 +335,8 @@ std::string unqualified(std::string name) {
 }
 
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name) {
-  const std::string bare = unqualified(std::string{name});
+  const std::string plain = unqualified(std::string{name});
+  const std::string bare = sql::twin_or_same(schema, name.contains('"') ? plain : sql::to_lower(plain));
   if (const sql::Table* table = schema.find_table(bare)) return oid_of(table->id);
   if (const sql::View* view = schema.find_view(bare)) return oid_of(view->id);
   if (const SystemRelation* const system = find_system_relation(bare)) return system->oid;

@@ -43,6 +43,7 @@ struct IndexView {
   std::string where;
   size_t keys = 0;  // how many columns are its own
   sql::IndexWords words = {};
+  std::vector<std::string> excludes = {};  // of an EXCLUDE: the operator of each of its own columns
 
   std::string method() const { return words.method.empty() ? "btree" : words.method; }
 };
@@ -52,7 +53,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table);
 std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid);
 /// Of a column, from 0; text of an expression.
 DeclaredType type_of_key(const IndexView& index, size_t position);
-/// CREATE UNIQUE INDEX i ON public.t USING btree (a, b DESC) INCLUDE (d) WHERE c
+/// CREATE UNIQUE INDEX i ON public.t USING btree (a, b DESC) INCLUDE (d) WITH (fillfactor='50') WHERE c
 std::string index_text(const IndexView& index, Parentheses parentheses = Parentheses::all);
 /// Of a partial one.
 std::string index_condition(const IndexView& index, Parentheses parentheses = Parentheses::all);
@@ -67,6 +68,7 @@ struct SequenceView {
   const sql::Table* table = nullptr;  // that draws from it by a DEFAULT; nullptr: none
   size_t position = 0;                // of the column that does, from 1
   uint32_t type = oid::int8;          // that of the column which owns it
+  sql::Identity identity = sql::Identity::none;  // of that column
 };
 std::vector<SequenceView> sequences_in(const sql::Schema& schema);
 /// A column's DEFAULT as PostgreSQL words it; empty: none.

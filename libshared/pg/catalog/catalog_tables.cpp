@@ -17,6 +17,7 @@
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
@@ -142,12 +143,16 @@ Rows pg_class(const Environment& environment, const Schema& schema, sqlite3*) {
     const bool has_keys = std::ranges::any_of(
         constraints, [&](const auto& one) { return !one.is_check() && (one.table == &table || one.parent == &table); });
     out.push_back(relation(schema, oid_of(id), table.name, table.name, find_query(schema, table.name) == nullptr ? "r" : "m",
-                           heap, table.columns.size(), !indexes.empty(), has_keys || !schema.triggers_of(table.name).empty(),
+                           heap, has_no_columns(table.columns) ? 0 : table.columns.size(), !indexes.empty(), has_keys || !schema.triggers_of(table.name).empty(),
                            checks, owner_oid(schema, id), shown_access(environment, schema, id)));
     add_partitioning(out.back(), schema, table);
-    for (const IndexView& index : indexes)
+    for (const IndexView& index : indexes) {
+      constexpr size_t reloptions = 31;
       out.push_back(relation(schema, index.oid, index.name, table.name, "i", method_named(index.method()), index.columns.size(),
                              false, false));
+      if (const auto& options = index.words.options; !options.empty())
+        out.back()[reloptions] = text(array_text({options.begin(), options.end()}));
+    }
   }
   for (const auto& [id, view] : schema.views)
     if (is_relation(view))
@@ -236,7 +241,7 @@ Rows pg_attribute(const Environment& environment, const Schema& schema, sqlite3*
                    boolean(a.not_null),
                    boolean(!a.default_sql.empty() || !a.generated.empty()),
                    boolean(false),
-                   text(""),
+                   text(a.identity == sql::Identity::none ? "" : a.identity == sql::Identity::always ? "a" : "d"),
                    text(a.generated.empty() ? "" : "s"),
                    boolean(false),
                    boolean(true),
@@ -316,7 +321,7 @@ Rows pg_index(const Environment&, const Schema& schema, sqlite3*) {
                      boolean(index.unique),
                      boolean(false),
                      boolean(index.primary),
-                     boolean(false),
+                     boolean(!index.excludes.empty()),
                      boolean(!index.deferrable),
                      boolean(false),
                      boolean(true),
@@ -375,7 +380,7 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
                    number(one.parent == nullptr ? 0 : oid_of(one.parent->id)),
                    text(std::string{one.on_update}),
                    text(std::string{one.on_delete}),
-                   text(check ? " " : "s"),
+                   text(check ? " " : one.full ? "f" : "s"),
                    boolean(true),
                    number(0),
                    boolean(false),
@@ -393,11 +398,11 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
       if (!index.constraint) continue;
       std::string key = "{";
       for (const auto& part : std::span{index.columns}.first(index.keys))
-        key += (key.size() > 1 ? "," : "") + std::to_string(table.position(part.column) + 1);
+        key += (key.size() > 1 ? "," : "") + std::to_string(part.expression.empty() ? table.position(part.column) + 1 : 0);
       out.push_back({number(index.oid),
                      own_name(schema, index.name),
                      number(namespace_oid(schema, table.name)),
-                     text(index.primary ? "p" : "u"),
+                     text(index.primary ? "p" : index.unique ? "u" : "x"),
                      boolean(index.deferrable),
                      boolean(index.deferred),
                      boolean(true),
@@ -476,9 +481,11 @@ Rows pg_depend(const Environment&, const Schema& schema, sqlite3*) {
     const int64_t table = oid_of(one.table->id);
     const auto position = static_cast<int64_t>(one.position);
     const bool owned = one.sequence.owned || one.oid > sequence_oids;
+    const bool identity = one.identity != sql::Identity::none;
     if (owned)
-      out.push_back(
-          {number(oid_of_class), number(one.oid), number(0), number(oid_of_class), number(table), number(position), text("a")});
+      out.push_back({number(oid_of_class), number(one.oid), number(0), number(oid_of_class), number(table), number(position),
+                     text(identity ? "i" : "a")});
+    if (identity) continue;
     out.push_back({number(oid_of_attrdef), number(default_oid(table, position)), number(0), number(oid_of_class), number(one.oid),
                    number(0), text("n")});
   }
@@ -495,21 +502,26 @@ Rows pg_depend(const Environment&, const Schema& schema, sqlite3*) {
 
 Rows pg_sequence(const Environment&, const Schema& schema, sqlite3*) {
   Rows out;
-  for (const auto& [oid, name, sequence, table, position, type] : sequences_in(schema)) {
+  for (const auto& [oid, name, sequence, table, position, type, identity] : sequences_in(schema)) {
     out.push_back({number(oid), number(type), number(sequence.start), number(sequence.increment), number(sequence.max),
-                   number(sequence.min), number(1), boolean(sequence.cycle)});
+                   number(sequence.min), number(sequence.cache), boolean(sequence.cycle)});
   }
   return out;
 }
 
-Rows pg_am(const Environment&, const Schema&, sqlite3*) {
-  return {{number(heap), text("heap"), text("heap_tableam_handler"), text("t")},
+Rows pg_am(const Environment&, const Schema& schema, sqlite3*) {
+  Rows out{{number(heap), text("heap"), text("heap_tableam_handler"), text("t")},
           {number(btree_method), text("btree"), text("bthandler"), text("i")},
           {number(405), text("hash"), text("hashhandler"), text("i")},
           {number(783), text("gist"), text("gisthandler"), text("i")},
           {number(2742), text("gin"), text("ginhandler"), text("i")},
           {number(4000), text("spgist"), text("spghandler"), text("i")},
           {number(3580), text("brin"), text("brinhandler"), text("i")}};
+  const auto has_bloom = [](const auto& entry) {
+    return std::ranges::count(indexes_of(entry.second), "bloom", &IndexView::method) > 0;
+  };
+  if (std::ranges::any_of(schema.tables, has_bloom)) out.push_back({number(method_named("bloom")), text("bloom"), text("blhandler"), text("i")});
+  return out;
 }
 
 /// Dumps create all but plpgsql, which every database of PostgreSQL's has.

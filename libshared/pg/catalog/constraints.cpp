@@ -51,13 +51,17 @@ ConstraintView view_of(const sql::ForeignKey& key, const sql::Schema& schema) {
   const Place parent = place_of(schema, key.parent_name);
   std::string text = "FOREIGN KEY (" + column_names(*key.child, key.child_columns) + ") REFERENCES " + shown_place(parent, parent.schema != "public");
   if (key.parent != nullptr && !key.mismatch) text += "(" + column_names(*key.parent, key.parent_columns) + ")";
+  // Of one column it means the same as without.
+  const sql::ParsedStatement s = sql::parse_statement(key.child->sql.contains(" MATCH FULL") ? std::string_view{key.child->sql} : "");
+  const bool full = key.full || (key.child_columns.size() == 1 && !s.tokens.empty() && s.is(sql::find_word(s, key.text, "MATCH") + 1, "FULL"));
+  if (full) text += " MATCH FULL";
   if (key.on_update != KeyAction::no_action) text += " ON UPDATE " + std::string{words_of(key.on_update)};
   if (key.on_delete != KeyAction::no_action) text += " ON DELETE " + std::string{words_of(key.on_delete)};
   if (key.deferred) text += " DEFERRABLE INITIALLY DEFERRED";
   else if (key.deferrable) text += " DEFERRABLE";
   return {.table = key.child, .name = {}, .text = std::move(text),
           .columns = from_one(key.child_columns), .parent = key.parent, .parent_columns = from_one(key.parent_columns),
-          .on_update = letter_of(key.on_update), .on_delete = letter_of(key.on_delete), .deferred = key.deferred, .deferrable = key.deferrable};
+          .on_update = letter_of(key.on_update), .on_delete = letter_of(key.on_delete), .deferred = key.deferred, .deferrable = key.deferrable, .full = full};
 }
 
 /// Those that an expression names, in the order in which it does.

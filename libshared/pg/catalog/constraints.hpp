@@ -22,6 +22,7 @@ struct ConstraintView {
   char on_delete = ' ';
   bool deferred = false;    // until the transaction commits
   bool deferrable = false;  // if asked for
+  bool full = false;        // MATCH FULL
 
   bool is_check() const { return on_update == ' '; }
 };

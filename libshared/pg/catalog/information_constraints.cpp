@@ -37,7 +37,7 @@ template <typename Use>
 void for_each_key(const Schema& schema, const Use& use) {
   for (const auto& [id, table] : schema.tables)
     for (IndexView& index : indexes_of(table))
-      if (index.columns.resize(index.keys); index.constraint) use(table, index);
+      if (index.columns.resize(index.keys); index.constraint && index.unique) use(table, index);
 }
 
 /// PostgreSQL has a NOT NULL as a CHECK here, named by numbers.
@@ -181,7 +181,7 @@ Rows referential_constraints(const Environment& environment, const Schema& schem
     const std::string key = key_referred_to(one).name;
     out.push_back({text(environment.database), space(schema, one.table->name), own_name(schema, one.name),
                    text(environment.database), space(schema, one.parent->name), key.empty() ? null() : own_name(schema, key),
-                   text("NONE"), text(rule_of(one.on_update)), text(rule_of(one.on_delete))});
+                   text(one.full ? "FULL" : "NONE"), text(rule_of(one.on_update)), text(rule_of(one.on_delete))});
   }
   return out;
 }

@@ -117,9 +117,22 @@ std::vector<DomainOfColumn> domains_of_columns(const Schema& schema) {
   return out;
 }
 
+void describe_identity(NamedRows& out, const Attribute& a, const std::vector<SequenceView>& sequences) {
+  out.set("identity_generation", text(a.identity == sql::Identity::always ? "ALWAYS" : "BY DEFAULT"));
+  for (const SequenceView& one : sequences) {
+    if (one.table == nullptr || oid_of(one.table->id) != a.relation || static_cast<int64_t>(one.position) != a.position) continue;
+    out.set("identity_start", text(std::to_string(one.sequence.start)));
+    out.set("identity_increment", text(std::to_string(one.sequence.increment)));
+    out.set("identity_maximum", text(std::to_string(one.sequence.max)));
+    out.set("identity_minimum", text(std::to_string(one.sequence.min)));
+    out.set("identity_cycle", yes_or_no(one.sequence.cycle));
+  }
+}
+
 Rows information_columns(const Environment& environment, const Schema& schema, sqlite3* db) {
   NamedRows out{"information_schema.columns"};
   const auto domains = domains_of_columns(schema);
+  const auto sequences = sequences_in(schema);
   for (const Attribute& a : all_attributes(schema, db)) {
     const Place place = place_of_relation(schema, a);
     out.add({{"table_catalog", text(environment.database)},
@@ -131,12 +144,13 @@ Rows information_columns(const Environment& environment, const Schema& schema, s
              {"is_nullable", yes_or_no(!a.not_null)},
              {"dtd_identifier", text(std::to_string(a.position))},
              {"is_self_referencing", yes_or_no(false)},
-             {"is_identity", yes_or_no(false)},
+             {"is_identity", yes_or_no(a.identity != sql::Identity::none)},
              {"identity_cycle", yes_or_no(false)},
              {"is_generated", text(a.generated.empty() ? "NEVER" : "ALWAYS")},
              {"generation_expression", a.generated.empty() ? null() : text(a.generated)},
              {"is_updatable", yes_or_no(!a.of_view)}});
     describe_type(out, environment, schema, a.type);
+    if (a.identity != sql::Identity::none) describe_identity(out, a, sequences);
     const auto domain = std::ranges::find_if(
         domains, [&](const DomainOfColumn& one) { return one.relation == a.relation && one.position == a.position; });
     if (domain == domains.end()) continue;
@@ -227,7 +241,8 @@ Rows information_domains(const Environment& environment, const Schema& schema, s
 
 Rows information_sequences(const Environment& environment, const Schema& schema, sqlite3*) {
   Rows out;
-  for (const auto& [oid, name, sequence, table, position, type] : sequences_in(schema)) {
+  for (const auto& [oid, name, sequence, table, position, type, identity] : sequences_in(schema)) {
+    if (identity != sql::Identity::none) continue;
     const int64_t bits = type_of(type).size * int64_t{8};
     out.push_back({text(environment.database), space(schema, name), own_name(schema, name), text(type_of(type).words),
                    number(bits), number(2), number(0), text(std::to_string(sequence.start)), text(std::to_string(sequence.min)),

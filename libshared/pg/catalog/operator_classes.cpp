@@ -325,7 +325,9 @@ Rows pg_collation(const Environment&, const sql::Schema&, sqlite3*) {
 }  // namespace
 
 int64_t method_named(std::string_view name) {
+  constexpr int64_t bloom_method = 13'900;  // of an extension: any number that is free
   return name == "hash"     ? hash_method
+         : name == "bloom"  ? bloom_method
          : name == "gist"   ? gist_method
          : name == "gin"    ? gin_method
          : name == "brin"   ? brin_method

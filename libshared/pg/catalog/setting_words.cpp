@@ -185,6 +185,8 @@ constexpr std::array described_settings{
                  ""},
     SettingWords{"max_parallel_workers_per_gather", "", "Resource Usage / Asynchronous Behavior",
                  "Sets the maximum number of parallel processes per executor node.", "user", "integer", "0", "1024", ""},
+    SettingWords{"max_prepared_transactions", "", "Resource Usage / Memory",
+                 "Sets the maximum number of simultaneously prepared transactions.", "postmaster", "integer", "0", "262143", ""},
     SettingWords{"min_parallel_index_scan_size", "8kB", "Query Tuning / Planner Cost Constants",
                  "Sets the minimum amount of index data for a parallel scan.", "user", "integer", "0", "715827882", ""},
     SettingWords{"min_parallel_table_scan_size", "8kB", "Query Tuning / Planner Cost Constants",

@@ -41,6 +41,7 @@ constexpr std::array known_settings{
     Known{"server_version_num", "150000", Known::fixed},
     Known{"max_identifier_length", "63", Known::fixed},
     Known{"max_index_keys", "32", Known::fixed},
+    Known{"max_prepared_transactions", "0", Known::fixed},
     Known{"lc_collate", "C.UTF-8", Known::fixed},
     Known{"lc_ctype", "C.UTF-8", Known::fixed},
     Known{"data_checksums", "on", Known::fixed},

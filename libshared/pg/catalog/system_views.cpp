@@ -89,10 +89,10 @@ Rows pg_sequences(const Environment& environment, const Schema& schema, sqlite3*
   for (size_t i = 0; i < sequences.size(); ++i) {
     const SequenceView& one = sequences[i];
     const sql::Table* const own = one.oid > sequence_oids ? one.table : schema.find_table(one.name);
-    const auto& [start, increment, min, max, cycle, owned] = one.sequence;
+    const auto& [start, increment, min, max, cycle, owned, cache, bytes] = one.sequence;
     out.push_back({space(schema, one.name), own_name(schema, one.name),
                    text(owner_of(environment, schema, own == nullptr ? 0 : own->id)), text(type_of(one.type).words),
-                   number(start), number(min), number(max), number(increment), boolean(cycle), number(1), drawn[i]});
+                   number(start), number(min), number(max), number(increment), boolean(cycle), number(cache), drawn[i]});
   }
   return out;
 }

@@ -108,6 +108,43 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
   return out;
 }
 
+std::optional<Violation> excluded(std::string_view name, std::string_view hint, const sql::Schema& schema) {
+  const sql::Table* const table = schema.find_table_of_index(name);
+  const std::string own = between(hint, "a row with (", ") conflicts with one with (");
+  for (const IndexView& index : table == nullptr ? std::vector<IndexView>{} : indexes_of(*table)) {
+    if (index.name != name) continue;
+    std::vector<std::string> keys;
+    for (size_t i = 1; i <= index.keys; ++i) keys.push_back(index_column(index, i));
+    Violation out{.message = "conflicting key value violates exclusion constraint \"" + index.name + "\"",
+                  .detail = {},
+                  .table = table->name,
+                  .column = {},
+                  .constraint = index.name};
+    if (own.empty()) return out;
+    const std::string_view other = hint.substr(std::string_view{"a row with () conflicts with one with ("}.size() + own.size());
+    out.detail = fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({2}).", list_of(keys), without_quotes(own),
+                             without_quotes(other.substr(0, other.size() - 1)));
+    return out;
+  }
+  return std::nullopt;
+}
+
+/// "table b has a key that is partly NULL"
+std::optional<Violation> partly_null(const Error& error, const sql::Schema& schema) {
+  const std::string child = between(error.hint, "table ", " has a key that is partly NULL");
+  for (const ConstraintView& one : child.empty() ? std::vector<ConstraintView>{} : constraints_of(schema)) {
+    std::vector<std::string> columns;
+    for (const size_t column : one.columns) columns.push_back(one.table->columns[column - 1].name);
+    if (!one.full || one.table->name != child || error.detail != "Key (" + list_of(columns) + ") is partly NULL.") continue;
+    return Violation{.message = fmt::format(R"(insert or update on table "{}" violates foreign key constraint "{}")", child, one.name),
+                     .detail = "MATCH FULL does not allow mixing of null and nonnull key values.",
+                     .table = child,
+                     .column = {},
+                     .constraint = one.name};
+  }
+  return std::nullopt;
+}
+
 /// "table b refers to a row of a, which it keeps as it is", behind a DELETE from a.
 std::optional<Violation> restricted(const Error& error, const sql::Schema& schema) {
   const std::string child = between(error.hint, "table ", " refers to a row of ");
@@ -167,9 +204,11 @@ std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& 
   const size_t colon = said.find(": ");
   const std::string_view what = colon == said.npos ? std::string_view{} : said.substr(colon + 2);
   if (said.starts_with("UNIQUE constraint failed")) return unique(what, error.error.hint, schema);
+  if (said.starts_with("EXCLUDE constraint failed")) return excluded(what, error.error.hint, schema);
   if (said.starts_with("CHECK constraint failed")) return check(what, schema, changed);
   if (said.starts_with("FOREIGN KEY constraint failed")) {
     auto found = restricted(error.error, schema);
+    if (!found) found = partly_null(error.error, schema);
     return found ? found : foreign(error.error, schema, changed);
   }
   std::vector<std::string> columns;

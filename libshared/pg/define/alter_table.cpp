@@ -74,6 +74,7 @@ void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
 
 TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, bool if_exists)
     : table{table_named(schema, name)},
+      schema_{schema},
       command_{.table = name, .if_exists = if_exists, .actions = {}},
       alter_{"ALTER TABLE " + sql::quote_name(name) + " "} {
   if (table.sql.empty()) return;
@@ -99,13 +100,17 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   const std::string column{(*element.node)["colname"].text()};
   const bool is_there = if_not_exists && table.find_column(column) != nullptr;
   sql::Table with = table;
+  if (table.id >= temporary_ids && (*element.node)["exclusions"]) unsupported("EXCLUDE on a temporary table", element.node->offset());
+  const bool had_none = has_no_columns(table.columns) && !column.empty();
+  if (had_none) with.columns.clear();
   with.id = 0;  // SQLite adds no UNIQUE, so here that of a temporary table is an index too
-  Elements parts = table_elements({&element, 1}, with);
+  Elements parts = table_elements(schema_, {&element, 1}, with);
   if (is_there) parts.sequences.clear(), parts.uniques.clear();
   else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
   for (std::string& sequence : parts.sequences) command_.actions.push_back({.sql = std::move(sequence), .column = {}});
   for (const std::string& added : parts.columns)
     command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
+  if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (const std::string& added : parts.constraints)
     pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
          added);
@@ -113,7 +118,10 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
 }
 
 void TableChanges::add(const Unique& unique) {
-  if (unique.name.empty())
+  if (unique.name.empty() && !unique.exclusion.empty()) {
+    indexes_.push_back(free_index_name(schema_, unique.usual_name(table.name), indexes_));
+    run({unique.create_text(indexes_.back(), table.name)});
+  } else if (unique.name.empty())
     command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
   else command_.actions.push_back({.sql = unique.create_text(unique.name, table.name), .column = {}});
 }
@@ -125,19 +133,24 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const Node& given = node["def"];
   (void)node["behavior"];
   if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
-  if (kind == "AT_AlterColumnType") return pass(column + " TYPE " + retype(text, node, part));
+  if (kind == "AT_AlterColumnType") {
+    pass(column + " TYPE " + retype(text, node, part));
+    const sql::Column* const now = table.find_column(name);
+    const bool draws = now != nullptr && now->id != table.rowid_alias && sql::identity_of(*now) != sql::Identity::none;
+    if (const auto found = draws ? sequence_of(schema_, table, *now) : std::nullopt)
+      run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(*found));
+    return;
+  }
   if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
     return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
-  if (kind == "AT_DropIdentity" || (kind == "AT_ColumnDefault" && !given)) return pass(column + " DROP DEFAULT");
-  if (kind == "AT_AddIdentity") return add_identity(text, node);
-  if (kind == "AT_ColumnDefault") {
-    const sql::Column* const known = table.find_column(name);
-    const Expression value{text, given, {text.behind(part.begin, "DEFAULT"), part.end}};
-    return pass(column + " SET DEFAULT " +
-                default_value(value, known == nullptr ? "" : std::string{declaration_of(table, *known)}));
-  }
+  if (kind == "AT_AddIdentity" || kind == "AT_SetIdentity" || kind == "AT_DropIdentity") return change_identity(text, node);
+  if (kind == "AT_ColumnDefault") return change_default(text, node, part);
   AlterCommand::Action action{.sql = {}, .column = conditional ? name : ""};
   if (kind == "AT_DropColumn") {
+    if (table.columns.size() == 1 && sql::same_name(table.columns.front().name, name)) {
+      pass("ADD COLUMN " + sql::quote_name(no_columns) + " text");
+      table.columns.push_back({.id = table.next_column_id++, .name = std::string{no_columns}, .type = {}, .default_sql = {}, .missing = {}});
+    }
     action.sql = alter_ + "DROP COLUMN " + sql::quote_name(action.dropped = name);
     std::erase_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
   } else if (kind == "AT_DropConstraint") {
@@ -152,16 +165,6 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   }
   node.skip();
   command_.actions.push_back(std::move(action));
-}
-
-void TableChanges::add_identity(const Text& text, const Node& node) {
-  const std::string column{node["name"].text()};
-  SequenceOptions options = SequenceOptions::of(text, node["def"]["options"]);
-  node.skip();
-  options.values["owned"] = 1;
-  const std::string sequence = options.name.empty() ? sequence_name(table.name, column) : options.name;
-  command_.actions.push_back({.sql = options.sequence().create_text(sequence), .column = {}});
-  pass("ALTER COLUMN " + plain_name(column) + " SET DEFAULT (" + nextval_text(sequence) + ")");
 }
 
 /// "type [USING (value)]": it says what the values become, unless they stay as they are.

@@ -8,31 +8,71 @@
 #include "pg/define/readers.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/index_words.hpp"
+#include "sql/catalog/twin_names.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg::define {
 
 namespace {
 
-/// As PostgreSQL calls an index that is given no name.
+/// Adds what PostgreSQL calls an IndexElem in the name of an index that is given none.
+void add_key_name(const Node& key, std::vector<std::string>& parts) {
+  std::string name = key["name"] ? std::string{key["name"].text()} : queries::result_name(key["expr"]);
+  if (name == "?column?") name = "expr";
+  std::string unused = name;
+  for (int number = 1; std::ranges::count(parts, unused) > 0; ++number) unused = name + std::to_string(number);
+  parts.push_back(std::move(unused));
+}
+
 std::string usual_index_name(const std::string& table, const Node& root) {
   std::vector<std::string> parts;
-  for (const Node* const list : {&root["indexParams"], &root["indexIncludingParams"]}) {
-    for (const Node& key : *list) {
-      std::string name = key["name"] ? std::string{key["name"].text()} : queries::result_name(key["expr"]);
-      if (name == "?column?") name = "expr";
-      std::string unused = name;
-      for (int number = 1; std::ranges::count(parts, unused) > 0; ++number) unused = name + std::to_string(number);
-      parts.push_back(std::move(unused));
-    }
-  }
+  for (const Node* const list : {&root["indexParams"], &root["indexIncludingParams"]})
+    for (const Node& key : *list) add_key_name(key, parts);
   return fmt::format("{}_{}_idx", table, fmt::join(parts, "_"));
 }
 
+/// Empty: btree.
+std::string method_of(const Node& name) {
+  static constexpr std::array<std::string_view, 6> methods{"hash", "gist", "gin", "spgist", "brin", "bloom"};
+  return std::string{std::ranges::count(methods, name.text()) > 0 ? name.text() : ""};
+}
+
+/// tstzrange(a, b) and its like, as every connection can compute it; nullopt: it is another expression.
+std::optional<queries::Value> constructed_range(const Text& text, const Node& call, const sql::Table& table) {
+  const std::string_view name = call["funcname"].back().text();
+  const Node& given = call["args"];
+  const uint32_t type = call.is("FuncCall") ? checked_type(name) : oid::unknown;
+  if (!is_range(type) || table.id >= temporary_ids || given.size() < 2 || given.size() > 3) return std::nullopt;
+  const std::vector<Part> parts = text.list_at(call.offset());
+  std::vector<std::string> ends;
+  for (size_t i = 0; i < 2; ++i) {
+    const queries::Value end = Expression{text, given.at(i), parts.at(i)}.stored(table);
+    const uint32_t element = element_of_range(type);
+    if (end.type() != element && end.sql != "NULL" && !(is_integer(end.type()) && queries::is_number(element)))
+      unsupported(fmt::format("{}() of other values than {} in an index", name, type_of(element).words), given.at(i).offset());
+    ends.push_back(end.sql);
+  }
+  const Node& flags = given.at(2).is("TypeCast") ? given.at(2)["arg"] : given.at(2);
+  const std::string_view bounds = flags ? flags["sval"].text() : "[)";
+  if (bounds != "[)" && bounds != "[]" && bounds != "(]" && bounds != "()") stop("42601", "invalid range bound flags", flags.offset());
+  call.skip();
+  return queries::Value{.sql = fmt::format("range_of('{}', {}, '{}')", name, fmt::join(ends, ", "), bounds), .kind = {.type = type}};
+}
+
+/// As sql/row/ranges.hpp calls one whose ends compare as its own do.
+std::string range_kind(uint32_t type) {
+  if (type == oid::int4range || type == oid::int8range || type == oid::daterange) return std::string{type_of(type).name};
+  if (is_time(element_of_range(type)) && element_of_range(type) != oid::time) return "tsrange";
+  return queries::is_number(element_of_range(type)) ? "numrange" : "textrange";
+}
+
 /// Of an IndexElem, which stands in `part`.
-std::string index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words) {
+queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words) {
   queries::Value value{.sql = queries::sql_name(key["name"].text())};
-  if (key["expr"]) value = Expression{text, key["expr"], {part.begin, text.behind_list(part.begin)}}.stored(table);
+  if (auto range = constructed_range(text, key["expr"], table)) value = *std::move(range);
+  else if (key["expr"]) value = Expression{text, key["expr"], {part.begin, text.behind_list(part.begin)}}.stored(table);
   else if (const sql::Column* const column = table.find_column(key["name"].text())) value.kind = kind_of(column->type, true);
   const std::string_view order = key["ordering"].text(), nulls = key["nulls_ordering"].text();
   key["opclassopts"].skip();
@@ -41,31 +81,90 @@ std::string index_key(const Text& text, const Node& key, Part part, const sql::T
   // With this class it is a token index (sql/catalog/token_conditions.hpp).
   if (words.columns.size() == 1 && (words.method == "gin" || words.method == "gist") && value.type() == oid::tsvector)
     words.columns.front().operator_class = "tsvector_ops";
-  return (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value)) + own_collation(key["collation"]) +
-         (order == "SORTBY_DESC" ? " DESC" : "");
+  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value)) + own_collation(key["collation"]) +
+              (order == "SORTBY_DESC" ? " DESC" : "");
+  return value;
+}
+
+void check_may_exclude(const sql::Table& table) {
+  if (table.id >= temporary_ids) unsupported("EXCLUDE on a temporary table", std::string_view::npos);
 }
 
 }  // namespace
 
+std::vector<std::string> storage_options(const Text& text, const Node& list) {
+  std::vector<std::string> out;
+  for (const Node& option : list) {
+    const size_t value = text.token_at(option.offset()) + 2;
+    const std::string said = !option["arg"] ? "true" : text.name_at(value) + (text.at(value) == "-" ? text.name_at(value + 1) : "");
+    out.push_back(fmt::format("{}={}", option["defname"].text(), said));
+  }
+  return list.skip(), out;
+}
+
+Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table) {
+  check_may_exclude(table);
+  if (text.schema().find_view(table.name) != nullptr) unsupported("EXCLUDE on a partition", node.offset());
+  sql::IndexWords words{.method = method_of(node["access_method"]),
+                        .included = names_of(node["including"]),
+                        .options = storage_options(text, node["options"])};
+  Unique out{.name = std::string{node["conname"].text()}, .included = words.included};
+  sql::Exclusion all{.deferrable = bool{node["deferrable"]}, .deferred = bool{node["initdeferred"]}};
+  const std::vector<Part> parts = text.list_at(node.offset());
+  for (size_t i = 0; i < parts.size(); ++i) {
+    const Node &key = node["exclusions"].at(i).at(0), &symbol = node["exclusions"].at(i).at(1);
+    if (key["name"] && !table.columns.empty() && table.find_column(key["name"].text()) == nullptr)
+      stop("42703", fmt::format("column \"{}\" named in key does not exist", key["name"].text()), parts[i].begin);
+    const queries::Value value = index_key(text, key, parts[i], table, words);
+    sql::Exclusion::Key made{.place = i, .symbol = std::string{symbol.back().text()}, .expression = value.sql};
+    // Stored ranges are equal if their texts are.
+    if (is_range(value.type()) && (made.symbol != "=" || !key["name"])) made.range = range_kind(value.type());
+    if (made.symbol != "=" && made.symbol != "<>" && (made.range.empty() || (made.symbol != "&&" && made.symbol != "-|-")))
+      unsupported(fmt::format("EXCLUDE of {} WITH {}", type_of(value.type()).words, made.symbol), parts[i].begin,
+                  "it has = and <>, and && and -|- of ranges");
+    symbol.skip();
+    add_key_name(key, out.columns);
+    all.keys.push_back(std::move(made));
+  }
+  std::ranges::stable_partition(all.keys, [](const sql::Exclusion::Key& key) { return key.symbol == "=" && key.range.empty(); });
+  std::string keys;
+  for (const sql::Exclusion::Key& key : all.keys) append(keys, key.expression);
+  out.exclusion = fmt::format("({}{}{})", keys, all.mark(), words.mark());
+  if (const Node& where = node["where_clause"])
+    out.exclusion += " WHERE " + Expression{text, where, text.list_at(text.find(node.offset(), "WHERE")).at(0)}.stored(table).sql;
+  return out;
+}
+
+Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const sql::Table& other) {
+  check_may_exclude(other);
+  const sql::ParsedStatement s = sql::parse_statement(index.sql);
+  Unique out{.columns = std::vector<std::string>(index.columns.size()),
+             .exclusion = std::string{s.cut({sql::find_word(s, {0, s.tokens.size()}, "ON") + 2, s.tokens.size()})}};
+  const sql::Exclusion all = sql::Exclusion::of(index.sql).value();
+  for (size_t i = 0; i < all.keys.size(); ++i) {
+    const sql::Column* const column = table.column(index.columns[i].column);
+    out.columns[all.keys[i].place] = column == nullptr ? "expr" : column->name;
+  }
+  return out;
+}
+
 Command create_index(const Text& text, const Node& root) {
-  static constexpr std::array<std::string_view, 5> methods{"hash", "gist", "gin", "spgist", "brin"};
   const Node& relation = root["relation"];
   const sql::Table table = table_named(text.schema(), text.existing(relation));
-  root["options"].skip();
   (void)root["concurrent"], (void)root["tableSpace"];
   if (root["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", std::string_view::npos);
-  sql::IndexWords words;
-  if (std::ranges::count(methods, root["accessMethod"].text()) > 0) words.method = root["accessMethod"].text();
+  sql::IndexWords words{.method = method_of(root["accessMethod"]), .options = storage_options(text, root["options"])};
   const std::vector<Part> parts = text.list_at(relation.offset());
   std::string keys;
-  for (size_t i = 0; i < parts.size(); ++i) append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words));
+  for (size_t i = 0; i < parts.size(); ++i) append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words).sql);
   for (const Node& included : root["indexIncludingParams"]) {
     const std::string& name = words.included.emplace_back(included["name"].text());
     if (!table.columns.empty() && table.find_column(name) == nullptr) stop("42703", "column \"" + name + "\" does not exist");
     included.skip();
   }
-  const std::string name = root["idxname"] ? beside(text.schema(), table.name, root["idxname"].text())
-                                           : free_index_name(text.schema(), usual_index_name(table.name, root));
+  std::string name = root["idxname"] ? beside(text.schema(), table.name, root["idxname"].text())
+                                     : free_index_name(text.schema(), usual_index_name(table.name, root));
+  name = root["if_not_exists"] ? sql::twin_or_same(text.schema(), name) : unused_spelling(text.schema(), name);
   std::string sql =
       fmt::format("CREATE {}INDEX {}{} ON {} ({}{})", root["unique"] ? "UNIQUE " : "",
                   root["if_not_exists"] ? "IF NOT EXISTS " : "", plain_name(name), plain_name(table.name), keys, words.mark());

@@ -11,14 +11,13 @@ CreateCommand create_table(const Text& text, const NewTable& made, std::span<con
   sql::Table table;
   table.name = made.name;
   table.id = made.temporary ? temporary_ids : 0;
-  Elements parts = table_elements(elements, table, sql::to_lower(made.options).contains("strict"));
-  if (parts.columns.empty()) unsupported("a table without columns", std::string_view::npos);
+  Elements parts = table_elements(text.schema(), elements, table, sql::to_lower(made.options).contains("strict"));
+  if (parts.columns.empty()) parts.columns.push_back(sql::quote_name(no_columns) + " text");
   parts.columns.insert(parts.columns.end(), parts.constraints.begin(), parts.constraints.end());
   CreateCommand out{.sql = fmt::format("CREATE {}TABLE {}{} ({}){}{}", made.temporary ? "TEMP " : "",
                                        made.if_not_exists ? "IF NOT EXISTS " : "", plain_name(made.name),
                                        fmt::join(parts.columns, ", "), made.options.empty() ? "" : " ", made.options),
                     .before = std::move(parts.sequences),
-                    .after = std::move(parts.starts),
                     .notices = std::move(parts.notices)};
   std::vector<std::string> names;
   for (const Unique& unique : parts.uniques) {
@@ -40,7 +39,7 @@ Command create_table(const Text& text, const Node& root) {
   const Node& relation = root["relation"];
   root["options"].skip();  // how it is stored
   (void)root["tablespacename"], (void)root["accessMethod"];
-  const NewTable made{text.new_name(relation), text.is_temporary(relation), bool{root["if_not_exists"]}};
+  const NewTable made{text.new_name(relation, bool{root["if_not_exists"]}), text.is_temporary(relation), bool{root["if_not_exists"]}};
   const std::string later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
   if (root["inhRelations"]) unsupported("INHERITS", std::string_view::npos, "LIKE copies the columns of a table");

@@ -39,12 +39,12 @@ bool means_the_same(const Text& text, Part query) {
 }
 
 /// Of an IntoClause: a table of the query's types, and an INSERT.
-CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query) {
+CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query, bool conditional = false) {
   const Node &relation = into["rel"], &names = into["colNames"];
   const bool temporary = text.is_temporary(relation);
   into["options"].skip();
   (void)into["tableSpaceName"], (void)into["accessMethod"];
-  CreateAsCommand out{.table = text.new_name(relation), .fills = !into["skipData"]};
+  CreateAsCommand out{.table = text.new_name(relation, conditional), .conditional = conditional, .fills = !into["skipData"]};
   out.at_commit = at_commit(into["onCommit"], out.table, temporary);
   out.definition = (temporary ? "CREATE TEMP TABLE " : "CREATE TABLE ") + sql::quote_name(out.table);
   auto written = stored_query(query, text.reading(), false);
@@ -85,7 +85,7 @@ Command create_view(const Text& text, const Node& root) {
   if (const Node& option = root["options"].at(0))
     unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
   root["query"].skip();
-  const std::string name = text.new_name(relation);
+  const std::string name = text.new_name(relation, bool{root["replace"]});
   const std::string head =
       (text.is_temporary(relation) ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
   std::string sql = view_text(text, head, {text.behind(relation.offset(), "AS"), text.end()});
@@ -104,8 +104,7 @@ Command create_as(const Text& text, const Node& root) {
   const size_t end = text.token_at(query.end), with = end - (into["skipData"] ? 3 : 2);
   if (text.word(text.tokens()[with].offset) == "with" && text.word(text.tokens()[end - 1].offset) == "data")
     query.end = text.tokens()[with].offset;
-  CreateAsCommand table = table_of_query(text, into, text.words(query));
-  table.conditional = bool{root["if_not_exists"]};
+  CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]});
   if (root["objtype"].text() != "OBJECT_MATVIEW") return table;
   const std::string head = "CREATE VIEW " + sql::quote_name(query_name(table.table)) + column_list(into["colNames"]);
   return MaterializedCommand{

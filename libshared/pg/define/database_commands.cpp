@@ -7,6 +7,7 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/catalog/twin_names.hpp"
 
 namespace ddb::pg::commands {
 
@@ -14,9 +15,9 @@ namespace {
 
 /// The SQL session has no search path.
 void name_relation(const Node& relation, const Reading& reading, sql::Edits& edits) {
-  if (!relation["relname"] || relation["schemaname"]) return;
+  if (!relation["relname"]) return;
   const std::string stored = existing_name(relation, reading);
-  if (stored != relation["relname"].text())
+  if (relation["schemaname"] ? sql::is_twin(stored) : stored != relation["relname"].text())
     edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
 }
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -58,12 +59,15 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (!is_relation_kind(kind)) return renamed_part(name, root);
   if (kind == "VIEW")
     unsupported(moves ? "ALTER VIEW ... SET SCHEMA" : "ALTER VIEW ... RENAME", 0, "drop it, and create it again");
-  const std::string wanted = moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
-                                   : beside(text.schema(), name, root["newname"].text());
+  const std::string wanted =
+      unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
+                                           : beside(text.schema(), name, root["newname"].text()));
   if (moves && wanted == name) return NoCommand{kind == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + kind};
   if (kind == "INDEX") return RenameIndexCommand{name, wanted, conditional};
   if (kind == "MATVIEW")
     return MaterializedCommand{.kind = MaterializedCommand::Kind::rename, .names = {name, wanted}, .conditional = conditional};
+  if (const auto found = sql::find_sequence(text.schema(), sql::quote_name(name)))
+    return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}};
   std::string sql = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(wanted);
   if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}};
   return AlterCommand{name, conditional, {{.sql = std::move(sql), .column = {}}}};

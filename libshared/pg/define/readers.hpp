@@ -10,6 +10,7 @@
 #include "pg/define/table_elements.hpp"
 #include "pg/define/text.hpp"
 #include "pg/translate/command.hpp"
+#include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg::define {
 
@@ -43,14 +44,30 @@ class TableChanges {
 
  private:
   std::string retype(const Text& text, const Node& node, Part part);
-  void add_identity(const Text& text, const Node& node);
   std::string check_name(const Node& expression);
+  // identity.cpp
+  void change_identity(const Text& text, const Node& node);
+  void change_default(const Text& text, const Node& node, Part part);
+  /// `value`: in SQLite's words; empty: none.
+  void set_default(const std::string& name, const std::string& value);
+  /// The table's INTEGER PRIMARY KEY becomes a column like others.
+  void end_numbering();
+  /// Whole statements, in SQLite's words.
+  void run(std::vector<std::string> statements);
 
+  const sql::Schema& schema_;
+  std::vector<std::string> indexes_;  // that it has named
   std::set<std::string> checks_;  // their names
   AlterCommand command_;
   const std::string alter_;
 };
 Command alter_table(const Text& text, const Node& root);
+
+// identity.cpp
+/// Of a Constraint that is one.
+sql::Identity identity_in(const Node& constraint);
+/// As PostgreSQL calls a column's: t_a_seq, or t_a_seq1 if that is taken.
+std::string free_sequence_name(const sql::Schema& schema, const std::string& table, const std::string& column);
 
 // objects.cpp. nullopt: it is about another kind of object.
 std::optional<Command> drop_relations(const Text& text, const Node& root);
@@ -61,6 +78,12 @@ Command comment_on(const Text& text, const Node& root);
 
 // create_index.cpp
 Command create_index(const Text& text, const Node& root);
+/// Of WITH (...): name=value.
+std::vector<std::string> storage_options(const Text& text, const Node& list);
+/// Of a Constraint that is an EXCLUDE.
+Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table);
+/// That of an index of `table`, for another table with its columns.
+Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const sql::Table& other);
 
 // create_view.cpp
 /// `head`: up to its AS, in SQLite's words. `query`: PostgreSQL's.

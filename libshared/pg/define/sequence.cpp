@@ -4,6 +4,7 @@
 
 #include <charconv>
 
+#include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -13,7 +14,7 @@ namespace {
 
 /// The tree has no integers below 1, so it is read from the option's words.
 int64_t option_number(const Text& text, const Node& option) {
-  size_t behind = 1;
+  size_t behind = text.word(option.offset()) == "set" ? 2 : 1;
   while (text.word(option.offset(), behind) == "by" || text.word(option.offset(), behind) == "with" ||
          text.word(option.offset(), behind) == "+")
     ++behind;
@@ -26,67 +27,162 @@ int64_t option_number(const Text& text, const Node& option) {
   return number;
 }
 
-}  // namespace
+int64_t highest_in(int64_t bytes) { return bytes == 2 ? INT16_MAX : bytes == 4 ? INT32_MAX : INT64_MAX; }
 
-SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
-  static const std::map<std::string_view, std::string> columns{
-      {"start", "start_value"}, {"increment", "increment_by"}, {"minvalue", "min_value"}, {"maxvalue", "max_value"}};
-  SequenceOptions out;
-  for (const Node& option : list) {
-    const std::string_view name = option["defname"].text();
-    const Node& value = option["arg"];
-    option.skip();  // CACHE too: every gateway draws from blocks anyway
-    if (const auto column = columns.find(name); column != columns.end() && value)
-      out.values[column->second] = option_number(text, option);
-    if (name == "cycle") out.values["cycle"] = value.text() == "true" ? 1 : 0;
-    if (name == "owned_by") out.values["owned"] = value.size() > 1 ? 1 : 0;  // else NONE
-    if (name == "sequence_name") out.name = text.new_name(value.at(value.size() - 2).text(), value.back().text(), false);
-    if (name == "restart") out.restart = true;
-    if (name == "restart" && value) out.restart_with = option_number(text, option);
-    const uint32_t type = name == "as" ? type_of_cast(value["names"].back().text()) : oid::unknown;
-    if (type == oid::int2 || type == oid::int4) out.values.try_emplace("max_value", type == oid::int2 ? INT16_MAX : INT32_MAX);
-  }
-  if (out.sequence().increment < 1) unsupported("a sequence that counts down", std::string_view::npos);
+void check_sequence(const sql::Sequence& one) {
+  if (one.increment == 0) stop("22023", "INCREMENT must not be zero");
+  if (one.cache < 1) stop("22023", fmt::format("CACHE ({}) must be greater than zero", one.cache));
+  if (one.min > one.max) stop("22023", fmt::format("MINVALUE ({}) must be less than MAXVALUE ({})", one.min, one.max));
+  if (one.start < one.min) stop("22023", fmt::format("START value ({}) cannot be less than MINVALUE ({})", one.start, one.min));
+  if (one.start > one.max) stop("22023", fmt::format("START value ({}) cannot be greater than MAXVALUE ({})", one.start, one.max));
+  if (one.number(one.start) > sql::Course{}.last)
+    unsupported("a sequence that starts 2^63 values or more from its end", std::string_view::npos, "bring its limits closer");
+}
+
+const sql::Column& numbering_key(const sql::Table& table) { return *table.column(table.rowid_alias); }
+std::string sequence_literal(const std::string& name) { return sql::quote_text(sql::quote_name(name)); }
+std::string altered_column(const sql::Table& table, const sql::Column& column) {
+  return fmt::format("ALTER TABLE {} ALTER COLUMN {} ", sql::quote_name(table.name), sql::quote_name(column.name));
+}
+
+/// Statements after which the table's INTEGER PRIMARY KEY draws from a sequence, which goes on where it is.
+std::vector<std::string> with_own_sequence(const sql::Table& table, const sql::Sequence& sequence, const std::string& name) {
+  const sql::Column& key = numbering_key(table);
+  const std::string before = sequence_name(table.name, key.name), made = name + "_new";
+  const auto go_on = [&](const std::string& from) {
+    return fmt::format("SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
+                       "FROM {}) WHERE n > 0",
+                       sequence_literal(made), sequence_literal(from), sql::quote_name(key.name), sql::quote_name(table.name));
+  };
+  std::vector<std::string> out = without_numbering(table);
+  out.insert(out.begin(), {sequence.create_text(made), go_on(before)});
+  out.insert(out.end(), {go_on(made),  // rows may have come meanwhile
+                         fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)),
+                         altered_column(table, key) + "SET DEFAULT " + drawing_default(name, sql::identity_of(key))});
   return out;
 }
 
-sql::Sequence SequenceOptions::sequence() const {
-  const auto value = [&](const char* column, int64_t otherwise) {
-    return values.contains(column) ? values.at(column) : otherwise;
-  };
-  const int64_t min = value("min_value", 1);
-  return {.start = value("start_value", min),
-          .increment = value("increment_by", 1),
-          .min = min,
-          .max = value("max_value", INT64_MAX),
-          .cycle = value("cycle", 0) != 0,
-          .owned = value("owned", 0) != 0};
+/// What the catalogs show for such a key.
+sql::Sequence sequence_of_key(const sql::Table& table) {
+  return identity_sequence({}, declared_type(declaration_of(table, numbering_key(table))).oid);
 }
 
-bool SequenceOptions::counts_as_keys() const {
-  return !values.contains("increment_by") && !values.contains("min_value") && !values.contains("max_value") && !sequence().cycle;
+}  // namespace
+
+SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
+  SequenceOptions out;
+  for (const Node& option : list) {
+    const std::string name{option["defname"].text()};
+    const Node& value = option["arg"];
+    option.skip();
+    std::optional<int64_t>& said = out.values[name];
+    if (name == "cycle") said = value.text() == "true" ? 1 : 0;
+    else if (name == "owned_by") said = value.size() > 1 ? 1 : 0;  // else NONE
+    else if (name == "sequence_name") out.name = text.new_name(value.at(value.size() - 2).text(), value.back().text(), false);
+    else if (name == "generated") said = text.word(text.behind(option.offset(), "GENERATED")) == "always" ? 1 : 0;
+    else if (name == "as") said = type_of(type_of_cast(value["names"].back().text())).size;
+    else if (value) said = option_number(text, option);
+  }
+  return out;
+}
+
+sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& before) const {
+  sql::Sequence out = before.value_or(sql::Sequence{});
+  const auto given = [&](const char* option, int64_t otherwise) {
+    return values.contains(option) ? values.at(option).value_or(otherwise) : otherwise;
+  };
+  const int64_t top_before = highest_in(out.bytes);
+  out.bytes = given("as", out.bytes);
+  out.increment = given("increment", out.increment);
+  out.cache = given("cache", out.cache);
+  out.cycle = given("cycle", out.cycle ? 1 : 0) != 0;
+  out.owned = given("owned_by", out.owned ? 1 : 0) != 0;
+  const bool up = out.increment > 0;
+  const int64_t top = highest_in(out.bytes);
+  // The end that it counts to follows its type. START WITH 0 lowers MINVALUE, as earlier releases took it without.
+  if (!before || values.contains("minvalue") || (!up && out.min == -top_before - 1))
+    out.min = given("minvalue", up ? std::min<int64_t>(1, before ? 1 : given("start", 1)) : -top - 1);
+  if (!before || values.contains("maxvalue") || (up && out.max == top_before)) out.max = given("maxvalue", up ? top : -1);
+  out.start = given("start", before ? out.start : out.origin());
+  if (before && (out.origin() != before->origin() || up != (before->increment > 0)))
+    unsupported("a change of a sequence's direction, or of the limit that it counts from,", std::string_view::npos, "make another one");
+  if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment")) check_sequence(out);
+  return out;
+}
+
+std::vector<std::string> SequenceOptions::changes(const sql::FoundSequence& found) const {
+  const sql::Table& table = *found.table;
+  const bool of_key = !sql::Sequence::of(table);
+  const std::string called = of_key ? sequence_name(table.name, numbering_key(table).name) : table.name;
+  const sql::Sequence wanted = sequence(of_key ? sequence_of_key(table) : found.sequence);
+  std::vector<std::string> out;
+  if (!of_key) out = wanted.alter_texts(called, found.sequence);
+  else if (!counts_as_key(wanted)) out = with_own_sequence(table, wanted, called);
+  if (values.contains("restart"))
+    out.push_back(fmt::format("SELECT setval({}, {}, 0)", sequence_literal(called), values.at("restart").value_or(wanted.start)));
+  return out;
+}
+
+sql::Sequence identity_sequence(SequenceOptions options, uint32_t type) {
+  options.values["as"] = type == oid::int2 ? 2 : type == oid::int4 ? 4 : 8;
+  options.values["owned_by"] = 1;
+  return options.sequence();
+}
+
+bool counts_as_key(const sql::Sequence& sequence) {
+  return sequence.start == 1 && sequence.increment == 1 && sequence.min == 1 && sequence.max >= highest_in(sequence.bytes) &&
+         !sequence.cycle;
+}
+
+std::string drawing_default(const std::string& sequence, sql::Identity identity) {
+  return fmt::format("({}{})", sequence.empty() ? "NULL" : nextval_text(sequence), sql::identity_mark(identity));
+}
+
+std::optional<sql::FoundSequence> sequence_of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  if (column.id == table.rowid_alias) return sql::FoundSequence{&table, {}};
+  const std::string name = sql::drawn_by(column);
+  const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
+  return found && found->sequence.owned ? found : std::nullopt;
+}
+
+std::vector<std::string> without_numbering(const sql::Table& table) {
+  const sql::Column& key = numbering_key(table);
+  const std::string alter = altered_column(table, key);
+  return {fmt::format("{}TYPE {} USING {}", alter, type_of(declared_type(declaration_of(table, key)).oid).name,
+                      sql::quote_name(key.name)),
+          alter + "SET NOT NULL"};
 }
 
 SequenceCommand sequence_command(const Text& text, const Node& root) {
   const Node& relation = root["sequence"];
   const bool creates = root.is("CreateSeqStmt"), conditional = root["if_not_exists"] || root["missing_ok"];
   if (text.is_temporary(relation)) unsupported("a temporary sequence", relation.offset());
-  const std::string name = creates ? text.new_name(relation) : text.existing(relation);
+  const std::string name = creates ? text.new_name(relation, conditional) : text.existing(relation);
   const SequenceOptions options = SequenceOptions::of(text, root["options"]);
   if (creates) return {name, true, conditional, {"CREATE SEQUENCE", {options.sequence().create_text(name, conditional)}}};
-  if (options.values.contains("min_value"))
-    unsupported("ALTER SEQUENCE ... MINVALUE", std::string_view::npos, "make another one");
-  ScriptCommand script{.tag = "ALTER SEQUENCE", .statements = {}};
-  for (const auto& [column, value] : options.values)
-    script.statements.push_back(
-        fmt::format("ALTER TABLE {} ALTER COLUMN {} SET DEFAULT {}", sql::quote_name(name), column, value));
-  const std::string said = sql::quote_text(sql::quote_name(name));
-  if (options.restart)
-    script.statements.push_back(
-        options.restart_with
-            ? fmt::format("SELECT setval({}, {}, 0)", said, *options.restart_with)
-            : fmt::format("SELECT setval({0}, seqstart, 0) FROM pg_sequence WHERE seqrelid = pg_regclass({0})", said));
-  return {name, false, conditional, std::move(script)};
+  const auto found = sql::find_sequence(text.schema(), sql::quote_name(name));
+  if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
+  if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
+  return {name, false, conditional, {"ALTER SEQUENCE", found ? options.changes(*found) : std::vector<std::string>{}}};
+}
+
+std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name) {
+  std::vector<std::string> out{
+      fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(found.table->name), sql::quote_name(name))};
+  if (!sql::Sequence::of(*found.table)) out = with_own_sequence(*found.table, sequence_of_key(*found.table), name);
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const std::string drawn = sql::drawn_by(column), literal = sql::quote_text(drawn);
+      const auto source = drawn.empty() ? std::nullopt : sql::find_sequence(schema, drawn);
+      if (!source || source->table != found.table) continue;
+      std::string value = column.default_sql;
+      const std::string call = nextval_text(name), wanted = call.substr(call.find('\''), call.size() - 1 - call.find('\''));
+      for (size_t at = value.find(literal); at != std::string::npos; at = value.find(literal, at + wanted.size()))
+        value.replace(at, literal.size(), wanted);
+      out.push_back(fmt::format("{}SET DEFAULT ({})", altered_column(table, column), value));
+    }
+  }
+  return out;
 }
 
 }  // namespace ddb::pg::define

@@ -29,6 +29,8 @@ Read transaction(const Node& node, const Reading&) {
   const std::string_view kind = node["kind"].text();
   if (kind == "TRANS_STMT_BEGIN") return BeginCommand{"BEGIN", modes_of(node["options"])};
   if (kind == "TRANS_STMT_START") return BeginCommand{"START TRANSACTION", modes_of(node["options"])};
+  if (kind.ends_with("_PREPARED"))
+    return refuse("42704", "prepared transaction with identifier \"" + text_of(node, "gid") + "\" does not exist");
   if (kind.contains("PREPARE")) return unsupported("a prepared transaction");
   return EndCommand{.commit = kind == "TRANS_STMT_COMMIT", .chain = says(node, "chain")};
 }

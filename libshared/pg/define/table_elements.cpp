@@ -6,6 +6,7 @@
 
 #include "pg/define/columns.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
@@ -19,7 +20,7 @@ namespace ddb::pg::define {
 namespace {
 
 /// TableLikeClause.options
-constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_generated = 1 << 4, like_indexes = 1 << 6;
+constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_generated = 1 << 4, like_identity = 1 << 5, like_indexes = 1 << 6;
 
 bool is_kind(const Node& constraint, std::string_view kind) {
   const std::string_view type = constraint["contype"].text();
@@ -69,7 +70,7 @@ struct NewColumn {
 
 class ElementWriter {
  public:
-  ElementWriter(sql::Table& table, bool strict) : table_{table}, strict_{strict} {}
+  ElementWriter(const sql::Schema& schema, sql::Table& table, bool strict) : schema_{schema}, table_{table}, strict_{strict} {}
 
   /// An expression may name a column that comes later, so all are declared first.
   Elements write(std::span<const Element> elements) {
@@ -139,14 +140,18 @@ class ElementWriter {
     const Clause* const identity = column.find("IDENTITY");
     const bool serial =
         column.declared.contains("serial") && is_integer(checked_type(column.declared == "serial2" ? "int2" : column.declared));
-    SequenceOptions options =
+    const uint32_t type = column.declared == "serial2" ? oid::int2 : declared_type(column.declared).oid;
+    const SequenceOptions options =
         identity == nullptr ? SequenceOptions{} : SequenceOptions::of(identity->text, identity->node["options"]);
+    const sql::Sequence drawn = identity == nullptr ? sql::Sequence{.owned = true} : identity_sequence(options, type);
+    const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
     const bool in_key = column.find("PRIMARY") != nullptr || has_name(key_, column.name);
-    const bool numbers_rows = in_key && key_.size() <= 1 && options.counts_as_keys();
+    const bool numbers_rows = in_key && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
-    const uint32_t type = column.declared == "serial2" ? oid::int2 : declared_type(column.declared).oid;
-    const std::string sequence = options.name.empty() || counts ? sequence_name(table_.name, column.name) : options.name;
+    const std::string sequence = !options.name.empty() ? options.name
+                                 : serial              ? sequence_name(table_.name, column.name)
+                                                       : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " ";
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
@@ -155,19 +160,19 @@ class ElementWriter {
                                            : "INT")
                     : with_collation(column.declared, *column.collation);
     if (!counts && (in_key || numbered) && column.find("NOTNULL") == nullptr) out += " NOT NULL";  // SQLite's keys take NULL
-    if (const int64_t start = options.sequence().start; counts && start > 1)
-      out_.starts.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sql::quote_name(sequence)), start));
-    if (numbered && !counts) {
-      options.values["owned"] = 1;
-      out_.sequences.push_back(options.sequence().create_text(sequence, true));
-      out += " DEFAULT (" + nextval_text(sequence) + ")";
-    }
+    if (numbered && !counts) out_.sequences.push_back(drawn.create_text(sequence, true));
+    if (numbered && (!counts || identity != nullptr)) out += " DEFAULT " + drawing_default(counts ? "" : sequence, kind);
     if (serial)
       out_.notices.push_back(fmt::format("CREATE TABLE will create implicit sequence \"{}\" for serial column \"{}.{}\"",
                                          sequence, table_.name, column.name));
     for (const Clause& clause : column.clauses)
       if (const std::string text = constraint(clause, &column, column.rest.starts_with("ON ")); !text.empty()) out += " " + text;
     return column.rest.empty() ? out : out + " " + column.rest;
+  }
+
+  /// The sequences of temporary tables are shared by all sessions.
+  std::string identity_sequence_name(const std::string& column) const {
+    return table_.id >= temporary_ids ? sequence_name(table_.name, column) : free_sequence_name(schema_, table_.name, column);
   }
 
   /// `column`: nullptr for one of the table. `continues`: SQLite's ON CONFLICT follows. Empty: nothing of it stands in the table's text.
@@ -177,7 +182,7 @@ class ElementWriter {
     for (const std::string_view idle : {"initially_valid", "skip_validation", "is_no_inherit", "generated_when", "indexspace"})
       (void)node[idle];  // NOT VALID: the rows are looked at all the same
     if (node["indexname"]) unsupported("ALTER TABLE ... ADD ... USING INDEX", node.offset());
-    if (is_kind(node, "EXCLUSION")) unsupported("EXCLUDE", node.offset());
+    if (is_kind(node, "EXCLUSION")) return out_.uniques.push_back(exclusion_of(clause.text, node, table_)), "";
     if (is_kind(node, "IDENTITY")) return {};
     if (is_kind(node, "NULL") || is_kind(node, "NOTNULL")) return name + (is_kind(node, "NULL") ? "NULL" : "NOT NULL");
     if (is_kind(node, "CHECK")) return name + "CHECK (" + clause.in_parentheses().stored(table_).sql + ")";
@@ -188,9 +193,8 @@ class ElementWriter {
       const Part value{clause.text.behind(node.offset(), "DEFAULT"), clause.end};
       return name + "DEFAULT " + default_value({clause.text, node["raw_expr"], value}, column->declared);
     }
-    node["options"].skip();  // how an index is stored
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
-    const sql::IndexWords words{.included = names_of(node["including"])};
+    const sql::IndexWords words{.included = names_of(node["including"]), .options = storage_options(clause.text, node["options"])};
     const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.mark() + ")";
     if (is_kind(node, "PRIMARY")) {
       out_.notices.push_back(
@@ -199,7 +203,7 @@ class ElementWriter {
     }
     if (node["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", node.offset());
     if (continues || table_.id >= temporary_ids) return name + "UNIQUE" + list;
-    out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred});
+    out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred, {}, words.options});
     return {};
   }
 
@@ -215,7 +219,7 @@ class ElementWriter {
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
-    if (node["fk_matchtype"].text() == "f") out += " MATCH FULL";
+    if (node["fk_matchtype"].text() == "f") out += node["fk_attrs"].size() > 1 ? sql::full_match : " MATCH FULL";
     if (node["fk_del_set_cols"]) unsupported("ON DELETE SET NULL or SET DEFAULT of some columns", node.offset());
     out += key_action("DELETE", node["fk_del_action"].text()) + key_action("UPDATE", node["fk_upd_action"].text());
     return out + (clause.deferred ? " DEFERRABLE INITIALLY DEFERRED" : clause.deferrable ? " DEFERRABLE" : "");
@@ -228,7 +232,8 @@ class ElementWriter {
     if (table == nullptr)
       stop("42P01", fmt::format("relation \"{}\" does not exist", node["relation"]["relname"].text()), node["relation"].offset());
     const sql::ParsedStatement create = sql::parse_statement(table->sql);
-    for (const sql::Column& column : table->columns) out_.columns.push_back(copied_column(*table, create, column, options));
+    for (const sql::Column& column : table->columns)
+      if (!has_no_columns(table->columns)) out_.columns.push_back(copied_column(*table, create, column, options));
     if ((options & like_constraints) != 0)
       for (const auto& [name, span] : sql::named_constraints(create, *table, {}))
         if (!serves_partitions(create.cut(span)))
@@ -239,15 +244,23 @@ class ElementWriter {
 
   std::string copied_column(const sql::Table& table, const sql::ParsedStatement& create, const sql::Column& column,
                             int64_t options) {
-    const bool counts = column.id == table.rowid_alias, defaults = (options & like_defaults) != 0;
+    const sql::Identity identity = sql::identity_of(column);
+    const bool counts = column.id == table.rowid_alias, defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
+    const auto drawn = identity != sql::Identity::none && (options & like_identity) != 0 ? sequence_of(schema_, table, column) : std::nullopt;
     std::string declared{declaration_of(table, column)};
     if (sql::equal_nocase(declared, "integer")) declared = "bigint";  // else it might number the rows
     add_column(column.name, declared);
     std::string out = plain_name(column.name) + " ";
     if (counts && !defaults && (options & like_indexes) != 0)
-      return out + "INTEGER" + (declared == "bigint" ? "" : key_mark(checked_type(declared)));
+      return out + "INTEGER" + (declared == "bigint" ? "" : key_mark(checked_type(declared))) +
+             (drawn ? " DEFAULT " + drawing_default("", identity) : "");
     out += with_order(declared.empty() ? "text" : declared);
     if (column.not_null || std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0) out += " NOT NULL";
+    if (drawn) {
+      const std::string sequence = identity_sequence_name(column.name);
+      out_.sequences.push_back((counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence).create_text(sequence, true));
+      return out + " DEFAULT " + drawing_default(sequence, identity);
+    }
     const std::string value = counts ? nextval_text(sequence_name(table.name, column.name)) : column.default_sql;
     if (defaults && !value.empty()) out += sql::tokenize(value).size() > 2 ? " DEFAULT (" + value + ")" : " DEFAULT " + value;
     if (column.generated == sql::Generated::no || (options & like_generated) == 0) return out;
@@ -267,6 +280,7 @@ class ElementWriter {
       out_.constraints.push_back("PRIMARY KEY (" + name_list(names(table.primary_key)) + sql::index_words(table.sql).mark() +
                                  ")");
     for (const sql::Index& index : table.indexes) {
+      if (sql::Exclusion::of(index.sql)) out_.uniques.push_back(copied_exclusion(table, index, table_));
       const bool deferrable = sql::is_deferred_unique(index);
       if (!index.where.empty() ||
           (index.origin != sql::IndexOrigin::unique && !index.sql.contains(constraint_mark) && !deferrable))
@@ -281,6 +295,7 @@ class ElementWriter {
     }
   }
 
+  const sql::Schema& schema_;
   sql::Table& table_;
   const bool strict_;
   std::vector<std::string> key_;  // the columns of a PRIMARY KEY of the table
@@ -294,23 +309,24 @@ std::string Unique::usual_name(const std::string& table) const {
   std::string out = table;
   for (const auto* const names : {&columns, &included})
     for (const std::string& column : *names) out += "_" + column;
-  return out + "_key";
+  return out + (exclusion.empty() ? "_key" : "_excl");
 }
 
 std::string Unique::on(const std::string& table) const {
+  if (!exclusion.empty()) return fmt::format(" ON {} {}", sql::quote_name(table), exclusion);
   std::string list;
   for (const std::string& column : columns) append(list, queries::sql_name(column));
   return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), written.empty() ? list : written,
                      deferrable || deferred ? sql::deferred_mark : constraint_mark,
-                     deferrable && !deferred ? sql::immediate_mark : "", sql::IndexWords{.included = included}.mark());
+                     deferrable && !deferred ? sql::immediate_mark : "", sql::IndexWords{.included = included, .options = options}.mark());
 }
 
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
-  return (deferrable || deferred ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) + on(table);
+  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) + on(table);
 }
 
-Elements table_elements(std::span<const Element> elements, sql::Table& table, bool strict) {
-  return ElementWriter{table, strict}.write(elements);
+Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict) {
+  return ElementWriter{schema, table, strict}.write(elements);
 }
 
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others) {

@@ -17,7 +17,7 @@ struct Element {
   std::string rest = {};       // what follows in SQLite's dialect, such as AUTOINCREMENT
 };
 
-/// PostgreSQL lets constraints be dropped by name, SQLite only indexes: so a UNIQUE becomes one, see constraint_mark.
+/// PostgreSQL lets constraints be dropped by name, SQLite only indexes: so a UNIQUE becomes one, see constraint_mark. So does an EXCLUDE.
 struct Unique {
   std::string name = {};  // empty: it was given none
   std::vector<std::string> columns = {};
@@ -25,6 +25,8 @@ struct Unique {
   bool deferrable = false;
   bool deferred = false;
   std::string written = {};  // its columns in SQLite's words, if these say more than their names
+  std::vector<std::string> options = {};  // of its storage
+  std::string exclusion = {};             // all behind ON and the table, in place of the above; empty: it is a UNIQUE
 
   /// As PostgreSQL calls it, if that is free.
   std::string usual_name(const std::string& table) const;
@@ -39,12 +41,11 @@ struct Elements {
   std::vector<std::string> constraints = {};
   std::vector<std::string> sequences = {};  // statements that create those from which columns draw
   std::vector<Unique> uniques = {};         // of a temporary table they are among the others
-  std::vector<std::string> starts = {};     // statements that let a key begin with another number than 1
   std::vector<std::string> notices = {};    // about what is implied
 };
 
 /// Adds the columns to `table`, whose id tells whether it is temporary. `strict`: it is STRICT, and takes only SQLite's own types.
-Elements table_elements(std::span<const Element> elements, sql::Table& table, bool strict = false);
+Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict = false);
 
 /// `name`, or with the lowest number behind it that no index has, nor any of `others`.
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others = {});

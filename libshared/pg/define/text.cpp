@@ -8,6 +8,7 @@
 #include "pg/translate/folding.hpp"
 #include "pg/translate/routine_calls.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg::define {
@@ -80,9 +81,13 @@ std::string Text::new_name(std::string_view space, std::string_view name, bool t
   return stored_name(space, name);
 }
 
-std::string Text::new_name(const Node& relation) const {
+std::string Text::new_name(const Node& relation, bool conditional) const {
   (void)relation["catalogname"];
-  return new_name(relation["schemaname"].text(), relation["relname"].text(), is_temporary(relation));
+  const std::string_view name = relation["relname"].text();
+  std::string stored = new_name(relation["schemaname"].text(), name, is_temporary(relation));
+  if (is_temporary(relation)) return stored;
+  const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
+  return exact && !conditional ? unused_spelling(schema(), stored) : sql::twin_or_same(schema(), std::move(stored));
 }
 
 std::string Text::named(const Node& names, size_t behind) const {
@@ -106,6 +111,11 @@ sql::Table table_named(const sql::Schema& schema, const std::string& name) {
 std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name) {
   const std::string_view space = place_of(schema, other).schema;
   return space == temporary_schema ? std::string{name} : stored_name(space, name);
+}
+
+std::string unused_spelling(const sql::Schema& schema, const std::string& stored) {
+  const Place place = place_of(schema, stored);
+  return place.schema == temporary_schema ? stored : sql::new_twin_or_same(schema, stored, stored.size() - place.name.size());
 }
 
 Parsed::Parsed(std::string text, const Text& outer)

@@ -56,7 +56,9 @@ class Text : public DefinitionSource {
   bool is_temporary(const Node& relation) const;
   /// The stored name of a new relation. 3F000.
   std::string new_name(std::string_view space, std::string_view name, bool temporary) const;
-  std::string new_name(const Node& relation) const;
+  /// It may be a twin (sql/catalog/twin_names.hpp), unless it is `conditional` or has capitals without quotes: programs that say so may mean
+  /// a table of SQLite's clients.
+  std::string new_name(const Node& relation, bool conditional = false) const;
   /// Of a list of names whose last `behind` are not part of it.
   std::string named(const Node& names, size_t behind = 0) const;
 
@@ -68,6 +70,8 @@ class Text : public DefinitionSource {
 sql::Table table_named(const sql::Schema& schema, const std::string& name);
 /// The stored name of what is called `name` in the schema of another object.
 std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name);
+/// Of a new relation that is called so: its own, or that of a twin.
+std::string unused_spelling(const sql::Schema& schema, const std::string& stored);
 
 /// Another text, for the same schema and session.
 class Parsed {

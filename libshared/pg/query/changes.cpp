@@ -37,6 +37,7 @@ Kind stored_kind(const sql::Table& table, const sql::Column& column) { return ki
 
 /// What DEFAULT stands for where the column cannot be left out.
 std::string default_of(const sql::Table& table, const sql::Column& column, const Node& word, bool inserts) {
+  if (column.id == table.rowid_alias && !inserts && table.id < temporary_ids) return nextval_text(sequence_name(table.name, column.name));
   if (column.generated != sql::Generated::no || (column.id == table.rowid_alias && !inserts))
     stop("0A000", fmt::format("DEFAULT is not supported here for column \"{}\"", column.name), word.offset());
   if (const std::string sequence = sql::drawn_by(column); !sequence.empty())
@@ -46,6 +47,17 @@ std::string default_of(const sql::Table& table, const sql::Column& column, const
   const bool is_literal = text.starts_with('\'') && sql::quote_text(sql::unquote(text)) == text;
   if (const auto typed = is_literal ? typed_default(column.type, sql::unquote(text)) : std::nullopt) return *typed;
   return text.empty() ? "NULL" : fmt::format("({})", text);
+}
+
+/// Of a value that an INSERT gives: whether OVERRIDING USER VALUE has the DEFAULT take its place. 428C9: the column takes none.
+bool is_overridden(const Node& insert, const sql::Column& column) {
+  const sql::Identity identity = sql::identity_of(column);
+  const std::string_view overriding = insert["override"].text();
+  if (identity == sql::Identity::always && overriding == "OVERRIDING_NOT_SET")
+    stop(refuse("428C9", fmt::format("cannot insert a non-DEFAULT value into column \"{}\"", column.name),
+                "Use OVERRIDING SYSTEM VALUE to override.")
+             .error());
+  return identity != sql::Identity::none && overriding == "OVERRIDING_USER_VALUE";
 }
 
 std::string key_columns(const sql::Table& table, const std::vector<sql::KeyColumn>& key, std::string_view alias = {}) {
@@ -194,7 +206,7 @@ const sql::Table& Writer::changed_table(const Node& relation, Scope& scope) {
 }
 
 std::string Writer::insert(const Node& node, const sql::Table& table, Scope& scope) {
-  (void)node["override"];  // no column refuses values
+  (void)node["override"];
   const Node& given = node["selectStmt"];
   std::vector<const sql::Column*> columns;
   for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target));
@@ -218,9 +230,11 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   std::string rows;
   if (is_list) {
     (void)given["op"], (void)given["limitOption"];
-    rows = inserted_values(given["valuesLists"], node["cols"], table, columns, scope.outer);
+    rows = inserted_values(node, table, columns, scope.outer);
   } else if (given) {
+    if (count == 0) unsupported("INSERT of a query without columns", node["relation"].offset());
     edit(select, [&](Value value, size_t place) {
+      if (is_overridden(node, *columns[place])) return Value{.sql = default_of(table, *columns[place], node, true)};
       return conversions_.stored(std::move(value), stored_kind(table, *columns[place]), *columns[place]);
     });
     // SQLite would take ON CONFLICT for the ON of a join.
@@ -239,8 +253,9 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
 }
 
 /// Columns that get their DEFAULT in every row are taken out.
-std::string Writer::inserted_values(const Node& lists, const Node& targets, const sql::Table& table,
-                                    std::vector<const sql::Column*>& columns, Scope* outer) {
+std::string Writer::inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns,
+                                    Scope* outer) {
+  const Node &lists = insert["selectStmt"]["valuesLists"], &targets = insert["cols"];
   std::vector<std::pair<size_t, Kind>> kept;
   for (const Node& list : lists)
     if (list.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
@@ -263,7 +278,8 @@ std::string Writer::inserted_values(const Node& lists, const Node& targets, cons
       Value given = expression(value, scope);
       if (const Node& subscripts = targets.at(place)["indirection"])
         given = with_element(subscripts, {.sql = "NULL", .kind = kind}, std::move(given), scope);
-      out += conversions_.stored(std::move(given), kind, *columns[place]).sql;
+      const std::string stored = conversions_.stored(std::move(given), kind, *columns[place]).sql;
+      out += is_overridden(insert, *columns[place]) ? default_of(table, *columns[place], value, true) : stored;
     }
     out += ')';
   }
@@ -291,6 +307,8 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
     const sql::Column& column = named_column(table, list.at(i));
     const Node &given = list.at(i)["val"], &source = given["source"];  // (a, b) = source
     const auto count = static_cast<size_t>(given["ncolumns"].number()), place = static_cast<size_t>(given["colno"].number()) - 1;
+    if (sql::identity_of(column) == sql::Identity::always && !(source ? source["args"].at(place) : given).is("SetToDefault"))
+      stop("428C9", fmt::format("column \"{}\" can only be updated to DEFAULT", column.name));
     if (source.is("SubLink")) {
       if (place == 0) {
         Select select = wrapped(query(source["subselect"], &scope));

@@ -5,6 +5,7 @@
 #include "pg/query/value.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg::queries {
@@ -16,18 +17,19 @@ bool names_relation_first(std::string_view function) {
 
 std::string Context::stored_name(std::string_view space, std::string_view name) const {
   const auto is_temporary = [&] { return place_of(schema, name).schema == temporary_schema; };
-  if (space.empty() && (path.empty() || is_temporary())) return std::string{name};
+  if (space.empty() && is_temporary()) return std::string{name};
   if (!space.empty()) {
     const bool own = space == "temp" || space.starts_with("pg_temp") ? is_temporary() : space == "main" && !is_temporary();
-    return own && find_namespace(schema, space) == nullptr ? std::string{name} : pg::stored_name(space, name);
+    return own && find_namespace(schema, space) == nullptr ? std::string{name}
+                                                           : sql::twin_or_same(schema, pg::stored_name(space, name));
   }
   for (const std::string& one : path) {
-    std::string stored = pg::stored_name(one, name);
+    std::string stored = sql::twin_or_same(schema, pg::stored_name(one, name));
     if (schema.find_table(stored) != nullptr || schema.find_view(stored) != nullptr ||
         schema.find_table_of_index(stored) != nullptr || sql::find_sequence(schema, sql::quote_name(stored)))
       return stored;
   }
-  return std::string{name};
+  return sql::twin_or_same(schema, std::string{name});
 }
 
 std::string Context::stored_text(std::string_view text) const {
@@ -35,7 +37,8 @@ std::string Context::stored_text(std::string_view text) const {
   const sql::ParsedStatement s = sql::parse_statement(text);
   const bool qualified = s.tokens.size() == 3 && s.symbol(1, ".");
   if (!qualified && s.tokens.size() != 1) return std::string{text};
-  const std::string stored = stored_name(qualified ? s.name(0) : "", s.name(s.tokens.size() - 1));
+  const std::string name = s.name(s.tokens.size() - 1);
+  const std::string stored = stored_name(qualified ? s.name(0) : "", text.ends_with('"') ? name : sql::to_lower(name));
   const std::string_view space = place_of(schema, stored).schema;
   return space == "public" || space == temporary_schema ? std::string{text} : sql::quote_name(stored);
 }

@@ -43,7 +43,9 @@ void Writer::note_locks(const Node& clauses) {
 Written Writer::statement(const Node& node) {
   const bool reads = node.is("SelectStmt");
   Select select = reads ? query(node, nullptr) : change(node, nullptr);
-  if (reads && select.targets.empty()) stop("0A000", "a query without columns is not supported", 0);
+  if (reads && select.targets.empty() && select.shape == Select::Shape::plain)
+    select.targets.push_back({std::string{no_columns}, text_constant("")});
+  if (reads && select.targets.empty()) stop("0A000", "a combination of queries without columns is not supported", 0);
   if (reads) {
     edit(select, [&](Value value, size_t) {
       value = conversions_.resolved(std::move(value));

@@ -171,6 +171,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());
   if (source.columns.empty())
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
+  if (has_no_columns(source.columns)) source.columns.clear();
   add_source(std::move(source), node["alias"], scope);
   return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
 }

@@ -6,6 +6,7 @@
 #include "pg/parse/tree.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -107,11 +108,12 @@ class ColumnFinder {
     if (given.empty()) schemas.emplace_back("public");
     for (const std::string& one : schemas) {
       Names out;
-      if (const sql::Table* const table = schema_.find_table(stored_name(one, name))) {
+      const std::string stored = sql::twin_or_same(schema_, stored_name(one, name));
+      if (const sql::Table* const table = schema_.find_table(stored)) {
         for (const sql::Column& column : table->columns) out.push_back(column.name);
         return out;
       }
-      if (const sql::View* const view = schema_.find_view(stored_name(one, name))) return view_columns(*view);
+      if (const sql::View* const view = schema_.find_view(stored)) return view_columns(*view);
     }
     return {};
   }

@@ -4,6 +4,7 @@
 
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -55,14 +56,14 @@ std::string DefinitionSource::existing(std::string_view schema, std::string_view
   const bool temporary = table != nullptr && table->id >= temporary_ids;
   const bool of_sqlite = schema == (temporary ? "temp" : "main") && find_namespace(schema_, schema) == nullptr;
   if (of_sqlite || (temporary && (schema.empty() || schema == "pg_temp" || schema == temporary_schema))) return std::string{name};
-  if (!schema.empty()) return stored_name(schema, name);
+  if (!schema.empty()) return sql::twin_or_same(schema_, stored_name(schema, name));
   for (const std::string& one : path_.value_or(std::vector<std::string>{})) {
-    std::string stored = stored_name(one, name);
+    std::string stored = sql::twin_or_same(schema_, stored_name(one, name));
     if (schema_.find_table(stored) != nullptr || schema_.find_view(stored) != nullptr ||
         schema_.find_table_of_index(stored) != nullptr || sql::find_sequence(schema_, sql::quote_name(stored)))
       return stored;
   }
-  return std::string{name};
+  return sql::twin_or_same(schema_, std::string{name});
 }
 
 SqlResult<std::string> DefinitionSource::created(const Node& relation) const {

@@ -7,6 +7,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/lateral.hpp"
 #include "pg/query/unnest.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -111,11 +112,12 @@ std::string shown_definition(std::string_view sql) {
   for (const sql::Token& token : sql::tokenize(sql)) {
     const std::string_view text = sql.substr(token.offset, token.size);
     if (token.kind != TokenKind::quoted) continue;
-    const std::string name = sql::unquote(text);
+    const bool twin = sql::is_twin(sql::unquote(text));
+    const std::string name = sql::without_twin_marks(sql::unquote(text));
     const size_t point = name.find('.');
     const bool in_schema =
-        point != name.npos && point > 0 && name.find_first_not_of(plain_letters) == name.npos;  // namespaces.hpp
-    if (text.front() != '`' && !in_schema) continue;
+        point != name.npos && point > 0 && (twin || name.find_first_not_of(plain_letters) == name.npos);  // namespaces.hpp
+    if (text.front() != '`' && !in_schema && !twin) continue;
     out += std::string{sql.substr(behind, token.offset - behind)} +
            (in_schema ? name.substr(0, point + 1) + sql::quote_name(name.substr(point + 1)) : sql::quote_name(name));
     behind = token.end();

@@ -10,6 +10,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/catalog/twin_names.hpp"
 
 namespace ddb::pg {
 
@@ -87,7 +88,7 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (one.kind == Mention::Of::function && !made_type(schema, stored))
         stored = routine_name(one.node["funcname"], schema, path);
       const std::string_view space = place_of(schema, stored).schema;
-      if (stored == one.name || space == "public" || space == temporary_schema) return;
+      if (stored == one.name || (space == "public" && !sql::is_twin(stored)) || space == temporary_schema) return;
       if (one.kind == Mention::Of::type && schema.find_view(stored) == nullptr && schema.find_table(stored) == nullptr) return;
       const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
       edits.replace(offset, tokens[last].end(),

@@ -135,10 +135,10 @@ class QueryReader {
     return as_it_is(reading, std::move(error), parsed, past.has_value());
   }
 
-  /// SQLite would take a table of public for it.
+  /// SQLite would take a table of public for it, or one whose name has another case.
   bool names_other_schema(const Reading& reading) {
     const queries::Context names = context(reading, false);
-    return reading.path && std::ranges::any_of(scan(reading.text), [&](const Token& token) {
+    return std::ranges::any_of(scan(reading.text), [&](const Token& token) {
              if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
              const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
              return names.stored_name("", name) != name;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/type/identifier.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -11,8 +12,11 @@ Place place_of(const sql::Schema& schema, std::string_view stored) {
   for (auto at = schema.tables.rbegin(); at != schema.tables.rend() && at->first >= temporary_ids; ++at)
     if (sql::same_name(at->second.name, stored)) return {temporary_schema, stored};
   const size_t point = stored.find('.');
-  if (point == stored.npos || find_namespace(schema, stored.substr(0, point)) == nullptr) return {"public", stored};
-  return {stored.substr(0, point), stored.substr(point + 1)};
+  const bool in_public = point == stored.npos || find_namespace(schema, stored.substr(0, point)) == nullptr;
+  Place out = in_public ? Place{"public", stored} : Place{stored.substr(0, point), stored.substr(point + 1)};
+  for (const std::string_view mark : sql::twin_marks)
+    if (out.name.starts_with(mark)) out.name.remove_prefix(mark.size());
+  return out;
 }
 
 std::string stored_name(std::string_view schema, std::string_view name) {
@@ -26,7 +30,7 @@ std::string shown_place(const Place& place, bool with_schema) {
 std::string shown_name(const sql::Schema& schema, std::string_view stored, const std::vector<std::string>& path) {
   const Place place = place_of(schema, stored);
   const auto hides = [&](const std::string& other) {
-    const std::string name = stored_name(other, place.name);
+    const std::string name = sql::twin_or_same(schema, stored_name(other, place.name));
     return other != place.schema && (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr);
   };
   const auto found = std::ranges::find(path, place.schema);

@@ -154,6 +154,9 @@ std::string made_name(std::string_view declared);
 std::string_view declaration_of(const sql::Table& table, const sql::Column& column);
 /// Behind INTEGER, in the definition of such a key: " CONSTRAINT int4 NOT NULL".
 std::string key_mark(uint32_t type);
+/// SQLite's tables and queries need a column. One of this name, if it is the only one, is not shown to PostgreSQL's clients.
+constexpr std::string_view no_columns = "(no columns)";
+inline bool has_no_columns(const auto& columns) { return columns.size() == 1 && columns.front().name == no_columns; }
 /// Within the text of an index that is a UNIQUE constraint to PostgreSQL's clients, who may have given it any name.
 constexpr std::string_view constraint_mark = " /* constraint */";
 /// The type that a column's values are checked by; unknown: none, for SQLite stores anything where affinity alone tells a type.

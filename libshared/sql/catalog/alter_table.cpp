@@ -7,6 +7,8 @@
 #include <set>
 
 #include "sql/catalog/comments.hpp"
+#include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
@@ -55,9 +57,10 @@ TokenSpan not_null_clause(const ParsedStatement& s, TokenSpan definition) {
   return {with_name(s, begin), behind_conflict(s, begin + 2)};
 }
 
-/// `numbered`: it is the rowid, of which neither a DEFAULT nor NOT NULL says anything.
+/// `numbered`: it is the rowid, of which NOT NULL says nothing, and a DEFAULT only that it is an identity (sequence.hpp).
 std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, bool numbered) {
-  if (numbered && wanted.change != Change::type) return std::string{s.text};
+  const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || wanted.text.starts_with("(NULL ");
+  if (numbered && !counts) return std::string{s.text};
   Edits edits{s.text};
   const TokenSpan definition = column_definition(s, wanted.name);
   const size_t type_end = behind_type(s, definition);
@@ -369,9 +372,9 @@ std::optional<AlterTable> AddedConstraint::present(const Schema& schema) const {
     now.name = of->name;
     return now;
   }
-  if (added.change == Change::add_unique) {
-    const bool there = std::ranges::any_of(on->second.indexes, [&](const Index& one) { return same_name(one.name, added.name); });
-    return there ? std::optional{now} : std::nullopt;
+  if (added.is_index()) {
+    const auto index = std::ranges::find_if(on->second.indexes, [&](const Index& one) { return same_name(one.name, added.name); });
+    return index == on->second.indexes.end() ? std::nullopt : parse_deferred_unique(parse_statement(index->sql));
   }
   const ParsedStatement s = parse_statement(on->second.sql);
   const TokenSpan there = named_constraint(s, on->second, schema, added.name);
@@ -390,11 +393,12 @@ std::string unfit_rows(const AlterTable& added) {
     for (size_t i = 0; i < columns.tokens.size(); i += 2) filled += (i == 0 ? "" : " AND ") + std::string{columns.at(i)} + " IS NOT NULL";
     return rows + filled + " GROUP BY " + added.text + " HAVING count(*) > 1 LIMIT 1";
   }
+  if (added.change == Change::add_exclusion) return Exclusion::of(added.text)->conflicts_query(added.table);
   return added.change == Change::add_foreign_key ? "PRAGMA foreign_key_check(" + quote_name(added.table) + ")" : "";
 }
 
 std::string undo(const AlterTable& added) {
-  if (added.change == Change::add_unique) return "DROP INDEX main." + quote_name(added.name);
+  if (added.is_index()) return "DROP INDEX main." + quote_name(added.name);
   const std::string table = "ALTER TABLE main." + quote_name(added.table);
   return table + (added.change == Change::set_not_null ? " ALTER " + quote_name(added.name) + " DROP NOT NULL" : " DROP CONSTRAINT " + quote_name(added.name));
 }

@@ -26,6 +26,7 @@ struct AlterTable {
     add_foreign_key,  // ADD [CONSTRAINT name] FOREIGN KEY text
     drop_constraint,  // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
     add_unique,         // see deferred_unique.hpp; the text: its columns
+    add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
     rename_constraint,  // RENAME CONSTRAINT name TO text
     comment,         // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
   };
@@ -34,6 +35,8 @@ struct AlterTable {
   Change change = Change::type;
   std::string text;
   std::string value = {};  // what the column's values become, an expression; empty: they stay
+
+  bool is_index() const { return change == Change::add_unique || change == Change::add_exclusion; }
 };
 
 /// nullopt: it is another statement.

@@ -2,6 +2,7 @@
 // text: no entry claims a key, for two rows may hold it until then.
 //   DU1. Whoever writes a row that brings a key K puts K on the list. What leaves a key does no harm.
 //   DU2. Before the commit each K on the list has one row at most, in a transaction that proves what it has read (P4).
+// An exclusion constraint (exclusion.hpp) is kept in the same way, with rows on the list in place of keys.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/exclusion.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/rows.hpp"
 
@@ -26,7 +28,7 @@ constexpr std::string_view deferred_mark = " /* unique when committed */";
 constexpr std::string_view immediate_mark = " /* or by each statement */";
 bool is_deferred_unique(const Index& index);
 bool is_immediate_at_first(const Index& index);
-/// What CREATE INDEX with that mark asks of the rows that are there; nullopt: it is another statement.
+/// What CREATE INDEX with that mark, or that of an exclusion constraint, asks of the rows that are there; nullopt: it is another statement.
 std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement);
 
 /// The keys of one transaction. Not thread-safe.
@@ -39,7 +41,7 @@ class DeferredUnique {
   void use_schema(const Schema& schema);
   /// One row of `table` changed; no `before`: inserted; no `after`: deleted.
   void on_change(uint64_t table, const RowView* before, const RowView* after);
-  /// exists: "UNIQUE constraint failed: t.a". Looking changes nothing.
+  /// exists: "UNIQUE constraint failed: t.a"; failed: "EXCLUDE constraint failed: name". Looking changes nothing.
   Result<void> check();
   /// What SET CONSTRAINTS has said in the transaction.
   struct Said {
@@ -66,12 +68,15 @@ class DeferredUnique {
     const Index* index = nullptr;
     std::vector<size_t> columns;  // positions in Table::columns
     bool immediate = false;       // if nobody says otherwise
+    std::optional<Exclusion> exclusion = {};
+    std::vector<uint32_t> reads = {};  // Exclusion::columns()
   };
   using Keys = std::map<std::pair<uint64_t, Bytes>, std::vector<Value>>;  // by the index's id and the values as a row
 
   bool is_immediate(uint64_t index) const;
   Result<void> check_key(const Keys::value_type& key);
   Result<void> check_one(const Known& known, const std::vector<Value>& values);
+  Result<void> check_excluded(const Known& known, const std::vector<Value>& identity);
 
   sqlite3* db_;
   MayTell may_tell_;

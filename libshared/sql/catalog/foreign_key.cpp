@@ -74,6 +74,7 @@ class TableParser {
         at += 2;
         (on_delete ? key.on_delete : key.on_update) = action(at);
       } else if (s_.is(at, "MATCH")) {
+        key.full = s_.text.substr(s_.tokens[at].offset).starts_with(full_match.substr(1));
         at += 2;
       } else if (s_.is(at, "DEFERRABLE") || (s_.is(at, "NOT") && at + 1 < last && s_.is(at + 1, "DEFERRABLE"))) {
         const bool negated = s_.is(at, "NOT");
@@ -229,6 +230,13 @@ std::string whole(const ForeignKey& key) {
   return out;
 }
 
+/// Those that have some value there.
+std::string begun(const ForeignKey& key) {
+  std::string out;
+  for (const size_t column : key.child_columns) out += (out.empty() ? "c." : " OR c.") + quote_name(key.child->columns[column].name) + " IS NOT NULL";
+  return "(" + out + ")";
+}
+
 /// The + leaves the comparison to the parent's affinity, as when the child's row came.
 std::string parent_of_child(const ForeignKey& key) {
   std::string where;
@@ -239,7 +247,7 @@ std::string parent_of_child(const ForeignKey& key) {
   return "EXISTS (SELECT 1 FROM main." + quote_name(key.parent->name) + " AS p WHERE " + where + ")";
 }
 
-std::string child_rows(const ForeignKey& key) { return "main." + quote_name(key.child->name) + " AS c WHERE " + whole(key); }
+std::string child_rows(const ForeignKey& key) { return "main." + quote_name(key.child->name) + " AS c WHERE " + (key.full ? begun(key) : whole(key)); }
 
 }  // namespace
 

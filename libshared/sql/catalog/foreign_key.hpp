@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.hpp"
@@ -12,6 +13,9 @@
 namespace ddb::sql {
 
 enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, cascade };
+
+/// SQLite reads MATCH FULL and ignores it. With this comment it holds: the columns of a child's key are all NULL, or none is.
+constexpr std::string_view full_match = " MATCH /* enforced */ FULL";
 
 struct ForeignKey {
   const Table* child = nullptr;
@@ -27,6 +31,7 @@ struct ForeignKey {
   std::string name;         // empty: it has none
   TokenSpan text;           // of the constraint in the child's SQL, its name included
   bool beyond = false;      // of the other schema (keys_beyond), whose tables are read by other names
+  bool full = false;        // see full_match
 };
 
 /// All constraints of a schema, which must outlive them.

@@ -92,6 +92,14 @@ std::unexpected<Error> restricts(const ForeignKey& key) {
             "Key (" + columns + ") refers to the row."});
 }
 
+std::unexpected<Error> half_null(const ForeignKey& key) {
+  std::string columns;
+  for (const size_t column : key.child_columns) columns += (columns.empty() ? "" : ", ") + key.child->columns[column].name;
+  return std::unexpected(Error{Code::failed, "FOREIGN KEY constraint failed",
+                               "table " + key.child->name + " has a key that is partly NULL (MATCH FULL)",
+                               "Key (" + columns + ") is partly NULL."});
+}
+
 std::unexpected<Error> no_parent(const ForeignKey& key) {
   return fail(Code::failed, "no such table: main." + key.parent_name,
               "table " + key.child->name + " refers to it (PRAGMA foreign_keys=OFF loads tables in any order)");
@@ -175,6 +183,8 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     }
     if (after == nullptr) continue;
     auto values = pick(*after, key.child_columns);
+    if (key.full && any_null(values) && !std::ranges::all_of(values, [](const ValueView& v) { return codec::is_null(v); }))
+      broken_ = half_null(key);
     if (any_null(values) || (before != nullptr && same(values, pick(*before, key.child_columns)))) continue;
     if (key.parent == nullptr || key.mismatch) {
       if (!lacking_) lacking_ = id;

@@ -145,7 +145,7 @@ class ForeignKeyChecks {
   std::set<Demand> deferred_;  // of the transaction
   bool defers_ = false;
   bool defers_all_ = false;                       // the statement that is ending leaves everything to the commit
-  Result<void> broken_;                           // the statement touched a constraint that makes no sense
+  Result<void> broken_;                           // the statement touched a constraint that makes no sense, or broke MATCH FULL
   std::optional<KeyId> lacking_;                  // it touched one whose parent table is not there
   std::set<std::pair<KeyId, Bytes>> restricted_;  // FK5: parents' keys that have gone in the run so far
   Result<void> restrained_;

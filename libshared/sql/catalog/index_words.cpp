@@ -55,7 +55,7 @@ MarkPlace place_of_mark(std::string_view create) {
   return end == gap.npos ? MarkPlace{} : MarkPlace{from + begin, from + end + 2};
 }
 
-/// [USING method] ([class] [NULLS], ...) [INCLUDE ("name", ...)]
+/// [USING method] ([class] [NULLS], ...) [INCLUDE ("name", ...)] [, WITH ('option', ...)]; earlier releases stop at that comma.
 IndexWords parse_words(std::string_view text) {
   const ParsedStatement s = parse_statement(text);
   IndexWords out;
@@ -72,6 +72,8 @@ IndexWords parse_words(std::string_view text) {
   }
   if (s.is(i, "INCLUDE"))
     for (i += 2; s.is_name(i); i += 2) out.included.push_back(s.name(i));
+  if (s.is(i + 1, "WITH"))
+    for (i += 3; i < s.tokens.size(); i += 2) out.options.push_back(s.name(i));
   return out;
 }
 
@@ -104,6 +106,8 @@ std::string IndexWords::mark() const {
   for (size_t i = 0; i < included.size(); ++i)
     out += (i > 0 ? ", " : out.empty() ? "INCLUDE (" : " INCLUDE (") + quote_name(included[i]);
   if (!included.empty()) out += ")";
+  for (size_t i = 0; i < options.size(); ++i) out += (i > 0 ? ", " : ", WITH (") + quote_text(options[i]);
+  if (!options.empty()) out += ")";
   return out.empty() ? out : std::string{words_begin} + escape_words(out) + std::string{words_end};
 }
 

@@ -1,7 +1,7 @@
 // What an index or a primary key says to PostgreSQL's clients alone: how its entries are arranged, and columns that only lie beside its
 // own. SQLite has no words for it: it stands in a comment where the columns end, which SQLite and earlier gateways read over.
 //
-//   CREATE INDEX i ON t(a, b /* declared: USING gin (jsonb_path_ops, NULLS) INCLUDE ("c") */)
+//   CREATE INDEX i ON t(a, b /* declared: USING gin (jsonb_path_ops, NULLS) INCLUDE ("c"), WITH ('fastupdate=off') */)
 #pragma once
 
 #include <string>
@@ -24,6 +24,7 @@ struct IndexWords {
   std::string method = {};           // in lower case; empty: btree
   std::vector<Column> columns = {};  // may be fewer than the index has
   std::vector<std::string> included = {};
+  std::vector<std::string> options = {};  // of PostgreSQL's storage: name=value
 
   /// The comment with a space before it; empty: nothing is said.
   std::string mark() const;

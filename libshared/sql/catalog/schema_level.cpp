@@ -3,7 +3,11 @@
 #include <algorithm>
 
 #include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/exclusion.hpp"
+#include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/row_security.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/hashes.hpp"
 
@@ -42,12 +46,23 @@ bool opens_level_7(const OpenMigration& open) {
   return std::ranges::any_of(open.next.tables, stores_hash) || std::ranges::any_of(open.next.triggers, secures);
 }
 
+bool takes_level_8(const Table& table) {
+  const auto always = [](const Column& column) { return identity_of(column) == Identity::always; };
+  const auto says = [](const Index& index) { return is_twin(index.name) || Exclusion::of(index.sql); };
+  return is_twin(table.name) || table.sql.contains(full_match) || Sequence::of(table).value_or(Sequence{}).increment < 0 ||
+         std::ranges::any_of(table.columns, always) || std::ranges::any_of(table.indexes, says);
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };
+  if (any(takes_level_8) || std::ranges::any_of(schema.open, opens_level_8) ||
+      std::ranges::any_of(schema.views, [](const auto& entry) { return is_twin(entry.second.name); }))
+    return {8, "0.2.0"};
   if (has_security_notes(schema) || any(stores_hash) || std::ranges::any_of(schema.open, opens_level_7)) return {7, "0.2.0"};
   const bool opens_tokens = std::ranges::any_of(
       schema.open, [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, has_tokens); });

@@ -17,7 +17,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 7;
+constexpr uint32_t known_level = 8;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -29,6 +29,8 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///   6  there is a token index: whoever does not know it would write one entry for a row, and none for its tokens. Or a definition
 ///      computes a tsvector: whoever lacks the functions could change no schema
 ///   7  a table has row-level security: whoever does not know it would show all rows. Or an index or a generated column computes a hash, as in 6
+///   8  an exclusion constraint, MATCH FULL or an identity that is ALWAYS: whoever does not know it would not enforce it. A sequence that
+///      counts down, or names that differ only in case (twin_names.hpp): he would misread it
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -15,46 +16,96 @@ namespace {
 
 std::unexpected<Error> no_sequence(std::string_view name) { return fail(Code::failed, "no such sequence: " + std::string{name}); }
 
-/// The last part of public."s".
-std::string bare_name(std::string_view name) {
-  const ParsedStatement s = parse_statement(name);
-  return s.tokens.empty() ? std::string{} : s.name(s.tokens.size() - 1);
-}
+/// The columns of a sequence's table whose DEFAULTs tell its attributes.
+constexpr std::array<std::string_view, 6> attribute_names{"start_value", "increment_by", "min_value", "max_value", "cycle", "owned"};
+/// What is only shown stands in comments there, which earlier releases read over.
+constexpr std::string_view cache_note = " /* cache ", bytes_note = " /* bytes ";
 
-int64_t number_in(const std::string& text) {
+int64_t number_in(std::string_view text) {
   int64_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
+int64_t noted_in(std::string_view text, std::string_view note, int64_t otherwise) {
+  const size_t at = text.find(note);
+  return at == text.npos ? otherwise : number_in(text.substr(at + note.size()));
+}
+
+std::array<std::string, attribute_names.size()> attribute_texts(const Sequence& one) {
+  const auto noted = [](int64_t value, std::string_view note, int64_t said, int64_t usual) {
+    const std::string text = std::to_string(value);
+    return said == usual ? text : "(" + text + std::string{note} + std::to_string(said) + " */)";
+  };
+  return {std::to_string(one.start), noted(one.increment, cache_note, one.cache, Sequence{}.cache),
+          std::to_string(one.min),   noted(one.max, bytes_note, one.bytes, Sequence{}.bytes),
+          one.cycle ? "1" : "0",     one.owned ? "1" : "0"};
+}
+
 }  // namespace
 
 std::optional<Sequence> Sequence::of(const Table& table) {
-  if (!table.autoincrement || table.columns.size() != std::size(names) + 1) return std::nullopt;
-  std::array<int64_t, std::size(names)> values{};
-  for (size_t i = 0; i < values.size(); ++i) {
+  if (!table.autoincrement || table.columns.size() != attribute_names.size() + 1) return std::nullopt;
+  std::array<std::string_view, attribute_names.size()> texts{};
+  for (size_t i = 0; i < texts.size(); ++i) {
     const Column& column = table.columns[i + 1];
-    if (column.name != names[i]) return std::nullopt;
-    values[i] = number_in(column.default_sql);
+    if (column.name != attribute_names[i]) return std::nullopt;
+    texts[i] = column.default_sql;
   }
-  const auto [start, increment, min, max, cycle, owned] = values;
-  return Sequence{start, std::max<int64_t>(increment, 1), min, max, cycle != 0, owned != 0};
+  const auto [start, increment, min, max, cycle, owned] = texts;
+  return Sequence{.start = number_in(start),
+                  .increment = number_in(increment) == 0 ? 1 : number_in(increment),
+                  .min = number_in(min),
+                  .max = number_in(max),
+                  .cycle = number_in(cycle) != 0,
+                  .owned = number_in(owned) != 0,
+                  .cache = noted_in(increment, cache_note, Sequence{}.cache),
+                  .bytes = noted_in(max, bytes_note, Sequence{}.bytes)};
 }
 
 std::string Sequence::create_text(std::string_view name, bool if_not_exists) const {
   std::string out = std::string{if_not_exists ? "CREATE TABLE IF NOT EXISTS " : "CREATE TABLE "} + quote_name(name) + " (last_value INTEGER PRIMARY KEY AUTOINCREMENT";
-  const std::array<int64_t, std::size(names)> values{start, increment, min, max, cycle, owned};
-  for (size_t i = 0; i < values.size(); ++i) out += ", " + std::string{names[i]} + " INT DEFAULT " + std::to_string(values[i]);
+  const auto texts = attribute_texts(*this);
+  for (size_t i = 0; i < texts.size(); ++i) out += ", " + std::string{attribute_names[i]} + " INT DEFAULT " + texts[i];
   return out + ")";
 }
 
+std::vector<std::string> Sequence::alter_texts(std::string_view name, const Sequence& before) const {
+  const auto texts = attribute_texts(*this), old = attribute_texts(before);
+  std::vector<std::string> out;
+  for (size_t i = 0; i < texts.size(); ++i)
+    if (texts[i] != old[i])
+      out.push_back("ALTER TABLE " + quote_name(name) + " ALTER COLUMN " + std::string{attribute_names[i]} + " SET DEFAULT " + texts[i]);
+  return out;
+}
+
+uint64_t Sequence::number(int64_t value) const {
+  const auto from = static_cast<uint64_t>(origin()), to = static_cast<uint64_t>(value);
+  return std::min(increment > 0 ? to - from : from - to, Course{}.last) + 1;
+}
+
 Course Sequence::course() const {
-  return {.first = number(start), .step = static_cast<uint64_t>(increment), .last = std::min(number(max), Course{}.last), .cycle = cycle};
+  const auto step = static_cast<uint64_t>(increment);
+  return {.first = number(start),
+          .step = increment > 0 ? step : -step,
+          .last = std::min(number(increment > 0 ? max : min), Course{}.last),
+          .cycle = cycle};
+}
+
+std::string_view identity_mark(Identity identity) {
+  return identity == Identity::always ? " /* identity always */" : identity == Identity::by_default ? " /* identity */" : "";
+}
+
+Identity identity_of(const Column& column) {
+  for (const Identity identity : {Identity::by_default, Identity::always})
+    if (column.default_sql.ends_with(identity_mark(identity))) return identity;
+  return Identity::none;
 }
 
 namespace {
 
-std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& bare) {
+std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
+  const std::string bare = twin_or_same(schema, name);
   if (const Table* table = schema.find_table(bare)) {
     if (const auto sequence = Sequence::of(*table)) return FoundSequence{table, *sequence};
   }
@@ -70,8 +121,11 @@ std::optional<FoundSequence> sequence_called(const Schema& schema, const std::st
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name) {
   const ParsedStatement s = parse_statement(name);
   const bool dotted = s.tokens.size() == 3 && s.symbol(1, ".");  // shop.s, which is "shop.s" for PostgreSQL's clients
-  const auto found = dotted ? sequence_called(schema, s.name(0) + "." + s.name(2)) : std::nullopt;
-  return found ? found : sequence_called(schema, bare_name(name));
+  if (s.tokens.empty()) return std::nullopt;
+  const size_t last = s.tokens.size() - 1;
+  const std::string bare = s.tokens[last].kind == TokenKind::word ? to_lower(s.name(last)) : s.name(last);
+  const auto found = dotted ? sequence_called(schema, s.name(0) + "." + bare) : std::nullopt;
+  return found ? found : sequence_called(schema, bare);
 }
 
 std::string drawn_by(const Column& column) {
@@ -182,7 +236,9 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
     const auto drawn = ids_.next(id, found->sequence.course());
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
-    return fail(Code::failed, "reached maximum value of sequence \"" + found->table->name + "\" (" + std::to_string(found->sequence.max) + ")");
+    const bool up = found->sequence.increment > 0;
+    return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" + found->table->name + "\" (" +
+                                  std::to_string(up ? found->sequence.max : found->sequence.min) + ")");
   };
   const auto number = repeated_.next([&] { return drawn_.draw(id, fresh); });
   if (!number) return number;

@@ -2,11 +2,13 @@
 
 #include <sqlite3.h>
 
+#include <optional>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/shadow_reader.hpp"
+#include "sql/catalog/stand_ins.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
@@ -81,10 +83,12 @@ struct ShadowCatalog::Impl {
   Result<Schema> run(std::string_view ddl, const std::map<std::string, Row>& samples) {
     for (const auto& [name, row] : samples)
       if (auto done = insert_row(db.get(), *schema.find_table(name), row); !done) return std::unexpected(done.error());
+    const ParsedStatement s = parse_statement(ddl);
+    std::optional<StandIns> stand_ins;
+    if (s.head.kind == StatementKind::alter) stand_ins.emplace(db.get(), schema);
     auto statement = Query::prepare(db.get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
-    const ParsedStatement s = parse_statement(ddl);
     if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
       if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
       return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);

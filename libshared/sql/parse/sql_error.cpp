@@ -48,6 +48,8 @@ std::string_view state_of_message(std::string_view message) {
     std::string_view state;
   };
   static constexpr Known known[] = {
+      {"EXCLUDE constraint failed", "23P01"}, {"reached minimum value of sequence", "2200H"},
+      {"malformed range literal", "22P02"},   {"range lower bound must be", "22000"},
       {"UNIQUE constraint failed", "23505"},  {"FOREIGN KEY constraint failed", "23503"},
       {"NOT NULL constraint failed", "23502"}, {"no such table", "42P01"},
       {"no such column", "42703"},            {"has no column named", "42703"},

@@ -10,6 +10,7 @@
 
 #include "codec/decimal_order.hpp"
 #include "sql/row/hashes.hpp"
+#include "sql/row/ranges.hpp"
 #include "sql/row/regexp.hpp"
 #include "sql/tsearch/functions.hpp"
 
@@ -128,6 +129,7 @@ void add_functions(sqlite3* db) {
   add("unistr", 1, nullptr, unistr);
   tsearch::add_functions(db);
   add_hashes(db);
+  add_range_functions(db);
   add("set_new", 2, nullptr, [](sqlite3_context*, int, sqlite3_value**) {});  // write/new_values.hpp
   // As if it told something new each time: SQLite calls others before it knows whether they are wanted.
   sqlite3_create_function_v2(

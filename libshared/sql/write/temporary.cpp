@@ -66,6 +66,15 @@ Result<void> Temporary::use(const std::vector<std::string>& savepoints) {
   return {};
 }
 
+std::string Temporary::text_of(std::string_view table) const {
+  const auto query = Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE tbl_name = ?1 COLLATE NOCASE AND "
+                                         "type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC, rowid");
+  if (query) query->bind(1, table);
+  std::string out;
+  while (query && query->step() == SQLITE_ROW) out += query->text(0) + "\n;";
+  return out;
+}
+
 std::string Temporary::newest_table() const {
   const auto query = Query::prepare(db_, "SELECT name FROM temp.sqlite_schema WHERE type = 'table' ORDER BY rowid DESC LIMIT 1");
   return query && query->step() == SQLITE_ROW ? query->text(0) : std::string{};

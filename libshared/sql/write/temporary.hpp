@@ -37,6 +37,8 @@ class Temporary {
   Result<void> release(std::string_view name);
   /// True: the main schema has to be made anew.
   Result<bool> roll_back_to(std::string_view name);
+  /// The table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
+  std::string text_of(std::string_view table) const;
   /// Empty: there is none.
   std::string newest_table() const;
   /// A CREATE TABLE is over, before which `newest` was the newest table.

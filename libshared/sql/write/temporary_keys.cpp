@@ -99,24 +99,6 @@ SqlResult<void> TemporaryKeys::check_new(const Schema& main) {
   return {};
 }
 
-std::string TemporaryKeys::text_of(std::string_view table) const {
-  const Table* const found = schema_.find_table(table);
-  if (found == nullptr) return {};
-  const ParsedStatement s = parse_statement(found->sql);
-  Edits edits{found->sql};
-  for (const ForeignKey& key : foreign_keys(schema_)) {
-    if (key.child != found || key.parent == nullptr) continue;
-    size_t at = key.text.first;
-    while (!s.is(at, "REFERENCES")) ++at;
-    if (s.symbol(at + 2, "(")) continue;
-    std::string columns;
-    for (const size_t column : key.parent_columns)
-      columns += (columns.empty() ? "" : ", ") + quote_name(key.parent->columns[column].name);
-    edits.insert(s.tokens[at + 1].end(), " (" + columns + ")");
-  }
-  return edits.apply();
-}
-
 Result<void> TemporaryKeys::drop_orphans() {
   for (;;) {
     forget();

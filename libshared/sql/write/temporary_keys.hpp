@@ -34,9 +34,6 @@ class TemporaryKeys {
   /// After a DROP.
   Result<void> drop_orphans();
 
-  /// The table's CREATE TABLE, where each REFERENCES names the columns; empty: none of its keys are known.
-  std::string text_of(std::string_view table) const;
-
   /// As sqlite3_preupdate_hook() tells of a temporary table's row.
   void on_change(int operation, const std::string& table, int64_t old_rowid, int64_t new_rowid);
   /// As ForeignKeyChecks does. The actions run in the connection.

@@ -446,7 +446,7 @@ TEST_CASE("sequences") {
   CHECK(talk.sql("ALTER SEQUENCE s RESTART; SELECT nextval('s')") == "C ALTER SEQUENCE\nT nextval:20\nD 5\nC SELECT 1\nZ I\n");
   CHECK(talk.sql("ALTER SEQUENCE s RESTART WITH 20 MAXVALUE 20; SELECT nextval('s')") == "C ALTER SEQUENCE\nT nextval:20\nD 20\nC SELECT 1\nZ I\n");
   CHECK(talk.sql("SELECT nextval('s')").contains("E 2200H"));
-  CHECK(talk.sql("CREATE SEQUENCE d INCREMENT -1").starts_with("E 0A000"));
+  CHECK(talk.sql("CREATE SEQUENCE d INCREMENT 0").starts_with("E 22023"));
   talk.sql("CREATE TABLE t (a text PRIMARY KEY, n serial)");
   CHECK(talk.sql("INSERT INTO t (a) VALUES ('x'), ('y') RETURNING n") == "T n:23\nD 1\nD 2\nC INSERT 0 2\nZ I\n");
   CHECK(talk.sql("SELECT pg_get_serial_sequence('t', 'n') AS s") == "T s:25\nD public.t_n_seq\nC SELECT 1\nZ I\n");

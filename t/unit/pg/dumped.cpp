@@ -54,7 +54,7 @@ TEST_CASE("a dump of another schema, with its collations and identities") {
   CHECK(does(talk,
              "ALTER TABLE shop.c ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (SEQUENCE NAME shop.c_id_seq START WITH 1 "
              "INCREMENT BY 1 NO MINVALUE NO MAXVALUE CACHE 1)"));
-  CHECK(does(talk, "INSERT INTO shop.c VALUES (1, 'a'), (2, 'b')"));
+  CHECK(does(talk, "INSERT INTO shop.c OVERRIDING SYSTEM VALUE VALUES (1, 'a'), (2, 'b')"));
   CHECK(rows(talk, "SELECT pg_catalog.setval('shop.c_id_seq', 2, true)") == "2");
   CHECK(rows(talk, "INSERT INTO shop.c (n) VALUES ('c') RETURNING id") == "3");
 }

@@ -18,6 +18,7 @@ std::string outcome_of(Talk& talk, const std::string& statement) {
   std::string out;
   for (std::string line; std::getline(said, line);) {
     if (line.starts_with("E ")) return "ERROR " + line.substr(2, 5);
+    if (line == "D") out += "; ";
     if (line.starts_with("D ")) out += line.substr(2) + "; ";
     if (line.starts_with("C ")) out += line.substr(2);
   }
@@ -54,6 +55,9 @@ TEST_CASE("script: geometric values") { run_script("shapes"); }
 TEST_CASE("script: years before 1 and after 9999 sort, compare and are shown as others") { run_script("years"); }
 TEST_CASE("script: fields of intervals, and lengths of the elements of arrays") { run_script("modifiers"); }
 TEST_CASE("script: text search in other languages, unaccent, and arrays of citext") { run_script("languages"); }
+TEST_CASE("script: identity columns, and sequences that count down or are renamed") { run_script("identities"); }
+TEST_CASE("script: EXCLUDE and MATCH FULL") { run_script("exclusions"); }
+TEST_CASE("script: relations that are temporary, have no columns, or have names that differ only in case") { run_script("relations"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }

@@ -36,8 +36,8 @@ TEST_CASE("stored definitions: types, keys and DEFAULTs") {
   CHECK(stored_as("CREATE TABLE public.t (id serial PRIMARY KEY, v text NOT NULL DEFAULT 'x'::text UNIQUE)") ==
         "CREATE TABLE t (id INTEGER CONSTRAINT int4 NOT NULL PRIMARY KEY, v text NOT NULL DEFAULT 'x'); "
         "CREATE UNIQUE INDEX \"t_v_key\" ON \"t\" (v /* constraint */)");
-  CHECK(stored_as("CREATE TABLE t (PRIMARY KEY (id), id bigint GENERATED ALWAYS AS IDENTITY (START 5))") ==
-        "CREATE TABLE t (id INTEGER, PRIMARY KEY (id)); SELECT setval('\"t_id_seq\"', 5, 0)");
+  CHECK(stored_as("CREATE TABLE t (PRIMARY KEY (id), id bigint GENERATED ALWAYS AS IDENTITY)") ==
+        "CREATE TABLE t (id INTEGER DEFAULT (NULL /* identity always */), PRIMARY KEY (id))");
   CHECK(stored_as("CREATE TABLE t (\"C\" bigserial, index int[])") ==
         "CREATE TABLE t (\"C\" BIGINT NOT NULL DEFAULT (nextval('\"t_C_seq\"')), \"index\" _int4)");
   CHECK(stored_as("CREATE TABLE t (a timestamp(3) with time zone DEFAULT now(), c text DEFAULT upper('x'))") ==
@@ -60,7 +60,7 @@ TEST_CASE("stored definitions: expressions call only what every connection has")
 
 TEST_CASE("stored definitions: what would be ignored is refused") {
   for (const char* const definition :
-       {"CREATE TABLE t (a int UNIQUE NULLS NOT DISTINCT)", "CREATE TABLE t (a int, EXCLUDE (a WITH =))",
+       {"CREATE TABLE t (a int UNIQUE NULLS NOT DISTINCT)", "CREATE TABLE t (a int, EXCLUDE (a WITH <))",
         "CREATE TABLE t OF pair", "CREATE TABLE t (a int REFERENCES u ON DELETE SET NULL (a))",
         "CREATE VIEW v AS SELECT 1 WITH CHECK OPTION", "CREATE TABLE t (a int OPTIONS (b 'c'))", "ALTER TABLE t INHERIT u"}) {
     CAPTURE(definition);

@@ -1,0 +1,99 @@
+// ALTER COLUMN, of its identity and its DEFAULT. sql/catalog/sequence.hpp says how an identity is stored.
+#include <fmt/format.h>
+
+#include "pg/define/columns.hpp"
+#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/type/defaults.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+[[noreturn]] void stop_column(const char* state, const sql::Table& table, std::string_view column, std::string_view what) {
+  stop(state, fmt::format("column \"{}\" of relation \"{}\" {}", column, table.name, what));
+}
+
+}  // namespace
+
+void TableChanges::run(std::vector<std::string> statements) {
+  for (std::string& sql : statements) command_.actions.push_back({.sql = std::move(sql), .column = {}});
+}
+
+/// Later changes of the statement see it.
+void TableChanges::set_default(const std::string& name, const std::string& value) {
+  pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value));
+  for (sql::Column& column : table.columns)
+    if (sql::same_name(column.name, name)) column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;
+}
+
+void TableChanges::end_numbering() {
+  run(without_numbering(table));
+  const size_t key = table.position(table.rowid_alias);
+  table.columns[key].type = std::string{declaration_of(table, table.columns[key])};
+  table.rowid_alias = 0;
+}
+
+void TableChanges::change_default(const Text& text, const Node& node, Part part) {
+  const std::string name{node["name"].text()};
+  const sql::Column* const column = table.find_column(name);
+  if (column != nullptr && sql::identity_of(*column) != sql::Identity::none) stop_column("42601", table, name, "is an identity column");
+  if (!node["def"]) return set_default(name, "");
+  const Expression given{text, node["def"], {text.behind(part.begin, "DEFAULT"), part.end}};
+  const std::string value = default_value(given, column == nullptr ? "" : std::string{declaration_of(table, *column)});
+  if (column != nullptr && column->id == table.rowid_alias && value != "NULL") {  // SQLite would ignore it
+    const std::string drawn = sql::drawn_by({.name = name, .type = {}, .default_sql = value, .missing = {}});
+    const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(schema_, drawn);
+    if (!found || found->table->id != table.id) end_numbering();
+  }
+  set_default(name, value);
+}
+
+void TableChanges::change_identity(const Text& text, const Node& node) {
+  const std::string_view kind = node["subtype"].text();
+  const std::string name{node["name"].text()};
+  const bool conditional = bool{node["missing_ok"]};
+  const Node& given = node["def"];
+  node.skip();
+  if (table.columns.empty()) return set_default(name, "");  // SQLite says that there is no such table
+  const sql::Column* const column = table.find_column(name);
+  if (column == nullptr) stop_column("42703", table, name, "does not exist");
+  const bool is_identity = sql::identity_of(*column) != sql::Identity::none, is_key = column->id == table.rowid_alias;
+  const SequenceOptions options = SequenceOptions::of(text, kind == "AT_AddIdentity" ? given["options"] : given);
+  if (kind == "AT_AddIdentity") {
+    if (is_identity) stop_column("55000", table, name, "is already an identity column");
+    const sql::Sequence sequence = identity_sequence(options, declared_type(declaration_of(table, *column)).oid);
+    const std::string called = options.name.empty() ? free_sequence_name(schema_, table.name, name) : options.name;
+    if (is_key && counts_as_key(sequence)) return set_default(name, drawing_default("", identity_in(given)));
+    if (is_key) end_numbering();
+    run({sequence.create_text(called)});
+    return set_default(name, drawing_default(called, identity_in(given)));
+  }
+  // The identity columns of earlier releases look like serial ones.
+  const auto found = sequence_of(schema_, table, *column);
+  if (conditional && !is_identity) return;
+  if (!found && !is_identity) stop_column("55000", table, name, "is not an identity column");
+  if (kind == "AT_DropIdentity") {
+    set_default(name, "");
+    if (found && !is_key) run({"DROP TABLE " + sql::quote_name(found->table->name)});
+    return;
+  }
+  if (!found) unsupported("a change of an identity in the statement that adds it", std::string_view::npos);
+  if (const auto generated = options.values.find("generated"); generated != options.values.end())
+    set_default(name, drawing_default(is_key ? "" : found->table->name,
+                                      generated->second == 1 ? sql::Identity::always : sql::Identity::by_default));
+  run(options.changes(*found));
+}
+
+sql::Identity identity_in(const Node& constraint) {
+  return constraint["generated_when"].text() == "a" ? sql::Identity::always : sql::Identity::by_default;
+}
+
+std::string free_sequence_name(const sql::Schema& schema, const std::string& table, const std::string& column) {
+  const std::string usual = sequence_name(table, column);
+  std::string out = usual;
+  for (int number = 1; schema.find_table(out) != nullptr; ++number) out = usual + std::to_string(number);
+  return out;
+}
+
+}  // namespace ddb::pg::define
