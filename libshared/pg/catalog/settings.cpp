@@ -163,10 +163,11 @@ std::optional<std::string> normal(std::string_view name, std::string_view value,
     return *time == 0 ? "0" : fmt::format("{}{}", *time / unit->milliseconds, unit->name);
   }
   const bool is_switch = name == "standard_conforming_strings" || name == "default_transaction_read_only" || name == "transaction_read_only";
-  if (!is_switch) return std::string{value};
+  const bool takes_switch = !name.contains('.') && name != "application_name" && (current == "on" || current == "off");
+  if (!is_switch && !takes_switch) return std::string{value};
   if (is_one_of({"on", "true", "yes", "1"})) return "on";
   if (Settings::is_off(lower)) return "off";
-  return std::nullopt;
+  return is_switch ? std::nullopt : std::optional{std::string{value}};  // synchronous_commit has more
 }
 
 }  // namespace
