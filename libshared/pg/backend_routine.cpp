@@ -246,6 +246,8 @@ Backend::Tag Backend::define_routine(const DropFunctionCommand& command, bool al
 SqlResult<std::vector<std::string>> Backend::trigger_statements(const TriggerCommand& command, const Routine& routine) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
+  if (table == nullptr && schema->find_view(command.table) != nullptr)
+    return refuse("0A000", "a trigger of a view that calls a function is not supported", "write a rule with DO INSTEAD");
   if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
   if (table->id < temporary_ids && Partition::find(*schema, command.table))
     return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "pg/query/marks.hpp"
+#include "pg/query/updatable_view.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -25,6 +26,17 @@ const sql::Column& named_column(const sql::Table& table, const Node& target) {
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), table.name),
          target.offset());
   return *column;
+}
+
+/// The same of a statement that may change a view of the table.
+const sql::Column& named_column(const sql::Table& table, const Node& target, const Scope& scope) {
+  const Source& rows = scope.sources.front();
+  if (!rows.is_view) return named_column(table, target);
+  const Column* const column = find_column({&rows, 1}, target["name"].text(), target.offset());
+  if (column == nullptr)
+    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), rows.name),
+         target.offset());
+  return column_behind(*column, table);
 }
 
 /// " OR IGNORE" and its like; empty: it says none.
@@ -146,11 +158,13 @@ Select Writer::change(const Node& node, Scope* outer) {
     stop("0A000", "this statement is neither a query nor INSERT, UPDATE or DELETE");
   const size_t visible = commons_.size();
   Scope scope{.outer = outer};
-  const sql::Table& table = changed_table(node["relation"], scope);
+  std::vector<Value> conditions;
+  const sql::Table& table = changed_table(node, scope, conditions);
   const std::string name = sql_name(table.name), key = key_of_row(table, name);
   const std::string parts = with(node["withClause"], outer);
   std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
-  const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
+  if (node["whereClause"]) conditions.push_back(condition(node["whereClause"], scope));
+  const std::string where = conditions.empty() ? "" : " WHERE " + connected(conditions, Level::ands).sql;
   const std::string extent = sqlite_limit(node, scope);
   const size_t tables_before = tables_read_.size(), commons_read = reads_of(commons_);
   Assignments changes = updates ? assignments(node["targetList"], table, scope) : Assignments{};
@@ -188,17 +202,24 @@ Select Writer::change(const Node& node, Scope* outer) {
   return out;
 }
 
-/// RETURNING knows it only by its own name, so that is its alias.
-const sql::Table& Writer::changed_table(const Node& relation, Scope& scope) {
+/// RETURNING knows it only by its own name, so that is its alias. `conditions`: of the views through which it is changed.
+const sql::Table& Writer::changed_table(const Node& change, Scope& scope, std::vector<Value>& conditions) {
+  const Node& relation = change["relation"];
   const bool has_space = conflict_policy(relation).empty() || relation["catalogname"];
   const std::string_view name = relation["relname"].text();
   const std::string own = context_.stored_name(has_space ? relation["schemaname"].text() : "", name);
   const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
-  const sql::Table* const table =
-      view != nullptr && !context_.schema.find_table(own) ? &changed_view(*view) : context_.schema.find_table(own);
+  const sql::Table* table = context_.schema.find_table(own);
+  std::optional<UpdatableView> through;
+  if (table == nullptr && view != nullptr) {
+    // In a trigger's body SQLite decides each time.
+    if (!context_.portable) through = updatable_view(*view, change, context_);
+    table = through ? through->table : &changed_view(*view);
+  }
   if (table == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
   (void)new_alias(table->name), (void)new_alias("excluded");
-  Source source = source_of(*table, sql_name(table->name));
+  Source source = through ? std::move(through->rows) : source_of(*table, sql_name(table->name));
+  if (through) conditions = std::move(through->conditions);
   if (own != name) source.name = name;
   if (table->text) source.table = 0;
   add_source(std::move(source), relation["alias"], scope);
@@ -209,7 +230,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   (void)node["override"];
   const Node& given = node["selectStmt"];
   std::vector<const sql::Column*> columns;
-  for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target));
+  for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target, scope));
   if (std::set(columns.begin(), columns.end()).size() < columns.size())
     stop("42701", "a column is specified more than once", node["cols"].at(0).offset());
   const bool is_list =
@@ -219,9 +240,11 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   // Without names, the values of SQLite's own dumps leave generated columns out.
   const bool has_default =
       std::ranges::any_of(given["valuesLists"].at(0), [](const Node& one) { return one.is("SetToDefault"); });
-  for (const sql::Column& column : table.columns)
-    if (!node["cols"] && columns.size() < count && (column.generated == sql::Generated::no || has_default))
-      columns.push_back(&column);
+  for (const Column& shown : scope.sources.front().columns) {
+    if (node["cols"] || columns.size() == count) break;
+    const sql::Column& column = column_behind(shown, table);
+    if (column.generated == sql::Generated::no || has_default) columns.push_back(&column);
+  }
   if (columns.size() != count)
     stop("42601",
          count > columns.size() ? "INSERT has more expressions than target columns"
@@ -290,6 +313,8 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
 
 std::string Writer::on_conflict(const Node& clause, const sql::Table& table, Scope& scope) {
   if (!clause) return {};
+  if (scope.sources.front().is_view && (clause["infer"] || clause["targetList"]))
+    unsupported("this ON CONFLICT of a view", clause.offset(), "insert into its table");
   const std::string head = fmt::format(" ON CONFLICT {} DO ", clause["infer"] ? conflict_target(clause["infer"], table) : "");
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return head + "NOTHING";
   scope.sources.push_back(source_of(table, "excluded"));
@@ -304,7 +329,7 @@ std::string Writer::on_conflict(const Node& clause, const sql::Table& table, Sco
 Writer::Assignments Writer::assignments(const Node& list, const sql::Table& table, Scope& scope) {
   Assignments out;
   for (size_t i = 0; i < list.size(); ++i) {
-    const sql::Column& column = named_column(table, list.at(i));
+    const sql::Column& column = named_column(table, list.at(i), scope);
     const Node &given = list.at(i)["val"], &source = given["source"];  // (a, b) = source
     const auto count = static_cast<size_t>(given["ncolumns"].number()), place = static_cast<size_t>(given["colno"].number()) - 1;
     if (sql::identity_of(column) == sql::Identity::always && !(source ? source["args"].at(place) : given).is("SetToDefault"))
@@ -315,7 +340,7 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
         if (select.targets.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
         std::string names;
         edit(select, [&](Value value, size_t at) {
-          const sql::Column& one = named_column(table, list.at(i + at));
+          const sql::Column& one = named_column(table, list.at(i + at), scope);
           append(names, sql_name(one.name));
           return called("pg_sole", conversions_.stored(std::move(value), stored_kind(table, one), one), oid::unknown);
         });
@@ -324,16 +349,18 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
       source.skip();
       continue;
     }
-    const bool has_star = source["args"].size() != count && source;
+    const bool is_row = source && (count > 1 || source.is("RowExpr"));  // SQLite takes (a) = (1)
+    const bool has_star = is_row && source["args"].size() != count;
     std::vector<Value> row = has_star ? expression(source, scope).parts : std::vector<Value>{};
     if (has_star && row.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
-    const Node& node = source ? source["args"].at(place) : given;
+    const Node& node = is_row ? source["args"].at(place) : source ? source : given;
     const std::string name = sql_name(column.name);
     const auto earlier = std::ranges::find(out, name, &Assignments::value_type::first);
     const Node& subscripts = list.at(i)["indirection"];
     if (node.is("SetToDefault") && !has_star) {
       if (earlier != out.end()) out.erase(earlier);  // the last one counts, as in SQLite
-      out.emplace_back(name, default_of(table, column, node, false));
+      // A view has no DEFAULT, and only an INSERT falls back on its table's.
+      out.emplace_back(name, scope.sources.front().is_view ? "NULL" : default_of(table, column, node, false));
     } else {
       const Kind kind = stored_kind(table, column);
       Value value = has_star ? std::move(row[place]) : expression(node, scope);

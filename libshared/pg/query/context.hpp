@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/parse/tree.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
@@ -27,11 +28,13 @@ struct Context {
   Zone zone = {};                             // in which literals are read
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
+  bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
   bool portable = false;                      // every connection evaluates it: see portable.hpp
   std::span<const std::string> path = {};     // the schemas that are searched for names; empty: public
   std::string_view alias_prefix = {};         // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
+  std::function<SqlResult<Tree>(const sql::View&)> query_of_view = {};  // where columns_of_view is set
   Describe describe = {};  // without it, only the schema and the table of functions tell what there is
 
   /// What the schema calls the relation or type with this name, whether there is one or not. `space`: its schema; empty: any of the path.

@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "pg/query/updatable_view.hpp"
 #include "pg/query/writer.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
@@ -35,9 +36,13 @@ bool is_set_by_trigger(const sql::Schema& schema, const sql::Table& table, const
 /// `changes`: of an UPDATE. Returns numbers and values for pg_keep().
 std::string Writer::returning(const Node& node, const sql::Table& table, const Assignments& changes, Scope& scope, Select& out) {
   Returning state{.statement = node, .table = table, .scope = scope, .before = scope.sources};
-  for (size_t i = 0; node.is("UpdateStmt") && node["returningList"] && i < table.columns.size(); ++i) {
-    const sql::Column& column = table.columns[i];
-    Column& known = state.before.front().columns[i];
+  for (Column& known : state.before.front().columns) {
+    if (!node.is("UpdateStmt") || !node["returningList"]) break;
+    if (known.kind.place == 0) {  // a view computes it
+      known.sql = not_known_yet;
+      continue;
+    }
+    const sql::Column& column = column_behind(known, table);
     const std::string name = sql_name(column.name);
     const auto given = std::ranges::find(changes, name, &Assignments::value_type::first);
     const auto has_it = [&](const auto& one) { return one.first.starts_with('(') && one.first.contains(name); };
@@ -47,7 +52,7 @@ std::string Writer::returning(const Node& node, const sql::Table& table, const A
       known.sql = not_known_yet;
   }
   for (Source& source : scope.sources) {
-    source.star = scope.sources.size() == 1 ? "*" : "";
+    source.star = scope.sources.size() == 1 && !source.is_view ? "*" : "";
     for (size_t place = 0; &source != scope.sources.data() && place < source.columns.size(); ++place) {
       source.columns[place].sql = state.keep(std::move(source.columns[place].sql));
       source.columns[place].kind.is_copy = true;

@@ -35,6 +35,7 @@ struct Source {
   uint64_t table = 0;                    // that it is; zero: only SQLite knows its hidden columns
   bool joined = false;                   // its columns need its name: without one, they are those of a join
   bool optional = false;                 // an outer join may find no row of it
+  bool is_view = false;                  // that is changed: those of its columns that have a place are its table's
   bool scalar = false;                   // a function that returns single values, for which its name stands
 };
 

@@ -222,7 +222,7 @@ class Writer {
   // changes.cpp
   /// Its text is in `body`, and what it returns in `targets`.
   Select change(const Node& node, Scope* outer);
-  const sql::Table& changed_table(const Node& relation, Scope& scope);
+  const sql::Table& changed_table(const Node& change, Scope& scope, std::vector<Value>& conditions);
   std::string insert(const Node& node, const sql::Table& table, Scope& scope);
   std::string inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns, Scope* outer);
   std::string on_conflict(const Node& clause, const sql::Table& table, Scope& scope);

@@ -45,6 +45,15 @@ bool is_no_type_to_sqlite(std::string_view statement, const Tokens& tokens, cons
   return false;
 }
 
+/// Of a view's query, which PostgreSQL has to read as SQLite does.
+SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
+  const std::string definition = view_definition(view, reading.schema, reading.zone);
+  const sql::ParsedStatement s = sql::parse_statement(definition);
+  for (size_t i = 0; definition == view.sql && i < s.tokens.size(); ++i)
+    if (s.is(i, "LIKE")) return refuse("0A000", "the view has SQLite's LIKE");
+  return Draft{std::string_view{definition}.substr(std::min(query_offset(s), definition.size()))}.parsed(reading.schema);
+}
+
 /// For one statement, and the views that it reads.
 class QueryReader {
  public:
@@ -71,10 +80,12 @@ class QueryReader {
             .zone = reading.zone,
             .parameters = reading.parameters,
             .view = view,
+            .awaits_tables = reading.awaits_tables,
             .portable = portable,
             .path = reading.path ? *reading.path : std::span<const std::string>{},
             .alias_prefix = reading.alias_prefix,
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
+            .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
             .describe = reading.describe};
   }
 

@@ -27,6 +27,7 @@ struct Reading {
   int64_t unix_microseconds = 0;              // for DEFAULT 'now'
   std::string_view alias_prefix = {};         // as queries::Context has it
   queries::Describe describe = {};            // the same
+  bool awaits_tables = false;                 // the same
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
   queries::Value part(const Node& node, std::vector<queries::Source> rows, bool portable,

@@ -32,5 +32,7 @@ std::string kept_query(const sql::View& view);
 
 /// " SELECT ...;" as PostgreSQL shows it. What was kept is shown as long as it still means the view: a table may have got another name.
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone);
+/// Its CREATE VIEW, in the words of its maker if they were kept and nothing has been renamed since.
+std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone);
 
 }  // namespace ddb::pg
