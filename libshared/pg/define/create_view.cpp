@@ -30,12 +30,12 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
 
 std::string column_list(const Node& names) { return names ? " (" + name_list(names_of(names)) + ")" : ""; }
 
-/// To SQLite as to PostgreSQL, whatever the types of its columns are.
+/// To SQLite as to PostgreSQL, as far as that can be told without the types of its columns.
 bool means_the_same(const Text& text, Part query) {
-  static constexpr std::array<std::string_view, 9> others{"+", "-", "/", "%", "::", "like", "order", "sum", "avg"};
+  static constexpr std::array<std::string_view, 5> others{"/", "%", "::", "like", "order"};
   for (size_t i = text.token_at(query.begin); i < text.token_at(query.end); ++i)
     if (text.tokens()[i].kind == sql::TokenKind::real || std::ranges::count(others, sql::to_lower(text.at(i))) > 0) return false;
-  return !text.reading().path;
+  return true;
 }
 
 /// Of an IntoClause: a table of the query's types, and an INSERT.
@@ -72,8 +72,12 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
 
 std::string view_text(const Text& text, const std::string& head, Part query) {
   auto written = stored_query(text.words(query), text.reading(), true);
-  if (!written && written.error().sqlstate == "42P01" && means_the_same(text, query))  // to SQLite its table may come later
-    return head + " AS " + must(in_sqlite(text.text(query)));
+  if (!written && written.error().sqlstate == "42P01" && !text.reading().path) {  // to SQLite its table may come later
+    if (means_the_same(text, query)) return head + " AS " + must(in_sqlite(text.text(query)));
+    Reading reading = text.reading();
+    reading.awaits_tables = true;
+    if (auto later = stored_query(text.words(query), reading, true)) written = std::move(later);
+  }
   if (!written && written.error().position) written.error().position->offset += query.begin;
   return head + " AS " + with_source(must(std::move(written)));
 }

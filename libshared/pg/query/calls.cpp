@@ -94,6 +94,8 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
   if (name == "populate_record" && given.size() == 2) return populated(std::move(first), std::move(given[1]));
   if (name.starts_with("enum_") && given.size() == 1 && is_enumeration(first.type())) return labels(name, first);
   if ((name == "extract" || name == "date_part") && given.size() == 2) return extract(name, std::move(given), offset);
+  if (name == "to_char" && first.form == Form::untyped && first.said.find('-', 1) == 4)  // to PostgreSQL it is ambiguous
+    first = conversions_.convert(std::move(first), oid::timestamptz);
   // Programs that were written for ddb's first releases count on numbers here.
   for (size_t i = 1; name == "substring" && i < given.size(); ++i)
     if (given[i].form == Form::parameter && given[i].type() == oid::unknown && (i == 1 || is_integer(given[1].type())))

@@ -349,7 +349,10 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (from == oid::text_array && type == oid::hstore) return called("pg_hstore_of_array", value, type);
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
-  if (is_plain(from) && type == oid::bytea) return called("CAST", value, type, " AS BLOB");
+  // PostgreSQL has none of the next three. Releases have taken them.
+  if (is_number(from) && (is_json(type) || type == oid::interval)) return of_string(to_string(std::move(value), oid::text), type);
+  if ((is_plain(from) || is_json(from) || from == oid::uuid) && type == oid::bytea)
+    return called("CAST", value, type, " AS BLOB");
   if (is_plain(from) && type == oid::boolean)
     return truth(operand(as_number(std::move(value)), Level::bits) + " <> 0", Level::equality);
   const bool related =
@@ -390,7 +393,8 @@ Value Conversions::resolved(Value value) {
 
 Value Conversions::condition(Value value) {
   if (context_.portable) return as_literal_of(std::move(value), oid::boolean);
-  if (is_plain(value.type()) && !is_implicit(value.type(), oid::boolean))  // TY3
+  const bool has_year = value.type() == oid::date || value.type() == oid::timestamp || value.type() == oid::timestamptz;
+  if ((is_plain(value.type()) || has_year) && !is_implicit(value.type(), oid::boolean))  // TY3: WHERE deleted_at
     return retyped(convert(std::move(value), dynamic), oid::boolean);
   if (!is_implicit(value.type(), oid::boolean))
     stop("42804", "a condition must be type boolean, not type " + words_of(value.type()), value.offset);

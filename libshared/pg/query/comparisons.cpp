@@ -105,13 +105,19 @@ bool Conversions::compare_as_sqlite(Value& left, Value& right, bool equality) {
   };
   const auto is_text_for = [](const Value& text, const Value& other) {
     const bool converts = text.form != Form::computed || other.form == Form::column;  // by the affinity of a column
+    if (is_json(text.type())) return converts && is_number(other.type());
     return is_string(text.type()) && (converts || (!is_number(other.type()) && other.type() != oid::boolean));
+  };
+  const auto has_same_texts = [&](const Value& one, const Value& other) {  // tags <> '', and arrays of other elements
+    if (other.form != Form::untyped)
+      return other.type() == oid::text_array && is_array(one.type()) && !is_implicit(one.type(), other.type());
+    return other.said.empty() && (is_json(one.type()) || is_array(one.type()) || one.type() == oid::interval);
   };
   const auto is_no_number_for = [](const Value& one, const Value& other) {
     return (one.type() == oid::boolean || one.type() == oid::bytea) && is_number(other.type());
   };
   const auto fits = [&](const Value& one, const Value& other) {
-    return one.type() == dynamic || is_month(one, other) ||
+    return one.type() == dynamic || is_month(one, other) || (equality && has_same_texts(one, other)) ||
            (!shared_type(one.type(), other.type()) && (is_text_for(one, other) || is_no_number_for(one, other)));
   };
   if (!fits(left, right) && !fits(right, left)) return false;
@@ -139,7 +145,8 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   if (left.type() == oid::unknown) left = convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
   if (right.type() == oid::unknown) right = convert(std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
-  const auto type = shared_type(left.type(), right.type());
+  const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type());
+  const auto type = two_jsons ? oid::jsonb : shared_type(left.type(), right.type());
   const bool has_order = type && !is_record(*type) && *type != oid::tsvector && *type != oid::tsquery;
   if (!type || (!equality && !has_order))
     stop("42883",
@@ -169,7 +176,11 @@ Kind Conversions::common(std::span<const Value> values, bool strictly) const {
   bool alike = true;
   for (const Value& value : values) {
     auto type = shared_type(out.type, value.type());
-    const bool mixes = is_string(out.type) || is_string(value.type()) || (is_plain(out.type) && is_plain(value.type()));
+    const bool mixes = is_string(out.type) || is_string(value.type()) || is_number(out.type) || is_number(value.type()) ||
+                       (is_plain(out.type) && is_plain(value.type()));
+    if (!type && is_json(out.type) && is_json(value.type())) type = oid::jsonb;
+    if (!type && is_array(out.type) && is_array(value.type()) && (out.type == oid::text_array || value.type() == oid::text_array))
+      type = oid::text_array;
     if (!type && mixes) type = dynamic;  // TY3
     if (!type)
       stop("42804", fmt::format("types {} and {} cannot be matched", words_of(out.type), words_of(value.type())), value.offset);
@@ -190,7 +201,10 @@ Kind Conversions::common(std::span<const Value> values, bool strictly) const {
     }
   };
   const bool has_values = is_number(out.type) || is_time(out.type) || out.type == oid::boolean;
-  if (has_values && !strictly && std::ranges::any_of(values, is_misfit)) out.type = dynamic;
+  const bool is_lenient = out.type == oid::numeric || out.type == oid::interval || is_json(out.type) || is_array(out.type) ||
+                          is_enumeration(out.type);
+  const bool may_misfit = is_lenient || (!strictly && (has_values || out.type == oid::uuid || out.type == oid::inet));
+  if (may_misfit && std::ranges::any_of(values, is_misfit)) out.type = has_values ? dynamic : oid::text;
   if (out.type == oid::unknown) out.type = oid::text;
   if (alike && first != nullptr && first->type() == out.type) out.modifier = first->kind.modifier;
   out.exact = out.type == oid::numeric && (out.exact || !alike);

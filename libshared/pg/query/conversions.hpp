@@ -51,7 +51,8 @@ class Conversions {
   Value in_one_form(Value value) const;
   /// It is a column of type citext, whose index ignores the case of ASCII letters.
   bool has_index_without_case(const Value& value) const;
-  /// What all of these can become, as the results of a CASE. `strictly`: a literal has to fit the type of the others (TY3). 42804.
+  /// What all of these can become, as the results of a CASE. `strictly`: a literal has to fit the type of the others, where releases
+  /// have required that (TY3). 42804.
   Kind common(std::span<const Value> values, bool strictly = false) const;
   /// Makes one of them that.
   Value conform(Value value, const Kind& common);

@@ -213,7 +213,7 @@ Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
   }
   if (items.empty() && wanted == nullptr) return {.sql = "'{}'", .form = Form::untyped, .said = "{}"};
   const bool nested = std::ranges::any_of(items, [](const Value& item) { return is_array(item.type()); });
-  const Kind kind = wanted == nullptr ? conversions_.common(items, true)
+  const Kind kind = wanted == nullptr ? conversions_.common(items)
                     : nested          ? *wanted
                                       : Kind{.type = type_of(wanted->type).element, .modifier = wanted->modifier};
   for (Value& item : items)

@@ -828,7 +828,7 @@ constexpr std::string_view sqlite_lines[]{
 };
 constexpr std::string_view sqlite_aggregate_lines[]{
     "sum(plain) dynamic", "avg(plain) float8", "total(dynamic) float8", "group_concat(totext...) text",
-    "json_group_array(dynamic) dynamic", "json_group_object(dynamic, dynamic) dynamic",
+    "json_group_array(dynamic) dynamic", "json_group_object(dynamic, dynamic) dynamic", "string_agg(totext) text = group_concat",
 };
 // clang-format on
 

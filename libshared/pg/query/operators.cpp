@@ -61,8 +61,9 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   if ((symbol == "+" || symbol == "-") && right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()))
     right = conversions_.convert(std::move(right), left.type() == oid::date ? oid::int4 : oid::interval);
   // PostgreSQL finds these literals malformed. Releases have taken them.
-  if (symbol == "||" && is_array(left.type()) && right.form == Form::untyped && !right.said.contains('{'))
-    right = conversions_.convert(std::move(right), element_kind(left.kind).type);
+  for (const auto& [array, item] : {std::pair{&left, &right}, std::pair{&right, &left}})
+    if (symbol == "||" && item->form == Form::untyped && is_array(array->type()) && !item->said.contains('{'))
+      *item = conversions_.convert(std::move(*item), element_kind(array->kind).type);
   if (symbol == "-" && is_time(left.type()) && right.form == Form::untyped && !is_named_moment(right.said) &&
       !take_value(right.said, left.type(), Format::text) && interval_of(right.said))
     right = conversions_.convert(std::move(right), oid::interval);

@@ -15,6 +15,8 @@ constexpr size_t no_target = SIZE_MAX;
 /// The result that ORDER BY 2 or ORDER BY name means.
 size_t named_target(const Node& key, const std::vector<Target>& targets) {
   if (const Node& number = key["ival"]) {
+    if (std::ranges::any_of(targets, [](const Target& one) { return one.value.sql.ends_with(".*"); }))
+      unsupported("ORDER BY a position, beside * of a table that does not exist,", key.offset());
     if (number.number() < 1 || std::cmp_greater(number.number(), targets.size()))
       stop("42P10", fmt::format("ORDER BY position {} is not in select list", number.text()), key.offset());
     return static_cast<size_t>(number.number()) - 1;
@@ -148,6 +150,10 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
 void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out) {
   const auto add = [&](Scope& owner, const Source& source) {
     const size_t first = out.size();
+    if (context_.awaits_tables && source.table == 0) {  // its columns may not be known yet
+      if (depth_ > 1 || source.star.empty()) unsupported("this * in a view of a table that does not exist", reference.offset());
+      return out.push_back({source.star, {.sql = source.star, .kind = {.type = dynamic}}, source.star, 1, source.star});
+    }
     for (const Column& column : source.columns)
       out.push_back({.name = column.name, .value = owner.seen(column.value()), .column = column.sql, .is_own = &owner == &scope});
     if (first < out.size() && &owner == &scope) out[first].star = source.star, out[first].star_size = source.columns.size();
@@ -284,9 +290,7 @@ Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
   Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
   // The ranges can only sort and cut by a constant or a parameter.
-  const bool is_sqlites = std::string_view{clause} == "LIMIT";  // LIMIT -1
-  if ((value.form == Form::constant && (is_sqlites || !value.said.starts_with('-'))) || value.form == Form::parameter)
-    return value;
+  if (value.form == Form::constant || value.form == Form::parameter) return value;
   return called("pg_amount", value, oid::int8, fmt::format(", '{}'", clause));
 }
 

@@ -91,6 +91,21 @@ std::vector<Signature> read_table(std::span<const TablePart> table) {
 
 uint32_t wanted_at(const Signature& signature, size_t i) { return signature.takes[std::min(i, signature.takes.size() - 1)]; }
 
+/// Releases have taken such arguments. For other types PostgreSQL may have a function of this name that means something else.
+bool is_cast_loosely(uint32_t type, uint32_t wanted, const Signature& signature) {
+  const std::string_view name = signature.name;
+  if (type == dynamic || is_string(type)) return true;
+  if (wanted == oid::text) {
+    const bool is_word = is_number(type) || is_time(type) || is_enumeration(type) || type == oid::boolean || type == oid::uuid;
+    const bool has_parts = is_json(type) || is_array(type) || type == oid::inet || type == oid::cidr;
+    return is_word || (has_parts && (is_operator(name) ? name.starts_with('~') : !name.contains("ts")));  // not text search
+  }
+  if (is_json(type)) return is_json(wanted) || wanted == oid::numeric;
+  if (is_json(wanted)) return is_number(type) && !is_operator(name);
+  if (is_integer(type)) return is_number(wanted) || wanted == oid::boolean;
+  return is_number(type) && is_number(wanted) && (!is_integer(wanted) || signature.takes.front() == oid::text);
+}
+
 /// How well arguments fit a signature. Earlier counts weigh more.
 struct Fit {
   std::array<int, 4>
@@ -98,10 +113,12 @@ struct Fit {
   Kind element;
   uint32_t range = oid::unknown;
   bool loosely = false;
+  const Signature* signature = nullptr;
 
   /// False: it cannot have the type of those before it.
   bool binds(const Kind& kind) {
     const auto type = shared_type(element.type, kind.type);
+    if (!type && loosely && (is_string(element.type) || is_string(kind.type))) return element = {.type = oid::text}, true;
     if (type && *type == kind.type && element.type != kind.type) element = kind;
     return type.has_value();
   }
@@ -127,11 +144,7 @@ struct Fit {
       default: break;
     }
     if (type == wanted) return ++counts[1], true;
-    // For other types PostgreSQL may have a function of this name that means something else.
-    const bool is_word = is_number(type) || is_time(type) || is_enumeration(type) || type == oid::boolean || type == oid::uuid;
-    const bool casts = type == dynamic || is_string(type) || (is_word && wanted == oid::text) ||
-                       (is_number(type) && is_number(wanted) && (is_integer(type) || !is_integer(wanted)));
-    if (loosely && casts && !is_implicit(type, wanted)) return guessed();
+    if (loosely && !is_implicit(type, wanted) && is_cast_loosely(type, wanted, *signature)) return guessed();
     counts[2] += is_preferred(wanted) && type_of(wanted).category == type_of(type).category ? 1 : 0;
     return is_implicit(type, wanted);
   }
@@ -140,7 +153,7 @@ struct Fit {
 std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> given, bool loosely) {
   if (given.size() < signature.required || (given.size() > signature.takes.size() && !signature.variadic)) return std::nullopt;
   Fit fit;
-  fit.loosely = loosely;
+  fit.loosely = loosely, fit.signature = &signature;
   for (size_t i = 0; i < given.size(); ++i)
     if (!fit.takes(given[i], wanted_at(signature, i))) return std::nullopt;
   if (std::ranges::count(signature.takes, pseudo::range) > 0 && fit.range == oid::unknown) return std::nullopt;
@@ -174,6 +187,10 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
   const auto typed = [&] {
     return value.type() == oid::unknown ? conversions.convert(std::move(value), oid::text) : std::move(value);
   };
+  if (value.type() == oid::json && wanted == oid::numeric) value = conversions.convert(std::move(value), oid::jsonb);
+  if (value.type() == oid::inet && wanted == oid::text) value = conversions.convert(std::move(value), dynamic);  // without /32
+  if (is_integer(wanted) && (is_real(value.type()) || value.type() == oid::numeric))
+    return called("CAST", as_number(std::move(value)), wanted, " AS INTEGER");  // left(s, 2.5)
   switch (wanted) {
     case pseudo::plain: return conversions.convert(std::move(value), dynamic);
     case pseudo::any: return conversions.resolved(std::move(value));

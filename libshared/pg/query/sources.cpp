@@ -169,7 +169,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   }
   if (source.columns.empty() && view != nullptr)
     stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());
-  if (source.columns.empty())
+  if (source.columns.empty() && !context_.awaits_tables)
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   if (has_no_columns(source.columns)) source.columns.clear();
   add_source(std::move(source), node["alias"], scope);

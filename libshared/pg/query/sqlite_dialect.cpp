@@ -40,6 +40,8 @@ std::optional<Value> Writer::sqlite_column(std::string_view table, std::string_v
     scope.results = results;
     return value;
   }
+  if (context_.awaits_tables && table.empty())  // SQLite will know whose it is
+    return scope.seen({.sql = sql_name(name), .kind = {.type = dynamic}});
   for (Scope* level = &scope; level != nullptr; level = level->outer) {
     std::vector<Value> found;
     for (const Source& source : level->sources) {

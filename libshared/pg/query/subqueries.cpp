@@ -49,14 +49,15 @@ Value Writer::subquery(const Node& node, Scope& scope) {
   return out.kind.nullable = false, out;
 }
 
-/// SQLite takes the first of several rows, where PostgreSQL fails.
+/// SQLite takes the first of several rows, where PostgreSQL fails. That stays so if ORDER BY says which is the first.
 Value Writer::sole_value(Select select) {
   edit(select, [&](Value value, size_t) {
     return conversions_.resolved(value.type() == oid::unknown ? conversions_.convert(value, oid::text) : value);
   });
   Kind kind = select.targets.front().value.kind;
   kind.nullable = true, kind.table = 0;
-  if (select.single || context_.view || context_.portable) return {.sql = fmt::format("({})", select.text()), .kind = kind};
+  if (select.single || context_.view || context_.portable || (!select.order.empty() && select.limit.empty()))
+    return {.sql = fmt::format("({})", select.text()), .kind = kind};
   if (!select.is_editable() || !select.limit.empty() || select.aggregates || select.windows || !select.targets.front().is_own)
     select = wrapped(std::move(select));
   Value& value = select.targets.front().value;
@@ -103,8 +104,9 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
   if (is_string(array.type()) || array.type() == dynamic)
     array = conversions_.convert(std::move(array), array_kind(left.kind).type);
   if (!is_array(array.type())) stop("42809", "op ANY/ALL (array) requires array on right side", node.offset());
-  // The array may differ for each row, and no index can help: to look through it is faster than a subquery.
   const uint32_t element = type_of(array.type()).element;
+  if (is_in && is_string(element) && is_integer(left.type())) left = conversions_.convert(std::move(left), oid::text);  // TY3
+  // The array may differ for each row, and no index can help: to look through it is faster than a subquery.
   const bool by_text = (is_integer(left.type()) && is_integer(element)) ||
                        (element == oid::text && (left.type() == oid::text || left.form == Form::untyped));
   if (is_in && by_text && left.form != Form::column && array.form == Form::column) {

@@ -46,6 +46,7 @@ class Respeller {
       edits_.insert(tokens_[next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
       return std::move(edits_);
     }
+    if (error.error.message.starts_with("multiple ")) second_clause(i);
     if (!error.error.message.starts_with("syntax error")) return std::move(edits_);
     // The grammar may notice only some tokens later.
     for (const size_t word : {i, i - 1, i - 2, i - 3}) {
@@ -116,6 +117,17 @@ class Respeller {
     if (i + 1 == tokens_.size()) return;
     edits_.insert(tokens_[i - 1].end(), returns ? ", (SELECT " : " RETURNING (SELECT ");
     edits_.insert(tokens_[tokens_.size() - 2].end(), fmt::format(") AS {}", queries::sqlite_mark));
+  }
+
+  /// (SELECT ... LIMIT 3) LIMIT 1 reads the rows of the first. `i`: a token in the clause.
+  void second_clause(size_t i) {
+    while (i > 0 && !(at(i - 1) == ")" && is(i, " order limit offset fetch "))) --i;
+    for (size_t open = i, depth = 0; open-- > 0;) {
+      depth += at(open) == ")" ? 1 : at(open) == "(" ? SIZE_MAX : 0;
+      if (depth > 0) continue;
+      edits_.insert(tokens_[open].offset, " SELECT * FROM ");
+      return edits_.insert(tokens_[i].offset, fmt::format(" AS pg_from{} ", i));
+    }
   }
 
   void lexeme(size_t i) {

@@ -165,7 +165,9 @@ constexpr std::array verdict_names{"WRONG", "COLUMNS", "REFUSED", "ACCEPTED", "S
 constexpr std::string_view known_differences[]{
     // PostgreSQL finds a literal malformed, and releases have taken it.
     "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'", "SELECT tags || 'x'",
-    "SELECT CASE WHEN id > 0 THEN id ELSE 'x'", R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)",
+    "SELECT CASE WHEN id > 0 THEN id ELSE 'x'", R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)", "SELECT ARRAY[1, 'a']",
+    // To SQLite it is zero.
+    "SELECT id FROM book ORDER BY id OFFSET -1",
     // Only the result of a sum has to fit its type.
     "SELECT 2147483647 + id - id",
     // The value is equal, and has other zeros or spaces at its end.

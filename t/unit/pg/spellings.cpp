@@ -46,6 +46,43 @@ TEST_CASE("what PostgreSQL's grammar takes in another sense than SQLite's keeps 
   CHECK(talk.sql("SELECT colour 'red'").starts_with("E 42704"));
 }
 
+TEST_CASE("types that PostgreSQL does not mix still mix where releases gave a useful answer") {
+  Talk talk;
+  CHECK(does(talk, R"(CREATE TYPE mood AS ENUM ('ok');
+    CREATE TABLE t (id int, d date, b jsonb, j json, seven jsonb, a int[], tags text[], ip inet, m mood, n numeric(5,2));
+    INSERT INTO t VALUES (1, '2020-01-01', '{"n": 7}', '{"n":7}', '7', '{1,2}', '{1,2}', '10.0.0.1', NULL, 2.5))"));
+  const auto answer = [&](const std::string& list) { return rows(talk, "SELECT " + list + " FROM t"); };
+  CHECK(answer("seven = 7, b = j, b <> '', a = tags, 1 = ANY (tags), tags @> ARRAY[id], NOT d") == "t|t|t|t|t|t|f");
+  CHECK(answer("sum(b->'n'), max((j->'n') + 1), bool_and(id), string_agg(ip, ','), string_agg(id)") == "7|8|t|10.0.0.1|1");
+  CHECK(answer("jsonb_typeof(j), json_typeof(b), j ? 'n', upper(j), b ~ '7'") == R"(object|object|t|{"N":7}|t)");
+  CHECK(answer("coalesce(m, 'none'), coalesce(d, 0), coalesce(b, j), jsonb_set(b, '{n}', id)") ==
+        R"(none|2020-01-01|{"n": 7}|{"n": 1})");
+  CHECK(answer("ARRAY[1, 'a'], 'x' || tags, tags || 3, id::jsonb, id::interval, repeat('x', n)") ==
+        "{1,a}|{x,1,2}|{1,2,3}|1|00:00:01|xx");
+  CHECK(answer("to_char('2020-01-02', 'DD'), (SELECT x FROM unnest(a) x ORDER BY x DESC)") == "02|2");
+  CHECK(does(talk, "UPDATE t SET (id) = (2)"));
+  // These were false, or true, whatever the row had.
+  for (const char* const wrong : {"b->>'n' = 7", "b->'n' > 9", "d = 20200101", "d > 2030"})
+    CHECK(talk.sql(std::string{"SELECT 1 FROM t WHERE "} + wrong).starts_with("E 42883"));
+  CHECK(talk.sql("UPDATE t SET b = coalesce(NULL::jsonb, 'none')").contains("E 22P02"));
+}
+
+TEST_CASE("a query in parentheses may be sorted and cut again") {
+  Talk talk;
+  CHECK(rows(talk, "(SELECT generate_series(1, 5) AS n ORDER BY 1 LIMIT 3) ORDER BY n DESC LIMIT 2") == "3 2");
+  CHECK(rows(talk, "SELECT * FROM ((VALUES (1), (2), (3) LIMIT 2) LIMIT (1 + 2) OFFSET -1) v") == "1 2");
+}
+
+TEST_CASE("a view may come before its tables") {
+  Talk talk;
+  CHECK(does(talk, "CREATE VIEW v AS SELECT *, a + 1 AS b, s LIKE 'X%' AS c FROM later ORDER BY a"));
+  CHECK(does(talk, "CREATE VIEW w AS SELECT l.a / 2 AS half, k::text FROM later l JOIN other ON k = a"));
+  CHECK(does(talk, "CREATE TABLE later (a int, s text); INSERT INTO later VALUES (NULL, 'X'), (5, 'x')"));
+  CHECK(does(talk, "CREATE TABLE other (k int); INSERT INTO other VALUES (5)"));
+  CHECK(rows(talk, "SELECT s, coalesce(b, 0), c FROM v") == "x|6|f X|0|t");
+  CHECK(rows(talk, "SELECT * FROM w") == "2|5");
+}
+
 TEST_CASE("a command that no grammar takes does not reach the SQL session") {
   Talk talk;
   for (const char* text : {"BEGIN TRANSACTION named", "SET ROLE a b", "CREATE FUNCTION f("}) {

@@ -87,7 +87,7 @@ TEST_CASE("stored definitions: in SQLite's dialect types and DEFAULTs mean the s
   CHECK(stored_as("ALTER TABLE main.t ADD IF NOT EXISTS q, ADD CONSTRAINT k UNIQUE (a COLLATE nocase)") ==
         "ADD COLUMN q; ON \"t\" (a COLLATE nocase /* constraint */)");
   CHECK(stored_as("CREATE VIEW v AS SELECT a FROM later") == "CREATE VIEW v AS SELECT a FROM later");
-  CHECK(stored_as("CREATE VIEW v AS SELECT a / 2 FROM later") == "42P01");
+  CHECK(stored_as("CREATE VIEW v AS SELECT a FROM later ORDER BY a").ends_with("SELECT a AS a FROM later ORDER BY a NULLS LAST"));
   // PostgreSQL's grammar takes these, as other operators.
   CHECK(stored_as("CREATE TABLE t (a text, CHECK (`a` + 1 > 0), CHECK (a == 'x' || a))") ==
         "CREATE TABLE t (a text, CHECK (a + 1 > 0), CHECK (a = 'x' || a))");
