@@ -63,7 +63,9 @@ uint32_t type_of_cast(std::string_view name) {
 
 const Type& array_type_named(std::string_view name) {
   const uint32_t element = name == "bit" ? oid::bit : name == "varbit" ? oid::varbit : type_of_cast(name);
-  return array_type_of(element == oid::unknown ? declared_type(name).oid : element);
+  if (element != oid::unknown) return array_type_of(element);
+  const uint32_t by_affinity = declared_type(name).oid;  // numeric, if the name says nothing
+  return array_type_of(by_affinity == oid::numeric && name != "dec" ? oid::text : by_affinity);
 }
 
 bool is_type(std::string_view name) {
