@@ -120,23 +120,6 @@ std::string stored_day(int64_t number, std::string_view time) {
 
 }  // namespace
 
-std::string_view without_rank(std::string_view stored) {
-  if (!stored.starts_with('/') && !stored.starts_with('>')) return stored;
-  return stored.substr(std::min(stored.find_first_not_of(rank_marks), stored.size()));
-}
-
-std::string with_rank(std::string_view shown) {
-  const size_t digits = shown.find_first_not_of("0123456789");
-  std::string rank;
-  if (digits == 4 && shown.ends_with(before_christ)) {
-    rank = "/";
-    for (const char digit : shown.substr(0, digits)) rank += rank_marks[static_cast<size_t>('9' - digit)];
-  } else if (digits > 4 && digits != shown.npos && shown[digits] == '-') {
-    rank.assign(digits - 4, '>');
-  }
-  return rank += shown;
-}
-
 CalendarDay CalendarDay::at(int64_t number) {
   const year_month_day date{epoch + days{number % cycle_days}};
   return {static_cast<int>(date.year()) + number / cycle_days * cycle_years, static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day())};

@@ -13,6 +13,7 @@
 #include "codec/decimal_order.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/year_rank.hpp"
 
 namespace ddb::sql {
 
@@ -52,13 +53,16 @@ bool take_counted(std::string_view& text, Number& number, std::string_view follo
 std::optional<int64_t> counted_end(std::string_view text, bool is_date) {
   int64_t whole = 0;
   if (!is_date) return take_counted(text, whole, "") && text.empty() ? std::optional{whole} : std::nullopt;
-  int16_t year = 0;
+  constexpr int64_t cycle_years = 400, cycle_days = 146'097;  // after which the calendar repeats; chrono's years have 16 bits
+  text = without_rank(text);
+  int32_t year = 0;
   uint8_t month = 0, day = 0;
   if (!take_counted(text, year, "-") || !take_counted(text, month, "-") || !take_counted(text, day, "")) return std::nullopt;
-  const std::chrono::year_month_day date{std::chrono::year{text == " BC" ? 1 - year : year}, std::chrono::month{month},
+  const int64_t counted = text == " BC" ? int64_t{1} - year : year;
+  const std::chrono::year_month_day date{std::chrono::year{static_cast<int>(counted % cycle_years)}, std::chrono::month{month},
                                          std::chrono::day{day}};
   if (!date.ok() || (!text.empty() && text != " BC")) return std::nullopt;
-  return std::chrono::sys_days{date}.time_since_epoch().count();
+  return std::chrono::sys_days{date}.time_since_epoch().count() + counted / cycle_years * cycle_days;
 }
 
 /// The end that begins at `at`, without its quotes; `at` is then at the first of `closing` behind it.
@@ -85,6 +89,7 @@ Result<StoredRange> stored_range(std::string_view type, std::string_view text) {
   std::array<std::optional<int64_t>, 2> counts;
   for (size_t i = 0; RangeCut* const cut : {&out.lower, &out.upper}) {
     std::optional<int64_t>& count = counts[i++];
+    if (cut->value && (type == "tsrange" || type == "tstzrange")) cut->value = with_rank(*cut->value);
     if (!counted || !cut->value || (dates && cut->value->ends_with("infinity"))) continue;
     if (count = counted_end(*cut->value, dates); !count) return malformed();
     cut->value = std::to_string(*count);
