@@ -183,6 +183,9 @@ std::string literal(std::string_view text, const Token& token) {
 }
 
 std::vector<std::string_view> split(std::string_view script) {
+  // Most are one statement with nothing around it.
+  const bool is_bare = !script.empty() && is_letter(script.front()) && script.front() > 0 && script.back() > ' ';
+  if (is_bare && !script.contains(';') && !script.contains("--") && !script.contains("/*")) return {script};
   const Tokens tokens = scan(script);
   const auto is = [&](size_t i, std::string_view word) {
     return i < tokens.size() && tokens[i].kind == TokenKind::word && sql::equal_nocase(script.substr(tokens[i].offset, tokens[i].size), word);

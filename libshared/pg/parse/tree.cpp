@@ -252,7 +252,9 @@ size_t Node::offset() const {
 
 std::string_view Node::unread() const {
   for (const Node& child : children_) {
-    if (!child.read_ && !child.member_.empty() && std::ranges::count(idle_members, child.member_) == 0) return child.member_;
+    if (!child.read_ && !child.member_.empty() && std::ranges::find(idle_members, child.member_) == idle_members.end())
+      return child.member_;
+    if (child.children_.empty()) continue;
     if (const std::string_view below = child.unread(); !below.empty()) return below;
   }
   return {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 
 #include "pg/query/signatures.hpp"
@@ -11,12 +12,21 @@
 namespace ddb::pg {
 
 Kind kind_of(std::string_view declared, bool nullable) {
-  const DeclaredType type = declared_type(declared);
-  return {.type = checked_type(declared) == oid::unknown ? uint32_t{oid::unknown} : type.oid,
-          .modifier = type.modifier,
-          .nullable = nullable,
-          .exact = type.exact,
-          .collation = type.collation};
+  // Each statement asks for every column of its tables.
+  constexpr size_t known_max = 1000;
+  thread_local std::map<std::string, Kind, std::less<>> known;
+  auto found = known.find(declared);
+  if (found == known.end()) {
+    if (known.size() == known_max) known.clear();
+    const DeclaredType type = declared_type(declared);
+    const Kind kind{.type = checked_type(declared) == oid::unknown ? uint32_t{oid::unknown} : type.oid,
+                    .modifier = type.modifier,
+                    .exact = type.exact,
+                    .collation = type.collation};
+    found = known.emplace(declared, kind).first;
+  }
+  Kind out = found->second;
+  return out.nullable = nullable, out;
 }
 
 uint32_t type_of_function(std::string_view name) {

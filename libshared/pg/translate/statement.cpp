@@ -8,8 +8,18 @@
 
 namespace ddb::pg {
 
+namespace {
+
+sql::StatementKind kind_of_statement(std::string_view sql) {
+  for (const std::string_view verb : {"SELECT ", "INSERT ", "UPDATE ", "DELETE "})
+    if (sql.starts_with(verb)) sql = verb;  // the rest need not be cut into tokens
+  return sql::parse_statement(sql).head.kind;
+}
+
+}  // namespace
+
 Statement::Statement(std::string_view source, queries::Written made, Command what)
-    : text{source}, written{std::move(made)}, command{std::move(what)}, kind{sql::parse_statement(sql()).head.kind} {}
+    : text{source}, written{std::move(made)}, command{std::move(what)}, kind{kind_of_statement(sql())} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
   return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};

@@ -12,6 +12,7 @@ bool is_word(char c) {
 
 /// Length of the operator at the start of `text`; zero: none starts so.
 size_t symbol_size(std::string_view text) {
+  if (const char c = text.front(); c == '.' || c == ',' || c == '(' || c == ')') return 1;  // most are
   static constexpr std::string_view longest_first[] = {"->>", "->", "<=", "<>", "<<", ">=", ">>", "==", "!=", "||"};
   for (const auto& op : longest_first) {
     if (text.starts_with(op)) return op.size();
