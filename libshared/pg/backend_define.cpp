@@ -58,8 +58,25 @@ std::vector<std::string> drops_of_sequence(const sql::Schema& schema, const sql:
   const std::string name = sql::drawn_by(*table.find_column(column));
   const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
   const auto draws = [&](const sql::Column& one) { return sql::drawn_by(one) == name; };
-  if (!found || std::ranges::count_if(table.columns, draws) > 1 || !is_named(sql::sequences_of(schema, table), found->table->name)) return {};
+  if (!found || std::ranges::count_if(table.columns, draws) > 1 ||
+      !is_named(sql::sequences_of(schema, table), found->table->name))
+    return {};
   return {"DROP TABLE " + sql::quote_name(found->table->name)};
+}
+
+/// Those that draw from a sequence among these relations.
+std::vector<std::string> drops_of_defaults(const sql::Schema& schema, const std::vector<std::string>& names) {
+  std::vector<std::string> out;
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const std::string name = sql::identity_of(column) == sql::Identity::none ? sql::drawn_by(column) : "";
+      const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
+      if (found && sql::Sequence::of(*found->table) && is_named(names, found->table->name))
+        out.push_back(fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", sql::quote_name(table.name),
+                                  sql::quote_name(column.name)));
+    }
+  }
+  return out;
 }
 
 }  // namespace
@@ -171,6 +188,7 @@ Backend::Tag Backend::drop(const DropCommand& command, bool alone) {
       statements.push_back("ALTER TABLE " + sql::quote_name(one.table->name) + " DROP CONSTRAINT " + sql::quote_name(one.name));
     }
   }
+  if (command.cascades) std::ranges::move(drops_of_defaults(*schema, command.names), std::back_inserter(statements));
   for (const auto& name : command.if_exists ? std::vector<std::string>{} : command.names) {
     const bool there = command.kind == "TABLE" ? with_temporaries()->find_table(name) != nullptr
                        : command.kind == "VIEW"
@@ -329,11 +347,13 @@ Backend::Tag Backend::alter(const AlterCommand& command, bool alone) {
     std::string constraint = called;
     // What has no name of its own is called as its table is, schema and all.
     const Place place = place_of(*schema, command.table);
-    const std::string whole = called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
-                                  ? command.table + called.substr(place.name.size())
-                                  : stored_name(place.schema, called);
+    const std::string whole =
+        called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
+            ? command.table + called.substr(place.name.size())
+            : stored_name(place.schema, called);
     const auto is_called = [&](const ConstraintView& one) { return one.table == table && one.name == called; };
-    const bool is_given = called == whole || schema->find_table_of_index(called) == table || std::ranges::any_of(constraints_of(*schema), is_called);
+    const bool is_given = called == whole || schema->find_table_of_index(called) == table ||
+                          std::ranges::any_of(constraints_of(*schema), is_called);
     if (!called.empty() && !is_given) {
       constraint = whole;
       const std::string name = "CONSTRAINT " + sql::quote_name(called);
@@ -371,7 +391,8 @@ Backend::Tag Backend::alter(const AlterCommand& command, bool alone) {
       statements.push_back("DROP INDEX " + sql::quote_name(constraint));
     }
     if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
-    if (!dropped.empty() && table != nullptr) std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
+    if (!dropped.empty() && table != nullptr)
+      std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
     if (auto done = run_together(statements, sole); !done) return std::unexpected(done.error());
   }
   if (auto given = give_triggers(*triggers); !given) return std::unexpected(given.error());

@@ -275,7 +275,8 @@ std::string Backend::named_whole(std::string_view statement) {
   const auto schema = with_temporaries();
   const auto path = search_path(*schema);
   const bool twins = std::ranges::any_of(schema->tables, [](const auto& entry) { return sql::is_twin(entry.second.name); });
-  if (auto edits = path || twins ? qualified_names(text, *schema, path.value_or(std::vector<std::string>{})) : std::nullopt) text = edits->apply();
+  if (auto edits = path || twins ? qualified_names(text, *schema, path.value_or(std::vector<std::string>{})) : std::nullopt)
+    text = edits->apply();
   return text;
 }
 

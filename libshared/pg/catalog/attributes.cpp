@@ -17,7 +17,9 @@ namespace ddb::pg {
 namespace {
 
 DeclaredType shown_type(std::string_view declared) {
-  const DeclaredType type = declared_type(declared);
+  DeclaredType type = declared_type(declared);
+  for (const char* const name : {"C", "POSIX"})  // which only the catalogs tell from the default
+    if (declared.contains(std::string{collation_word} + sql::quote_name(name))) type.collation = name;
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 

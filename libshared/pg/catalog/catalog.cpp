@@ -8,11 +8,11 @@
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/materialized.hpp"
-#include "pg/translate/stored_pattern.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/translate/stored_pattern.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/defaults.hpp"
-#include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/identifier.hpp"
@@ -34,7 +34,8 @@ namespace {
 /// f(...) and nothing else, which PostgreSQL has without parentheses around it.
 bool is_call(std::string_view expression) {
   const sql::ParsedStatement s = sql::parse_statement(expression);
-  return s.tokens.size() > 2 && s.is_name(0) && s.symbol(1, "(") && sql::skip_parentheses(s, 1, s.tokens.size()) == s.tokens.size();
+  return s.tokens.size() > 2 && s.is_name(0) && s.symbol(1, "(") &&
+         sql::skip_parentheses(s, 1, s.tokens.size()) == s.tokens.size();
 }
 
 std::string column_text(const sql::Table& table, const sql::KeyColumn& key, Parentheses parentheses = Parentheses::all) {
@@ -78,7 +79,8 @@ std::string options_text(const IndexView& index) {
   std::string out;
   for (const std::string& option : index.words.options) {
     const std::string value = option.substr(option.find('=') + 1);
-    out += (out.empty() ? " WITH (" : ", ") + option.substr(0, option.find('=') + 1) + (shown_identifier(value) == value ? value : sql::quote_text(value));
+    out += (out.empty() ? " WITH (" : ", ") + option.substr(0, option.find('=') + 1) +
+           (shown_identifier(value) == value ? value : sql::quote_text(value));
   }
   return out.empty() ? out : out + ")";
 }
@@ -112,7 +114,8 @@ std::string constraint_name(const sql::Table& table, const sql::Index& index) {
 /// Of a UNIQUE in CREATE TABLE, which may have given it one.
 std::string declared_name(const sql::Table& table, const sql::Index& index) {
   const std::string usual = constraint_name(table, index);
-  const sql::ParsedStatement s = sql::parse_statement(sql::to_lower(table.sql).contains("constraint") ? std::string_view{table.sql} : std::string_view{});
+  const sql::ParsedStatement s =
+      sql::parse_statement(sql::to_lower(table.sql).contains("constraint") ? std::string_view{table.sql} : std::string_view{});
   for (size_t i = 2, part = 0; i < s.tokens.size(); ++i) {
     if (part == 0 ? s.symbol(i, "(") : s.symbol(i, ",")) part = i + 1;
     else if (s.symbol(i, "(")) i = sql::skip_parentheses(s, i, s.tokens.size()) - 1;
@@ -135,7 +138,8 @@ std::string primary_key_name(const sql::Table& table) {
 
 /// Earlier ADD UNIQUEs made an index like another, but for its name.
 bool is_constraint(const sql::Table& table, const sql::Index& index) {
-  return index.origin == sql::IndexOrigin::unique || index.sql.contains(constraint_mark) || (index.unique && index.where.empty() && sql::same_name(index.name, constraint_name(table, index)));
+  return index.origin == sql::IndexOrigin::unique || index.sql.contains(constraint_mark) ||
+         (index.unique && index.where.empty() && sql::same_name(index.name, constraint_name(table, index)));
 }
 
 void take_type_of_column(SequenceView& one) {
@@ -154,10 +158,17 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     const sql::Column* key = table.column(table.rowid_alias);
     if (const auto sequence = sql::Sequence::of(table)) {
-      out.push_back({.oid = oid_of(id), .name = table.name, .sequence = *sequence,
-                     .type = sequence->bytes == 2 ? oid::int2 : sequence->bytes == 4 ? oid::int4 : oid::int8});
+      out.push_back({.oid = oid_of(id),
+                     .name = table.name,
+                     .sequence = *sequence,
+                     .type = sequence->bytes == 2   ? oid::int2
+                             : sequence->bytes == 4 ? oid::int4
+                                                    : oid::int8});
     } else if (key != nullptr && id < temporary_ids) {
-      out.push_back({.oid = oid_of(id) + sequence_oids, .name = sequence_name(table.name, key->name), .sequence = {}, .table = &table,
+      out.push_back({.oid = oid_of(id) + sequence_oids,
+                     .name = sequence_name(table.name, key->name),
+                     .sequence = {},
+                     .table = &table,
                      .position = table.position(key->id) + 1});
     }
   }
@@ -175,7 +186,9 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
 }
 
 std::string description(const sql::Table& table, size_t position) {
-  return table.sql.contains("/*") ? sql::comment_on(sql::parse_statement(table.sql), position == 0 ? "" : table.columns[position - 1].name) : "";
+  return table.sql.contains("/*")
+             ? sql::comment_on(sql::parse_statement(table.sql), position == 0 ? "" : table.columns[position - 1].name)
+             : "";
 }
 
 /// What CREATE TYPE has made, as the database calls it: shop."Mood"[]
@@ -194,9 +207,13 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
   if (!key && sql::drawn_by(column).empty()) {
     if (sql::equal_nocase(text, "null")) return {};  // as if nothing were said
     if (text == uuid_default) return "gen_random_uuid()";
+    if (is_real(declared_type(column.type).oid) &&
+        (text == "Infinity" || text == "9e999" || text == "-9e999"))  // see typed_default()
+      return (text.starts_with('-') ? "'-Infinity'::" : "'Infinity'::") + type_words(declared_type(column.type).oid, -1);
     if (text == now_default) return "now()";
     constexpr std::string_view said = " /* default: ";  // as define::default_value() has it
-    if (const size_t begin = text.find(said); begin != text.npos) return text.substr(begin + said.size(), text.rfind(" */") - begin - said.size());
+    if (const size_t begin = text.find(said); begin != text.npos)
+      return text.substr(begin + said.size(), text.rfind(" */") - begin - said.size());
     for (const std::string_view word : {"CURRENT_TIMESTAMP", "CURRENT_DATE"})
       if (sql::equal_nocase(text, word)) return std::string{word};
     if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
@@ -213,10 +230,12 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
   }
   if (const size_t schema = text.find("'public."); schema != text.npos) text.erase(schema + 1, 7);  // it is searched anyway
   text = sql::without_twin_marks(std::move(text));
-  if (const size_t quote = text.find("'\""), point = text.find('.'); table.name.contains('.') && quote < point && point != text.npos) {
+  if (const size_t quote = text.find("'\""), point = text.find('.');
+      table.name.contains('.') && quote < point && point != text.npos) {
     const std::string name = sql::unquote(text.substr(quote + 1, text.rfind('"') - quote));  // 'shop.item_id_seq'
     const size_t own = name.find('.');
-    if (own != name.npos) text.replace(quote + 1, text.rfind('"') - quote, shown_place({name.substr(0, own), name.substr(own + 1)}, true));
+    if (own != name.npos)
+      text.replace(quote + 1, text.rfind('"') - quote, shown_place({name.substr(0, own), name.substr(own + 1)}, true));
   }
   return text.insert(text.rfind(')'), "::regclass");
 }
@@ -239,11 +258,18 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
     index.words = sql::index_words(sql);
     index.keys = index.columns.size();
     for (const std::string& name : index.words.included)
-      if (const sql::Column* const column = table.find_column(name)) index.columns.push_back({.column = column->id, .expression = {}});
+      if (const sql::Column* const column = table.find_column(name))
+        index.columns.push_back({.column = column->id, .expression = {}});
   };
   if (!table.primary_key.empty()) {
-    out.push_back({.table = &table, .oid = oid_of(table.id) + key_oids, .name = primary_key_name(table), .unique = true, .primary = true,
-                   .constraint = true, .columns = table.primary_key, .where = {}});
+    out.push_back({.table = &table,
+                   .oid = oid_of(table.id) + key_oids,
+                   .name = primary_key_name(table),
+                   .unique = true,
+                   .primary = true,
+                   .constraint = true,
+                   .columns = table.primary_key,
+                   .where = {}});
     take_words(table.sql);
   }
   for (const sql::Index& index : table.indexes) {
@@ -251,9 +277,18 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
     if (index.state != sql::IndexState::public_ || index.origin == sql::IndexOrigin::primary_key) continue;
     std::string name = index.origin == sql::IndexOrigin::create ? index.name : declared_name(table, index);
     const bool deferrable = sql::is_deferred_unique(index);
-    out.push_back({.table = &table, .oid = oid_of(index.id), .name = std::move(name), .unique = index.unique || deferrable, .primary = false,
-                   .constraint = deferrable || is_constraint(table, index), .deferrable = deferrable, .deferred = deferrable && !sql::is_immediate_at_first(index), .columns = index.columns, .where = index.where});
+    out.push_back({.table = &table,
+                   .oid = oid_of(index.id),
+                   .name = std::move(name),
+                   .unique = index.unique || deferrable,
+                   .primary = false,
+                   .constraint = deferrable || is_constraint(table, index),
+                   .deferrable = deferrable,
+                   .deferred = deferrable && !sql::is_immediate_at_first(index),
+                   .columns = index.columns,
+                   .where = index.where});
     take_words(index.sql);
+    if (index.sql.contains("/* comment")) out.back().comment = sql::comment_on(sql::parse_statement(index.sql), "");
     if (const auto exclusion = sql::Exclusion::of(index.sql)) take_exclusion(out.back(), *exclusion);
     for (sql::KeyColumn& key : out.back().columns) show_constructor(key.expression);
   }
@@ -276,8 +311,11 @@ std::string index_text(const IndexView& index, Parentheses parentheses) {
   // "shop.item_a_idx" ON shop.item
   const std::string of = sql::without_twin_marks(index.table->name), name = sql::without_twin_marks(index.name);
   const size_t point = of.find('.');
-  const std::string_view space = index.table->id >= temporary_ids ? "pg_temp" : point == of.npos ? "public" : std::string_view{of}.substr(0, point);
-  out += shown_identifier(name.substr(name.find('.') + 1)) + " ON " + shown_place({space, std::string_view{of}.substr(point + 1)}, true) + " USING " + index.method() + " " +
+  const std::string_view space = index.table->id >= temporary_ids ? "pg_temp"
+                                 : point == of.npos               ? "public"
+                                                                  : std::string_view{of}.substr(0, point);
+  out += shown_identifier(name.substr(name.find('.') + 1)) + " ON " +
+         shown_place({space, std::string_view{of}.substr(point + 1)}, true) + " USING " + index.method() + " " +
          columns_text(index, parentheses) + options_text(index);
   return index.where.empty() ? out : out + " WHERE " + index_condition(index, parentheses);
 }
@@ -285,7 +323,8 @@ std::string index_text(const IndexView& index, Parentheses parentheses) {
 DeclaredType type_of_key(const IndexView& index, size_t position) {
   const sql::Column* const column = index.table->column(index.columns[position].column);
   const DeclaredType type = column == nullptr ? DeclaredType{} : declared_type(declaration_of(*index.table, *column));
-  if (position < index.words.columns.size() && index.words.columns[position].operator_class == "tsvector_ops") return {oid::tsvector};
+  if (position < index.words.columns.size() && index.words.columns[position].operator_class == "tsvector_ops")
+    return {oid::tsvector};
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 
@@ -300,12 +339,14 @@ std::string index_column(const IndexView& index, size_t position) {
 std::string constraint_text(const IndexView& index) {
   std::string out = index.primary ? "PRIMARY KEY " : index.unique ? "UNIQUE " : "EXCLUDE USING " + index.method() + " ";
   out += columns_text(index, Parentheses::all, true);
-  if (!index.excludes.empty()) out += options_text(index) + (index.where.empty() ? "" : " WHERE (" + index_condition(index) + ")");
+  if (!index.excludes.empty())
+    out += options_text(index) + (index.where.empty() ? "" : " WHERE (" + index_condition(index) + ")");
   return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
 }
 
 bool is_relation(const sql::View& view) {
-  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() && !is_extension_note(view) && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
+  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() &&
+         !is_extension_note(view) && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
          !Partition::of(view);
 }
 

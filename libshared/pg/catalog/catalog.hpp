@@ -44,6 +44,7 @@ struct IndexView {
   size_t keys = 0;  // how many columns are its own
   sql::IndexWords words = {};
   std::vector<std::string> excludes = {};  // of an EXCLUDE: the operator of each of its own columns
+  std::string comment = {};
 
   std::string method() const { return words.method.empty() ? "btree" : words.method; }
 };
@@ -64,10 +65,10 @@ std::string constraint_text(const IndexView& index);                // PRIMARY K
 struct SequenceView {
   int64_t oid = 0;
   std::string name;
-  sql::Sequence sequence;             // of a serial column within what that holds
-  const sql::Table* table = nullptr;  // that draws from it by a DEFAULT; nullptr: none
-  size_t position = 0;                // of the column that does, from 1
-  uint32_t type = oid::int8;          // that of the column which owns it
+  sql::Sequence sequence;                        // of a serial column within what that holds
+  const sql::Table* table = nullptr;             // that draws from it by a DEFAULT; nullptr: none
+  size_t position = 0;                           // of the column that does, from 1
+  uint32_t type = oid::int8;                     // that of the column which owns it
   sql::Identity identity = sql::Identity::none;  // of that column
 };
 std::vector<SequenceView> sequences_in(const sql::Schema& schema);

@@ -143,8 +143,9 @@ Rows pg_class(const Environment& environment, const Schema& schema, sqlite3*) {
     const bool has_keys = std::ranges::any_of(
         constraints, [&](const auto& one) { return !one.is_check() && (one.table == &table || one.parent == &table); });
     out.push_back(relation(schema, oid_of(id), table.name, table.name, find_query(schema, table.name) == nullptr ? "r" : "m",
-                           heap, has_no_columns(table.columns) ? 0 : table.columns.size(), !indexes.empty(), has_keys || !schema.triggers_of(table.name).empty(),
-                           checks, owner_oid(schema, id), shown_access(environment, schema, id)));
+                           heap, has_no_columns(table.columns) ? 0 : table.columns.size(), !indexes.empty(),
+                           has_keys || !schema.triggers_of(table.name).empty(), checks, owner_oid(schema, id),
+                           shown_access(environment, schema, id)));
     add_partitioning(out.back(), schema, table);
     for (const IndexView& index : indexes) {
       constexpr size_t reloptions = 31;
@@ -241,7 +242,9 @@ Rows pg_attribute(const Environment& environment, const Schema& schema, sqlite3*
                    boolean(a.not_null),
                    boolean(!a.default_sql.empty() || !a.generated.empty()),
                    boolean(false),
-                   text(a.identity == sql::Identity::none ? "" : a.identity == sql::Identity::always ? "a" : "d"),
+                   text(a.identity == sql::Identity::none     ? ""
+                        : a.identity == sql::Identity::always ? "a"
+                                                              : "d"),
                    text(a.generated.empty() ? "" : "s"),
                    boolean(false),
                    boolean(true),
@@ -277,6 +280,9 @@ Rows pg_description(const Environment&, const Schema& schema, sqlite3*) {
     for (size_t position = 0; position <= table.columns.size(); ++position)
       if (const std::string said = description(table, position); !said.empty())
         out.push_back({number(oid_of(id)), number(oid_of_class), number(static_cast<int64_t>(position)), text(said)});
+  for (const auto& [id, table] : schema.tables)
+    for (const IndexView& index : indexes_of(table))
+      if (!index.comment.empty()) out.push_back({number(index.oid), number(oid_of_class), number(0), text(index.comment)});
   return out;
 }
 
@@ -343,7 +349,7 @@ Rows pg_index(const Environment&, const Schema& schema, sqlite3*) {
 /// CHECK (...) without its word and the parentheses that belong to that.
 std::string expression_of(const ConstraintView& check) {
   constexpr std::string_view word = "CHECK (";
-  return check.text.substr(word.size(), check.text.size() - word.size() - 1);
+  return check.text.substr(word.size(), check.text.rfind(')') - word.size());
 }
 
 std::string number_array(const std::vector<size_t>& numbers) {
@@ -372,7 +378,7 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
                    text(check ? "c" : "f"),
                    boolean(one.deferred || one.deferrable),
                    boolean(one.deferred),
-                   boolean(true),
+                   boolean(one.valid),
                    number(oid_of(one.table->id)),
                    number(0),
                    number(referenced_index(one)),
@@ -380,7 +386,9 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
                    number(one.parent == nullptr ? 0 : oid_of(one.parent->id)),
                    text(std::string{one.on_update}),
                    text(std::string{one.on_delete}),
-                   text(check ? " " : one.full ? "f" : "s"),
+                   text(check      ? " "
+                        : one.full ? "f"
+                                   : "s"),
                    boolean(true),
                    number(0),
                    boolean(false),
@@ -402,7 +410,9 @@ Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
       out.push_back({number(index.oid),
                      own_name(schema, index.name),
                      number(namespace_oid(schema, table.name)),
-                     text(index.primary ? "p" : index.unique ? "u" : "x"),
+                     text(index.primary  ? "p"
+                          : index.unique ? "u"
+                                         : "x"),
                      boolean(index.deferrable),
                      boolean(index.deferred),
                      boolean(true),
@@ -511,16 +521,17 @@ Rows pg_sequence(const Environment&, const Schema& schema, sqlite3*) {
 
 Rows pg_am(const Environment&, const Schema& schema, sqlite3*) {
   Rows out{{number(heap), text("heap"), text("heap_tableam_handler"), text("t")},
-          {number(btree_method), text("btree"), text("bthandler"), text("i")},
-          {number(405), text("hash"), text("hashhandler"), text("i")},
-          {number(783), text("gist"), text("gisthandler"), text("i")},
-          {number(2742), text("gin"), text("ginhandler"), text("i")},
-          {number(4000), text("spgist"), text("spghandler"), text("i")},
-          {number(3580), text("brin"), text("brinhandler"), text("i")}};
+           {number(btree_method), text("btree"), text("bthandler"), text("i")},
+           {number(405), text("hash"), text("hashhandler"), text("i")},
+           {number(783), text("gist"), text("gisthandler"), text("i")},
+           {number(2742), text("gin"), text("ginhandler"), text("i")},
+           {number(4000), text("spgist"), text("spghandler"), text("i")},
+           {number(3580), text("brin"), text("brinhandler"), text("i")}};
   const auto has_bloom = [](const auto& entry) {
     return std::ranges::count(indexes_of(entry.second), "bloom", &IndexView::method) > 0;
   };
-  if (std::ranges::any_of(schema.tables, has_bloom)) out.push_back({number(method_named("bloom")), text("bloom"), text("blhandler"), text("i")});
+  if (std::ranges::any_of(schema.tables, has_bloom))
+    out.push_back({number(method_named("bloom")), text("bloom"), text("blhandler"), text("i")});
   return out;
 }
 

@@ -8,6 +8,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/not_valid.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -94,7 +95,11 @@ std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parenthese
       own.insert(own.begin() + static_cast<ptrdiff_t>(i), {.table = &table, .name = {}, .text = "CHECK (" + shown_expression(s.cut({open, end}), table, parentheses) + ")",
                                                            .columns = columns_in(s, {open, end}, table), .parent_columns = {}});
     }
-    for (size_t i = 0; i < own.size(); ++i) own[i].name = named[i].name;
+    for (size_t i = 0; i < own.size(); ++i) {
+      own[i].name = named[i].name;
+      own[i].valid = !s.cut(named[i].text).contains(sql::not_valid_mark);
+      if (!own[i].valid) own[i].text += " NOT VALID";
+    }
     for (size_t i = checks; i-- > 0;)
       if (serves_partitions(s.cut(named[i].text))) own.erase(own.begin() + static_cast<ptrdiff_t>(i));
     if (own.size() > constraints_max) own.resize(constraints_max);

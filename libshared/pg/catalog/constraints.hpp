@@ -23,6 +23,7 @@ struct ConstraintView {
   bool deferred = false;    // until the transaction commits
   bool deferrable = false;  // if asked for
   bool full = false;        // MATCH FULL
+  bool valid = true;        // not NOT VALID
 
   bool is_check() const { return on_update == ' '; }
 };

@@ -367,6 +367,7 @@ int64_t operator_class_of(uint32_t type, std::string_view method) {
 
 int64_t collation_number_of(const DeclaredType& declared) {
   constexpr int64_t languages = 12'500;
+  if (declared.collation == "C" || declared.collation == "POSIX") return plain_collation + (declared.collation == "C" ? 0 : 1);
   if (!declared.collation.empty()) {
     const auto& all = language_collations();
     return languages + (std::ranges::find(all, declared.collation) - all.begin());

@@ -136,11 +136,12 @@ std::optional<Violation> partly_null(const Error& error, const sql::Schema& sche
     std::vector<std::string> columns;
     for (const size_t column : one.columns) columns.push_back(one.table->columns[column - 1].name);
     if (!one.full || one.table->name != child || error.detail != "Key (" + list_of(columns) + ") is partly NULL.") continue;
-    return Violation{.message = fmt::format(R"(insert or update on table "{}" violates foreign key constraint "{}")", child, one.name),
-                     .detail = "MATCH FULL does not allow mixing of null and nonnull key values.",
-                     .table = child,
-                     .column = {},
-                     .constraint = one.name};
+    return Violation{
+        .message = fmt::format(R"(insert or update on table "{}" violates foreign key constraint "{}")", child, one.name),
+        .detail = "MATCH FULL does not allow mixing of null and nonnull key values.",
+        .table = child,
+        .column = {},
+        .constraint = one.name};
   }
   return std::nullopt;
 }

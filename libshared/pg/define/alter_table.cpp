@@ -11,6 +11,8 @@
 #include "pg/define/sequence.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/not_valid.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -18,11 +20,10 @@ namespace ddb::pg::define {
 namespace {
 
 /// Changes of how PostgreSQL stores or plans a table, and an owner among other changes.
-constexpr std::array<std::string_view, 17> idle_changes{
-    "AT_ChangeOwner", "AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetTableSpace",      "AT_SetLogged",
-    "AT_SetUnLogged", "AT_DropCluster",   "AT_ClusterOn",       "AT_DropOids",           "AT_SetAccessMethod",
-    "AT_SetOptions",  "AT_ResetOptions",  "AT_ReplicaIdentity", "AT_ValidateConstraint", "AT_SetStatistics",
-    "AT_SetStorage",  "AT_SetCompression"};
+constexpr std::array<std::string_view, 16> idle_changes{
+    "AT_ChangeOwner",     "AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetTableSpace",   "AT_SetLogged",  "AT_SetUnLogged",
+    "AT_DropCluster",     "AT_ClusterOn",     "AT_DropOids",        "AT_SetAccessMethod", "AT_SetOptions", "AT_ResetOptions",
+    "AT_ReplicaIdentity", "AT_SetStatistics", "AT_SetStorage",      "AT_SetCompression"};
 
 /// How many digits a numeric has before its point, and behind it.
 std::pair<int32_t, int32_t> digits_of(int32_t modifier) {
@@ -100,7 +101,8 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   const std::string column{(*element.node)["colname"].text()};
   const bool is_there = if_not_exists && table.find_column(column) != nullptr;
   sql::Table with = table;
-  if (table.id >= temporary_ids && (*element.node)["exclusions"]) unsupported("EXCLUDE on a temporary table", element.node->offset());
+  if (table.id >= temporary_ids && (*element.node)["exclusions"])
+    unsupported("EXCLUDE on a temporary table", element.node->offset());
   const bool had_none = has_no_columns(table.columns) && !column.empty();
   if (had_none) with.columns.clear();
   with.id = 0;  // SQLite adds no UNIQUE, so here that of a temporary table is an index too
@@ -111,9 +113,15 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   for (const std::string& added : parts.columns)
     command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
-  for (const std::string& added : parts.constraints)
+  for (std::string& added : parts.constraints) {
+    if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr) {  // no partition
+      const sql::ParsedStatement s = sql::parse_statement(added);
+      const size_t open = (s.is(0, "CONSTRAINT") ? 2 : 0) + ((*element.node)["fk_attrs"] ? 2 : 1);
+      added.replace(s.tokens[open].offset, 1, sql::not_valid_mark);
+    }
     pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
          added);
+  }
   for (const Unique& unique : parts.uniques) add(unique);
 }
 
@@ -123,7 +131,7 @@ void TableChanges::add(const Unique& unique) {
     run({unique.create_text(indexes_.back(), table.name)});
   } else if (unique.name.empty())
     command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
-  else command_.actions.push_back({.sql = unique.create_text(unique.name, table.name), .column = {}});
+  else command_.actions.push_back({.sql = unique.create_text(unused_spelling(schema_, unique.name), table.name), .column = {}});
 }
 
 void TableChanges::change(const Text& text, const Node& node, Part part) {
@@ -144,12 +152,14 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
     return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
   if (kind == "AT_AddIdentity" || kind == "AT_SetIdentity" || kind == "AT_DropIdentity") return change_identity(text, node);
+  if (kind == "AT_ValidateConstraint") return validate(name);
   if (kind == "AT_ColumnDefault") return change_default(text, node, part);
   AlterCommand::Action action{.sql = {}, .column = conditional ? name : ""};
   if (kind == "AT_DropColumn") {
     if (table.columns.size() == 1 && sql::same_name(table.columns.front().name, name)) {
       pass("ADD COLUMN " + sql::quote_name(no_columns) + " text");
-      table.columns.push_back({.id = table.next_column_id++, .name = std::string{no_columns}, .type = {}, .default_sql = {}, .missing = {}});
+      table.columns.push_back(
+          {.id = table.next_column_id++, .name = std::string{no_columns}, .type = {}, .default_sql = {}, .missing = {}});
     }
     action.sql = alter_ + "DROP COLUMN " + sql::quote_name(action.dropped = name);
     std::erase_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
@@ -165,6 +175,19 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   }
   node.skip();
   command_.actions.push_back(std::move(action));
+}
+
+/// By adding it anew, which looks at the rows.
+void TableChanges::validate(const std::string& name) {
+  if (!table.sql.contains(sql::not_valid_mark)) return;
+  const sql::ParsedStatement s = sql::parse_statement(table.sql);
+  for (const sql::NamedConstraint& one : sql::named_constraints(s, table, sql::foreign_keys(schema_, table))) {
+    std::string said{s.cut(one.text)};
+    const size_t mark = said.find(sql::not_valid_mark);
+    if (mark == std::string::npos || !sql::same_name(place_of(schema_, one.name).name, name)) continue;
+    pass("DROP CONSTRAINT " + sql::quote_name(one.name));
+    pass("ADD " + said.replace(mark, sql::not_valid_mark.size(), "("));
+  }
 }
 
 /// "type [USING (value)]": it says what the values become, unless they stay as they are.

@@ -56,9 +56,11 @@ std::optional<queries::Value> constructed_range(const Text& text, const Node& ca
   }
   const Node& flags = given.at(2).is("TypeCast") ? given.at(2)["arg"] : given.at(2);
   const std::string_view bounds = flags ? flags["sval"].text() : "[)";
-  if (bounds != "[)" && bounds != "[]" && bounds != "(]" && bounds != "()") stop("42601", "invalid range bound flags", flags.offset());
+  if (bounds != "[)" && bounds != "[]" && bounds != "(]" && bounds != "()")
+    stop("42601", "invalid range bound flags", flags.offset());
   call.skip();
-  return queries::Value{.sql = fmt::format("range_of('{}', {}, '{}')", name, fmt::join(ends, ", "), bounds), .kind = {.type = type}};
+  return queries::Value{.sql = fmt::format("range_of('{}', {}, '{}')", name, fmt::join(ends, ", "), bounds),
+                        .kind = {.type = type}};
 }
 
 /// As sql/row/ranges.hpp calls one whose ends compare as its own do.
@@ -81,8 +83,8 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   // With this class it is a token index (sql/catalog/token_conditions.hpp).
   if (words.columns.size() == 1 && (words.method == "gin" || words.method == "gist") && value.type() == oid::tsvector)
     words.columns.front().operator_class = "tsvector_ops";
-  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value)) + own_collation(key["collation"]) +
-              (order == "SORTBY_DESC" ? " DESC" : "");
+  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value)) +
+              own_collation(key["collation"]) + (order == "SORTBY_DESC" ? " DESC" : "");
   return value;
 }
 
@@ -96,7 +98,8 @@ std::vector<std::string> storage_options(const Text& text, const Node& list) {
   std::vector<std::string> out;
   for (const Node& option : list) {
     const size_t value = text.token_at(option.offset()) + 2;
-    const std::string said = !option["arg"] ? "true" : text.name_at(value) + (text.at(value) == "-" ? text.name_at(value + 1) : "");
+    const std::string said =
+        !option["arg"] ? "true" : text.name_at(value) + (text.at(value) == "-" ? text.name_at(value + 1) : "");
     out.push_back(fmt::format("{}={}", option["defname"].text(), said));
   }
   return list.skip(), out;

@@ -24,7 +24,8 @@ void TableChanges::run(std::vector<std::string> statements) {
 void TableChanges::set_default(const std::string& name, const std::string& value) {
   pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value));
   for (sql::Column& column : table.columns)
-    if (sql::same_name(column.name, name)) column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;
+    if (sql::same_name(column.name, name))
+      column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;
 }
 
 void TableChanges::end_numbering() {
@@ -37,7 +38,8 @@ void TableChanges::end_numbering() {
 void TableChanges::change_default(const Text& text, const Node& node, Part part) {
   const std::string name{node["name"].text()};
   const sql::Column* const column = table.find_column(name);
-  if (column != nullptr && sql::identity_of(*column) != sql::Identity::none) stop_column("42601", table, name, "is an identity column");
+  if (column != nullptr && sql::identity_of(*column) != sql::Identity::none)
+    stop_column("42601", table, name, "is an identity column");
   if (!node["def"]) return set_default(name, "");
   const Expression given{text, node["def"], {text.behind(part.begin, "DEFAULT"), part.end}};
   const std::string value = default_value(given, column == nullptr ? "" : std::string{declaration_of(table, *column)});

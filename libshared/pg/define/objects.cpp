@@ -79,18 +79,23 @@ Command truncate_tables(const Text& text, const Node& root) {
   return out;
 }
 
-/// Only those on tables and columns are kept.
+/// Only those on tables, columns and indexes are kept.
 Command comment_on(const Text& text, const Node& root) {
   const std::string kind = object_kind(root["objtype"]);
   root.skip();
-  if (kind != "TABLE" && kind != "COLUMN") return NoCommand{"COMMENT"};
   const Node& names = root["object"];
+  const std::string said = root["comment"] ? sql::quote_text(root["comment"].text()) : "NULL";
+  const sql::Table* const indexed = kind == "INDEX" ? text.schema().find_table_of_index(text.named(names)) : nullptr;
+  if (indexed != nullptr && indexed->id < temporary_ids && text.schema().find_view(indexed->name) == nullptr)
+    return ScriptCommand{"COMMENT",
+                         {fmt::format("ALTER TABLE {} ALTER INDEX {} COMMENT {}", sql::quote_name(indexed->name),
+                                      sql::quote_name(text.named(names)), said)}};
+  if (kind != "TABLE" && kind != "COLUMN") return NoCommand{"COMMENT"};
   const bool of_column = kind == "COLUMN";
   if (of_column && names.size() < 2) stop("42601", "column name must be qualified");
   return ScriptCommand{"COMMENT",
                        {fmt::format("ALTER TABLE {} {}COMMENT {}", sql::quote_name(text.named(names, of_column ? 1 : 0)),
-                                    of_column ? "ALTER COLUMN " + sql::quote_name(names.back().text()) + " " : "",
-                                    root["comment"] ? sql::quote_text(root["comment"].text()) : "NULL")}};
+                                    of_column ? "ALTER COLUMN " + sql::quote_name(names.back().text()) + " " : "", said)}};
 }
 
 }  // namespace ddb::pg::define

@@ -81,6 +81,7 @@ constexpr auto command_kinds = std::to_array<CommandKind>({
     {"CompositeTypeStmt", "", create_composite},
     {"CreateRangeStmt", "", create_range},
     {"DropStmt", "OBJECT_TYPE", drop_types},
+    {"DefineStmt", "OBJECT_COLLATION", nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
     {"DefineStmt", "OBJECT_TYPE", nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
     {"RenameStmt", "OBJECT_TYPE", nullptr, other_type_change},
     {"RenameStmt", "OBJECT_ATTRIBUTE", nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},

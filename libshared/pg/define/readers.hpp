@@ -45,6 +45,7 @@ class TableChanges {
  private:
   std::string retype(const Text& text, const Node& node, Part part);
   std::string check_name(const Node& expression);
+  void validate(const std::string& name);
   // identity.cpp
   void change_identity(const Text& text, const Node& node);
   void change_default(const Text& text, const Node& node, Part part);
@@ -57,7 +58,7 @@ class TableChanges {
 
   const sql::Schema& schema_;
   std::vector<std::string> indexes_;  // that it has named
-  std::set<std::string> checks_;  // their names
+  std::set<std::string> checks_;      // their names
   AlterCommand command_;
   const std::string alter_;
 };

@@ -34,7 +34,8 @@ void check_sequence(const sql::Sequence& one) {
   if (one.cache < 1) stop("22023", fmt::format("CACHE ({}) must be greater than zero", one.cache));
   if (one.min > one.max) stop("22023", fmt::format("MINVALUE ({}) must be less than MAXVALUE ({})", one.min, one.max));
   if (one.start < one.min) stop("22023", fmt::format("START value ({}) cannot be less than MINVALUE ({})", one.start, one.min));
-  if (one.start > one.max) stop("22023", fmt::format("START value ({}) cannot be greater than MAXVALUE ({})", one.start, one.max));
+  if (one.start > one.max)
+    stop("22023", fmt::format("START value ({}) cannot be greater than MAXVALUE ({})", one.start, one.max));
   if (one.number(one.start) > sql::Course{}.last)
     unsupported("a sequence that starts 2^63 values or more from its end", std::string_view::npos, "bring its limits closer");
 }
@@ -50,9 +51,10 @@ std::vector<std::string> with_own_sequence(const sql::Table& table, const sql::S
   const sql::Column& key = numbering_key(table);
   const std::string before = sequence_name(table.name, key.name), made = name + "_new";
   const auto go_on = [&](const std::string& from) {
-    return fmt::format("SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
-                       "FROM {}) WHERE n > 0",
-                       sequence_literal(made), sequence_literal(from), sql::quote_name(key.name), sql::quote_name(table.name));
+    return fmt::format(
+        "SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
+        "FROM {}) WHERE n > 0",
+        sequence_literal(made), sequence_literal(from), sql::quote_name(key.name), sql::quote_name(table.name));
   };
   std::vector<std::string> out = without_numbering(table);
   out.insert(out.begin(), {sequence.create_text(made), go_on(before)});
@@ -78,7 +80,8 @@ SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
     std::optional<int64_t>& said = out.values[name];
     if (name == "cycle") said = value.text() == "true" ? 1 : 0;
     else if (name == "owned_by") said = value.size() > 1 ? 1 : 0;  // else NONE
-    else if (name == "sequence_name") out.name = text.new_name(value.at(value.size() - 2).text(), value.back().text(), false);
+    else if (name == "sequence_name")
+      out.name = unused_spelling(text.schema(), text.new_name(value.at(value.size() - 2).text(), value.back().text(), false));
     else if (name == "generated") said = text.word(text.behind(option.offset(), "GENERATED")) == "always" ? 1 : 0;
     else if (name == "as") said = type_of(type_of_cast(value["names"].back().text())).size;
     else if (value) said = option_number(text, option);
@@ -105,7 +108,8 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   if (!before || values.contains("maxvalue") || (up && out.max == top_before)) out.max = given("maxvalue", up ? top : -1);
   out.start = given("start", before ? out.start : out.origin());
   if (before && (out.origin() != before->origin() || up != (before->increment > 0)))
-    unsupported("a change of a sequence's direction, or of the limit that it counts from,", std::string_view::npos, "make another one");
+    unsupported("a change of a sequence's direction, or of the limit that it counts from,", std::string_view::npos,
+                "make another one");
   if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment")) check_sequence(out);
   return out;
 }

@@ -14,13 +14,15 @@
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/index_words.hpp"
+#include "sql/catalog/twin_names.hpp"
 
 namespace ddb::pg::define {
 
 namespace {
 
 /// TableLikeClause.options
-constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_generated = 1 << 4, like_identity = 1 << 5, like_indexes = 1 << 6;
+constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_generated = 1 << 4, like_identity = 1 << 5,
+                  like_indexes = 1 << 6;
 
 bool is_kind(const Node& constraint, std::string_view kind) {
   const std::string_view type = constraint["contype"].text();
@@ -180,7 +182,7 @@ class ElementWriter {
     const Node& node = clause.node;
     const std::string name = constraint_name(node["conname"].text());
     for (const std::string_view idle : {"initially_valid", "skip_validation", "is_no_inherit", "generated_when", "indexspace"})
-      (void)node[idle];  // NOT VALID: the rows are looked at all the same
+      (void)node[idle];  // NOT VALID is for ALTER TABLE
     if (node["indexname"]) unsupported("ALTER TABLE ... ADD ... USING INDEX", node.offset());
     if (is_kind(node, "EXCLUSION")) return out_.uniques.push_back(exclusion_of(clause.text, node, table_)), "";
     if (is_kind(node, "IDENTITY")) return {};
@@ -194,7 +196,8 @@ class ElementWriter {
       return name + "DEFAULT " + default_value({clause.text, node["raw_expr"], value}, column->declared);
     }
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
-    const sql::IndexWords words{.included = names_of(node["including"]), .options = storage_options(clause.text, node["options"])};
+    const sql::IndexWords words{.included = names_of(node["including"]),
+                                .options = storage_options(clause.text, node["options"])};
     const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.mark() + ")";
     if (is_kind(node, "PRIMARY")) {
       out_.notices.push_back(
@@ -203,7 +206,8 @@ class ElementWriter {
     }
     if (node["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", node.offset());
     if (continues || table_.id >= temporary_ids) return name + "UNIQUE" + list;
-    out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred, {}, words.options});
+    out_.uniques.push_back(
+        {std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred, {}, words.options});
     return {};
   }
 
@@ -214,8 +218,9 @@ class ElementWriter {
     const std::string other = clause.text.existing(parent);
     const std::vector<std::string> path = clause.text.reading().path.value_or(std::vector<std::string>{});
     const auto place = [&](const std::string& name) { return std::ranges::find(path, place_of(schema, name).schema); };
-    const bool itself = !parent["schemaname"] && parent["relname"].text() == place_of(schema, table_.name).name &&
-                        (schema.find_table(other) == nullptr || place(table_.name) < place(other));
+    const bool itself = sql::without_twin_marks(table_.name) == other ||
+                        (!parent["schemaname"] && parent["relname"].text() == place_of(schema, table_.name).name &&
+                         (schema.find_table(other) == nullptr || place(table_.name) < place(other)));
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
@@ -245,8 +250,10 @@ class ElementWriter {
   std::string copied_column(const sql::Table& table, const sql::ParsedStatement& create, const sql::Column& column,
                             int64_t options) {
     const sql::Identity identity = sql::identity_of(column);
-    const bool counts = column.id == table.rowid_alias, defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
-    const auto drawn = identity != sql::Identity::none && (options & like_identity) != 0 ? sequence_of(schema_, table, column) : std::nullopt;
+    const bool counts = column.id == table.rowid_alias,
+               defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
+    const auto drawn =
+        identity != sql::Identity::none && (options & like_identity) != 0 ? sequence_of(schema_, table, column) : std::nullopt;
     std::string declared{declaration_of(table, column)};
     if (sql::equal_nocase(declared, "integer")) declared = "bigint";  // else it might number the rows
     add_column(column.name, declared);
@@ -258,7 +265,8 @@ class ElementWriter {
     if (column.not_null || std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0) out += " NOT NULL";
     if (drawn) {
       const std::string sequence = identity_sequence_name(column.name);
-      out_.sequences.push_back((counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence).create_text(sequence, true));
+      out_.sequences.push_back(
+          (counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence).create_text(sequence, true));
       return out + " DEFAULT " + drawing_default(sequence, identity);
     }
     const std::string value = counts ? nextval_text(sequence_name(table.name, column.name)) : column.default_sql;
@@ -318,11 +326,13 @@ std::string Unique::on(const std::string& table) const {
   for (const std::string& column : columns) append(list, queries::sql_name(column));
   return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), written.empty() ? list : written,
                      deferrable || deferred ? sql::deferred_mark : constraint_mark,
-                     deferrable && !deferred ? sql::immediate_mark : "", sql::IndexWords{.included = included, .options = options}.mark());
+                     deferrable && !deferred ? sql::immediate_mark : "",
+                     sql::IndexWords{.included = included, .options = options}.mark());
 }
 
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
-  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) + on(table);
+  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) +
+         on(table);
 }
 
 Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict) {

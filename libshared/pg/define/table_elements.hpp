@@ -24,7 +24,7 @@ struct Unique {
   std::vector<std::string> included = {};
   bool deferrable = false;
   bool deferred = false;
-  std::string written = {};  // its columns in SQLite's words, if these say more than their names
+  std::string written = {};               // its columns in SQLite's words, if these say more than their names
   std::vector<std::string> options = {};  // of its storage
   std::string exclusion = {};             // all behind ON and the table, in place of the above; empty: it is a UNIQUE
 

@@ -464,7 +464,10 @@ std::optional<int64_t> find_relation(const Environment& environment, const sql::
   const std::string bare = unqualified(std::string{name});
   if (name.contains("public.")) return relation_number(schema, name);
   for (const std::string& one : search_path(environment, schema))
-    if (const auto found = one == "public" ? std::nullopt : relation_number(schema, stored_name(one, name.ends_with('"') ? '"' + bare + '"' : bare))) return found;
+    if (const auto found = one == "public"
+                               ? std::nullopt
+                               : relation_number(schema, stored_name(one, name.ends_with('"') ? '"' + bare + '"' : bare)))
+      return found;
   return relation_number(schema, name);
 }
 std::optional<std::string> shown_relation(const Call& call, const sql::Schema& schema, int64_t number) {
@@ -611,6 +614,8 @@ void comment(const Call& call) {
       continue;
     if (const std::string said = description(table, static_cast<size_t>(position)); !said.empty()) call.give(said);
   }
+  if (const auto index = column ? std::nullopt : find_index(*schema, call.integer(0)); index && !index->comment.empty())
+    call.give(index->comment);
 }
 void regtype(const Call& call) {
   if (call.null(0)) return;

@@ -49,7 +49,8 @@ Kind stored_kind(const sql::Table& table, const sql::Column& column) { return ki
 
 /// What DEFAULT stands for where the column cannot be left out.
 std::string default_of(const sql::Table& table, const sql::Column& column, const Node& word, bool inserts) {
-  if (column.id == table.rowid_alias && !inserts && table.id < temporary_ids) return nextval_text(sequence_name(table.name, column.name));
+  if (column.id == table.rowid_alias && !inserts && table.id < temporary_ids)
+    return nextval_text(sequence_name(table.name, column.name));
   if (column.generated != sql::Generated::no || (column.id == table.rowid_alias && !inserts))
     stop("0A000", fmt::format("DEFAULT is not supported here for column \"{}\"", column.name), word.offset());
   if (const std::string sequence = sql::drawn_by(column); !sequence.empty())

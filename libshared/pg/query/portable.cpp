@@ -242,6 +242,9 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
                             (one.form == Form::untyped || one.form == Form::constant) && !is_number(one.type());
     return is_range(one.type()) || is_search(one.type()) || is_renamed(one.type()) || one.is_row() || is_pattern;
   });
+  if (name == "left" && given.size() == 2 && is_text(given[0].type()) &&
+      given[1].sql.find_first_not_of("0123456789") == std::string::npos)
+    return called("substr", given[0], oid::text, ", 1, " + given[1].sql);
   if (shared.empty() || has_own_meaning) {
     if (auto special = special_call(name, given, node.offset())) return *std::move(special);
     if (!known.empty()) return resolve(name, std::move(given), conversions_, node.offset()).value();

@@ -224,7 +224,8 @@ class Writer {
   Select change(const Node& node, Scope* outer);
   const sql::Table& changed_table(const Node& change, Scope& scope, std::vector<Value>& conditions);
   std::string insert(const Node& node, const sql::Table& table, Scope& scope);
-  std::string inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns, Scope* outer);
+  std::string inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns,
+                              Scope* outer);
   std::string on_conflict(const Node& clause, const sql::Table& table, Scope& scope);
   Assignments assignments(const Node& list, const sql::Table& table, Scope& scope);
   Value with_element(const Node& subscripts, Value whole, Value element, Scope& scope);

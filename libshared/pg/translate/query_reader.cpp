@@ -150,10 +150,10 @@ class QueryReader {
   bool names_other_schema(const Reading& reading) {
     const queries::Context names = context(reading, false);
     return std::ranges::any_of(scan(reading.text), [&](const Token& token) {
-             if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
-             const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
-             return names.stored_name("", name) != name;
-           });
+      if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
+      const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
+      return names.stored_name("", name) != name;
+    });
   }
 
   /// `of_past`: the schema was another one then.

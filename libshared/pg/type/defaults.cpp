@@ -44,7 +44,7 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
     return *written == text ? std::nullopt : std::optional{sql::quote_text(*written)};
   Bytes number;
   put_text(number, type == oid::money ? oid::numeric : type, codec::to_view(*value), Zone{});
-  return number;
+  return number == "Infinity" ? "9e999" : number == "-Infinity" ? "-9e999" : number;
 }
 
 std::string with_typed_defaults(const sql::Table& table, std::string_view create) {

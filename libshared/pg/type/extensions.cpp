@@ -28,6 +28,7 @@ constexpr std::array built_in_extensions{
     Extension{"pg_stat_statements", 16'391, "1.10", "statistics of statements"},
     Extension{"btree_gist", 16'392, "1.7", "plain types in gist indexes"},
     Extension{"btree_gin", 16'393, "1.3", "plain types in gin indexes"},
+    Extension{"bloom", 16'394, "1.0", "bloom as the method of an index"},
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/not_valid.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -130,6 +131,13 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   const size_t close = skip_parentheses(s, open_of(s), s.tokens.size()) - 1;
   edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) + (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
   return edits.apply();
+}
+
+Result<Table> with_index_comment(Table table, const AlterTable& wanted) {
+  const auto index = std::ranges::find_if(table.indexes, [&](const Index& one) { return same_name(one.name, wanted.name); });
+  if (index == table.indexes.end() || index->sql.empty()) return fail(Code::failed, "no such index: " + wanted.name);
+  index->sql = with_comment(parse_statement(index->sql), "", wanted.text);
+  return table;
 }
 
 /// Integers and other numbers are kept alike.
@@ -320,6 +328,11 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
   }
   if (s.is(at, "COMMENT")) return parse_comment(s, at, std::move(wanted));
   if (!s.is(at, "ALTER")) return std::nullopt;
+  if (s.is(at + 1, "INDEX") && s.is_name(at + 2) && s.is(at + 3, "COMMENT")) {
+    auto said = parse_comment(s, at + 3, std::move(wanted));
+    if (said) said->name = s.name(at + 2), said->change = Change::index_comment;
+    return said;
+  }
   at += s.is(at + 1, "COLUMN") ? 2 : 1;
   if (!s.is_name(at)) return std::nullopt;
   wanted.name = s.name(at);
@@ -330,6 +343,7 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   const Table* table = schema.find_table(wanted.table);
   if (table == nullptr) return fail(Code::failed, "no such table: " + wanted.table);
   if (table->text) return fail(Code::failed, "virtual tables may not be altered");
+  if (wanted.change == Change::index_comment) return with_index_comment(*table, wanted);
   const bool of_column = wanted.change < Change::add_check || (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
   if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);
@@ -384,6 +398,7 @@ std::optional<AlterTable> AddedConstraint::present(const Schema& schema) const {
 }
 
 std::string unfit_rows(const AlterTable& added) {
+  if (added.change == Change::add_foreign_key && added.text.starts_with(not_valid_mark)) return {};
   const std::string rows = "SELECT 1 FROM main." + quote_name(added.table) + " WHERE ";
   if (added.change == Change::set_not_null) return rows + quote_name(added.name) + " IS NULL LIMIT 1";
   if (added.change == Change::add_check) return rows + "NOT " + added.text + " LIMIT 1";

@@ -29,6 +29,7 @@ struct AlterTable {
     add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
     rename_constraint,  // RENAME CONSTRAINT name TO text
     comment,         // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
+    index_comment,   // ALTER INDEX name COMMENT 'text', or NULL
   };
   std::string table;
   std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it

@@ -40,7 +40,8 @@ void DeferredUnique::use_schema(const Schema& schema) {
       Known& known =
           by_index_[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = is_immediate_at_first(index)};
       if (exclusion) known.immediate = !exclusion->deferred, known.reads = exclusion->columns(table);
-      else for (const KeyColumn& part : index.columns) known.columns.push_back(table.position(part.column));
+      else
+        for (const KeyColumn& part : index.columns) known.columns.push_back(table.position(part.column));
       known.exclusion = std::move(exclusion);
       by_table_.emplace(id, index.id);
     }

@@ -110,7 +110,8 @@ Result<void> Draft::alter(const AlterTable& wanted) {
   if (auto reserved = ensure_ids(1); !reserved) return reserved;
   auto table = altered(wanted, *schema_);
   if (!table) return std::unexpected(table.error());
-  if (table->sql == schema_->tables.at(table->id).sql) return {};
+  const Table& before = schema_->tables.at(table->id);
+  if (table->sql == before.sql && std::ranges::equal(table->indexes, before.indexes, {}, &Index::sql, &Index::sql)) return {};
   Schema after = *schema_;
   table->version = ++after.version;
   const uint64_t id = table->id;

@@ -72,7 +72,8 @@ std::optional<Exclusion> Exclusion::of(std::string_view create) {
     Key key{.symbol = s.name(at + 1), .range = s.is_name(at + 2) ? s.name(at + 2) : "", .expression = std::move(expression)};
     const std::string_view place = s.at(at);
     const bool fits = std::from_chars(place.data(), place.data() + place.size(), key.place).ec == std::errc{};
-    if (!fits || key.place >= text.columns.size() || std::ranges::count(out.keys, key.place, &Key::place) > 0) return std::nullopt;
+    if (!fits || key.place >= text.columns.size() || std::ranges::count(out.keys, key.place, &Key::place) > 0)
+      return std::nullopt;
     at += key.range.empty() ? 3 : 4;
     out.keys.push_back(std::move(key));
   }
@@ -96,8 +97,8 @@ std::string Exclusion::conflicts_query(std::string_view table) const {
     conditions += " AND " + related(key, "a." + name, "b." + name);
   }
   return "WITH excluding AS MATERIALIZED (SELECT row_number() OVER () AS n" + values + " FROM main." + quote_name(table) +
-         (where.empty() ? "" : " WHERE " + where) + ") SELECT 1 FROM excluding AS a, excluding AS b WHERE a.n < b.n" + conditions +
-         " LIMIT 1";
+         (where.empty() ? "" : " WHERE " + where) + ") SELECT 1 FROM excluding AS a, excluding AS b WHERE a.n < b.n" +
+         conditions + " LIMIT 1";
 }
 
 std::vector<uint32_t> Exclusion::columns(const Table& table) const {
@@ -132,7 +133,8 @@ Result<std::vector<Value>> Exclusion::conflict(sqlite3* db, const Table& table, 
   }
   std::vector<Value> values{identity.begin(), identity.end()};
   auto found = append_first(db, select + ranges + rows + itself, keys.size(), values);
-  if (found && *found) found = append_first(db, select + rows + conditions + "NOT coalesce(" + itself + ", 0)", keys.size(), values);
+  if (found && *found)
+    found = append_first(db, select + rows + conditions + "NOT coalesce(" + itself + ", 0)", keys.size(), values);
   if (!found) return std::unexpected(found.error());
   values.erase(values.begin(), *found ? values.begin() + static_cast<ptrdiff_t>(identity.size()) : values.end());
   return values;

@@ -496,7 +496,7 @@ Result<void> SchemaChanger::alter_table(const AlterTable& wanted) {
     auto table = altered(wanted, before);
     if (!table) return std::unexpected(table.error());
     Table& changed = after.tables.at(table->id);
-    if (table->sql == changed.sql) return false;
+    if (table->sql == changed.sql && std::ranges::equal(table->indexes, changed.indexes, {}, &Index::sql, &Index::sql)) return false;
     table->version = after.version;
     changed = std::move(*table);
     if (const auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());

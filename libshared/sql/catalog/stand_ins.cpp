@@ -47,11 +47,13 @@ StandIns::StandIns(sqlite3* db, const Schema& schema) : db_{db} {
   const auto call = [](sqlite3_context*, int, sqlite3_value**) {};
   const auto result = [](sqlite3_context*) {};
   for (const auto& [name, aggregates] : functions_) {
-    if (aggregates) sqlite3_create_window_function(db_, name.c_str(), -1, SQLITE_UTF8, nullptr, call, result, result, call, nullptr);
+    if (aggregates)
+      sqlite3_create_window_function(db_, name.c_str(), -1, SQLITE_UTF8, nullptr, call, result, result, call, nullptr);
     else sqlite3_create_function(db_, name.c_str(), -1, SQLITE_UTF8, nullptr, call, nullptr, nullptr);
   }
   for (const std::string& name : collations_)
-    sqlite3_create_collation(db_, name.c_str(), SQLITE_UTF8, nullptr, [](void*, int, const void*, int, const void*) { return 0; });
+    sqlite3_create_collation(db_, name.c_str(), SQLITE_UTF8, nullptr,
+                             [](void*, int, const void*, int, const void*) { return 0; });
   for (auto& [name, columns] : tables_)
     sqlite3_create_module(db_, name.c_str(), &stand_in_module(), columns.contains("*") ? &columns_ : &columns);
 }

@@ -9,7 +9,8 @@ using namespace ddb::pg;
 
 namespace {
 
-constexpr const char* create_booking = "CREATE TABLE booking (room int, days int4range, EXCLUDE USING gist (days WITH &&, room WITH =))";
+constexpr const char* create_booking =
+    "CREATE TABLE booking (room int, days int4range, EXCLUDE USING gist (days WITH &&, room WITH =))";
 
 }  // namespace
 

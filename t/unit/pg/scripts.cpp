@@ -57,7 +57,9 @@ TEST_CASE("script: fields of intervals, and lengths of the elements of arrays") 
 TEST_CASE("script: text search in other languages, unaccent, and arrays of citext") { run_script("languages"); }
 TEST_CASE("script: identity columns, and sequences that count down or are renamed") { run_script("identities"); }
 TEST_CASE("script: EXCLUDE and MATCH FULL") { run_script("exclusions"); }
-TEST_CASE("script: relations that are temporary, have no columns, or have names that differ only in case") { run_script("relations"); }
+TEST_CASE("script: relations that are temporary, have no columns, or have names that differ only in case") {
+  run_script("relations");
+}
 TEST_CASE("script: changes through views") { run_script("views"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
