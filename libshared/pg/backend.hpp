@@ -209,6 +209,10 @@ class Backend {
   std::optional<LockingQuery> found_first(const std::string& text, const sql::Schema& known) const;
   std::string named_whole(std::string_view statement);
   Tag run_prepared(const ExecuteCommand& command, Rows& rows, bool alone);
+  /// `types`: of the parameters, as far as the client has declared them.
+  SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
+  /// The one with this name, read again if the schema or search_path has changed. 26000.
+  SqlResult<std::shared_ptr<Statement>> statement_to_run(const std::string& name);
   /// Keeps a statement under its name, planned.
   SqlResult<void> keep(const std::string& name, std::vector<uint32_t> types, std::string_view sql);
   /// What EXECUTE runs, or the statement itself.

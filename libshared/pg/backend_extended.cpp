@@ -21,14 +21,40 @@ SqlResult<Backend::Portal*> Backend::find_portal(const std::string& name) {
   return refuse("34000", "portal \"" + name + "\" does not exist");
 }
 
+SqlResult<std::shared_ptr<Statement>> Backend::planned(std::string_view text, std::vector<uint32_t> types) {
+  const auto present = session_ ? session_->present_schema() : surroundings_.schema();
+  auto made = make_statement(text, types);
+  if (!made) return made;
+  Statement& statement = **made;
+  statement.origin = {.schema = present, .path = {}, .types = types};
+  if (search_path(*present)) statement.origin.path = settings_.get("search_path");
+  statement.parameter_types = std::move(types);
+  if (auto runs = ready_to_run(statement); !runs) return std::unexpected(runs.error());
+  if (auto described = describe_statement(statement); !described) return std::unexpected(described.error());
+  return made;
+}
+
+/// Its SQL has the types of columns in it, the bodies of functions, and the conditions of views.
+SqlResult<std::shared_ptr<Statement>> Backend::statement_to_run(const std::string& name) {
+  const auto found = statements_.find(name);
+  if (found == statements_.end()) return std::unexpected(find_statement(name).error());
+  const std::shared_ptr<Statement> kept = found->second;
+  const Statement::Origin& origin = kept->origin;
+  if (failed_ || !session_ || kept->kind < sql::StatementKind::select || kept->kind > sql::StatementKind::erase) return kept;
+  if (origin.schema.lock() == session_->present_schema() && (!origin.path || origin.path == settings_.get("search_path"))) return kept;
+  auto again = planned(kept->text, origin.types);
+  // The client goes on sending and expecting the types that it was told.
+  if (again && (*again)->parameter_types != kept->parameter_types) again = planned(kept->text, kept->parameter_types);
+  if (!again) return again;
+  (*again)->columns = kept->columns, (*again)->types = kept->types;
+  return statements_[name] = *std::move(again);
+}
+
 SqlResult<void> Backend::keep(const std::string& name, std::vector<uint32_t> types, std::string_view sql) {
   const auto parts = split(sql);
   if (parts.size() > 1) return refuse("42601", "cannot insert multiple commands into a prepared statement");
-  auto statement = make_statement(parts.empty() ? std::string_view{} : parts.front(), types);
+  auto statement = planned(parts.empty() ? std::string_view{} : parts.front(), std::move(types));
   if (!statement) return std::unexpected(statement.error());
-  (*statement)->parameter_types = std::move(types);
-  if (auto runs = ready_to_run(**statement); !runs) return runs;
-  if (auto described = describe_statement(**statement); !described) return described;
   if (statements_bytes_ + sql.size() > statements_bytes_max) {
     return refuse("53000", "the prepared statements of this connection take more than 64 MB", "close some");
   }
@@ -50,7 +76,7 @@ SqlResult<void> Backend::parse(const Parse& message) {
 }
 
 SqlResult<void> Backend::bind(Bind message) {
-  auto found = find_statement(message.statement);
+  auto found = statement_to_run(message.statement);
   if (!found) return std::unexpected(found.error());
   const Statement& statement = **found;
   if (!message.portal.empty() && portals_.contains(message.portal)) {
@@ -62,7 +88,7 @@ SqlResult<void> Backend::bind(Bind message) {
                                        message.statement, types.size()));
   }
   if (auto runs = ready_to_run(statement); !runs) return runs;
-  Portal portal{.statement = statements_.at(message.statement), .formats = std::move(message.result_formats)};
+  Portal portal{.statement = *std::move(found), .formats = std::move(message.result_formats)};
   portal.parameters.resize(message.values.size());
   for (size_t i = 0; i < message.values.size(); ++i) {
     if (!message.values[i]) continue;

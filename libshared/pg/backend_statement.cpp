@@ -446,8 +446,9 @@ Statement& Backend::meant(Statement& statement) {
 
 /// EXECUTE name (values): they are expressions, of the parameters' types.
 Backend::Tag Backend::run_prepared(const ExecuteCommand& command, Rows& rows, bool alone) {
-  if (auto found = find_statement(command.name); !found) return std::unexpected(found.error());
-  const std::shared_ptr<Statement> statement = statements_.at(command.name);
+  const auto found = statement_to_run(command.name);
+  if (!found) return std::unexpected(found.error());
+  const std::shared_ptr<Statement>& statement = *found;
   if (std::holds_alternative<ExecuteCommand>(statement->command))  // it may be itself
     return refuse("0A000", "EXECUTE does not support variable-result cached plans");
   const std::vector<uint32_t>& types = statement->parameter_types;

@@ -14,6 +14,13 @@
 namespace ddb::pg {
 
 struct Statement {
+  /// What a prepared one was read with.
+  struct Origin {
+    std::weak_ptr<const sql::Schema> schema;
+    std::optional<std::string> path;  // search_path; nullopt: there was no schema beside public
+    std::vector<uint32_t> types;      // that the client has declared
+  };
+
   /// Of a client's text that SQLite runs as `written`.
   static std::shared_ptr<Statement> of(std::string_view text, queries::Written written);
   /// Of a text in SQLite's words.
@@ -31,6 +38,7 @@ struct Statement {
   std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
   std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run
+  Origin origin = {};
 
   const std::string& sql() const { return written.sql; }
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }

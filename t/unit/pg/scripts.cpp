@@ -61,6 +61,7 @@ TEST_CASE("script: relations that are temporary, have no columns, or have names 
   run_script("relations");
 }
 TEST_CASE("script: changes through views") { run_script("views"); }
+TEST_CASE("script: prepared statements follow definitions") { run_script("prepared"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
