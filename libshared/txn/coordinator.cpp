@@ -34,6 +34,12 @@ Error unanswered(const Error& trouble) {
   return {Code::unavailable, trouble.message.empty() ? "no answer in time" : trouble.message, trouble.hint, trouble.detail};
 }
 
+/// K15: the first write is the anchor.
+void put_first(std::vector<env::Write>& writes, const Bytes& key) {
+  const auto found = key.empty() ? writes.end() : std::ranges::find(writes, key, &env::Write::key);
+  if (found != writes.end()) std::rotate(writes.begin(), found, found + 1);
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const Options& options)
@@ -222,6 +228,7 @@ void Coordinator::read_answered(ReadId id, RangeReply reply) {
   }
   if (!read_ts_) now_since_ = done->read_ts;
   const bool moves = read_ts_ && done->read_ts > read_ts_;
+  if (moves && read->second.lock != env::LockMode::none) contended_ = read->second.key;
   moves ? move_reads(id, std::move(*done)) : take_read(id, std::move(*done));
 }
 
@@ -395,6 +402,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   for (const env::Write& write : writes) bytes_ += write.key.size() + write.value.size();
   const bool may_be_large = writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
   if (may_be_large && !std::ranges::is_sorted(writes, {}, &env::Write::key)) std::ranges::sort(writes, {}, &env::Write::key);
+  if (!may_be_large) put_first(writes, contended_);
   writes_ = std::make_shared<const std::vector<env::Write>>(std::move(writes));
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   start_over(id_.id || !DDB_KEEPS("P2.c0") ? std::max(latest_read_, Timestamp{1}) : Timestamp{});

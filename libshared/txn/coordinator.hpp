@@ -254,6 +254,7 @@ class Coordinator {
   uint32_t lock_requests_ = 0;
   Calls::CallId row_call_ = 0;       // K8; zero: the commit waits for no row
   Bytes row_awaited_;
+  Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
   bool read_ts_given_;  // by the caller: not unique, so it cannot be the transaction's id
   bool choosing_;       // X2: read_ts is the least that will do
   ReadId chooser_ = 0;  // whose answer tells it, meanwhile; the others wait

@@ -34,6 +34,22 @@ TEST_CASE("P2, P7: all locks at C0: the client hears of the commit at once; reco
   CHECK(world.coordinator.idle());
 }
 
+TEST_CASE("K15: the row that a transaction had to wait for is its anchor, and is resolved with the record") {
+  SeveralRanges world;
+  world.coordinator.read_for_update("z");
+  world.give(10);
+  proto::ReadReply waited{{"old"}, {}, {}};
+  waited.read_ts = Timestamp{12};
+  world.answer<proto::ReadRequest>(waited);
+  world.coordinator.commit({put("a"), put("b"), put("z")});
+  world.give(c0);
+  CHECK(world.prepared("z").record == RecordKind::staging);
+  const auto other = world.prepared("a");
+  CHECK(other.anchor == "z");
+  CHECK(other.writes == std::vector<Write>{put("a"), put("b")});
+  CHECK(world.answer<proto::DecideRequest>(SettleReply{Timestamp{c0}}).keys == std::vector<Bytes>{"z"});
+}
+
 TEST_CASE("P2: STAGING leaves only when all that was merely read is validated; other locks need not wait") {
   SeveralRanges world;
   world.cuts.at = {"g", "m", "t"};
