@@ -358,6 +358,7 @@ class Backend {
   bool copy_in(const Message& message);  // false: the message is none of COPY's
   SqlResult<void> copy_rows();
   SqlResult<void> insert_copied();
+  bool copy_commits() const;
   void end_copy(std::optional<SqlError> error);
   Tag copy_out(const Statement& statement, const CopyCommand& command);
 

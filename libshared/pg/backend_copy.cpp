@@ -15,6 +15,7 @@ namespace {
 constexpr size_t batch_values = 1000;    // of one INSERT: its plan is kept
 constexpr size_t batch_rows_max = 200;
 constexpr uint64_t freeze_batches = 10;  // of one transaction, with FREEZE: so few that the session can do it again after a conflict
+constexpr uint64_t checked_rows_max = 10'000;  // whose keys are looked up, and locked (K5), though the commit follows at once
 
 /// The table's columns that COPY names, or all that can be given.
 SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& table, const std::vector<std::string>& names) {
@@ -106,6 +107,10 @@ bool Backend::copy_in(const Message& message) {
     if (taken) taken = copy_rows();
     if (taken) taken = insert_copied();
     if (taken) taken = fire_all(copy_->triggers.after);
+    if (taken && copy_commits()) {
+      changed_ = copy_->command.table;
+      taken = end_implicit();
+    }
     if (taken) end_copy({});
     else end_copy(taken.error());
     return true;
@@ -170,6 +175,7 @@ SqlResult<void> Backend::insert_copied() {
   }
   copy.rows += std::exchange(copy.waiting, 0);
   copy.values.clear();
+  if (copy.rows >= checked_rows_max && copy_commits() && !copy.command.freeze) session_->check_unique_at_commit();
   if (!copy.command.freeze || copy.rows - copy.committed < freeze_batches * copy.batch_rows) return {};
   copy.committed = copy.rows;
   for (const char* next : {"COMMIT", "BEGIN"}) {
@@ -177,6 +183,9 @@ SqlResult<void> Backend::insert_copied() {
   }
   return {};
 }
+
+/// No statement follows the COPY in its transaction, so its commit can find duplicate keys without a request for each batch.
+bool Backend::copy_commits() const { return implicit_ && query_ != nullptr && query_->next == query_->statements.size(); }
 
 void Backend::end_copy(std::optional<SqlError> error) {
   const auto copy = std::move(copy_);

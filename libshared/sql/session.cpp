@@ -292,6 +292,9 @@ void Session::check_unique(UniqueCheck when) {
   impl_->next_unique_check = when;
   if (!impl_->open) impl_->options.unique_check = when;
 }
+void Session::check_unique_at_commit() {
+  if (impl_->open) impl_->options.unique_check = UniqueCheck::at_commit;
+}
 bool Session::isolation(env::Isolation level) {
   const bool begun = impl_->open && impl_->executor.in_transaction() && impl_->executor.transaction().begun();
   if (begun) return level == impl_->isolation;

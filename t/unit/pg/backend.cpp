@@ -301,6 +301,26 @@ TEST_CASE("a COPY that fails leaves nothing, and what the client still sends is 
   CHECK(has(talk.sql("COPY t FROM '/etc/passwd'"), "E 0A000 COPY of files is not supported"));
 }
 
+TEST_CASE("a long COPY that leaves its keys to the commit fails like a short one") {
+  Talk talk;
+  talk.sql("CREATE TABLE p (a int PRIMARY KEY); INSERT INTO p VALUES (1)");
+  talk.sql("CREATE TABLE t (a int PRIMARY KEY, b int REFERENCES p); INSERT INTO t VALUES (0, 1)");
+  std::string rows;
+  for (int i = 1; i <= 10'400; ++i) rows += std::to_string(i) + "\t\\N\n";
+  const auto copy = [&](const std::string& sql, const std::string& last) {
+    talk.sql(sql);
+    return talk.ask(message('d', rows + last) + message('c'));
+  };
+  const std::string duplicate = "E 23505 duplicate key value violates unique constraint \"t_pkey\"\n";
+  CHECK(copy("COPY t FROM STDIN", "0\t1\n") == duplicate + "Z I\n");
+  CHECK(copy("COPY t FROM STDIN; SELECT 1", "0\t1\n") == duplicate + "Z I\n");
+  CHECK(copy("COPY t FROM STDIN", "-1\t2\n").starts_with("E 23503 insert or update on table \"t\" violates"));
+  CHECK(talk.sql("BEGIN; INSERT INTO t VALUES (0, 1)") == "C BEGIN\n" + duplicate + "Z E\n");
+  talk.sql("ROLLBACK");
+  CHECK(copy("COPY t FROM STDIN", "-1\t1\n") == "C COPY 10401\nZ I\n");
+  CHECK(has(talk.sql("SELECT count(*) FROM t"), "D 10402\n"));
+}
+
 TEST_CASE("COPY out") {
   Talk talk;
   talk.sql("CREATE TABLE t (a int PRIMARY KEY, b text)");
