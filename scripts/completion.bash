@@ -30,7 +30,7 @@ _ddb() {
 _ddb_script() {
 	local options=''
 	case $1 in
-	*ddb-up) options='-a -A -N -n -m -g -p --regions' ;;
+	*ddb-up) options='-a -A -j -N -n -m -g -t -p --regions' ;;
 	*ddb-keys)
 		options='-d -t'
 		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'authority member gateway operator user renew forget list' -- "$2")

@@ -2,6 +2,7 @@
 # ddb-route --threads: one port, several loops; to clients and operators it is one gateway.
 . t/lib/tap.sh
 . "$top/t/lib/pg.sh"
+. "$top/t/lib/cluster.sh"
 
 metrics() {
 	curl --silent --fail "http://$(sed -n 's/.*event=metrics address=//p' pg.log)/metrics" >metrics
@@ -47,6 +48,14 @@ test_expect_success 'after SIGTERM every thread finishes its transactions' '
 	done && test_within 30 sleepers_are 3 && kill -TERM "$pg_pid" && test_within 30 grep event=stopping pg.log && : >go &&
 	for i in 1 2 3; do wait "$(cat "last-$i.pid")" && rm "last-$i.pid" || return; done &&
 	wait "$pg_pid" && rm pg.pid && test "$(ddb-route --data db --no-header -c "SELECT count(*) FROM t")" = 4
+'
+
+test_expect_success 'ddb-up gives a gateway as many threads as the processors allow' '
+	threads_are() { tr "\0" " " <"/proc/$(cluster_pid route-1)/cmdline" | grep -e "--threads $1 $"; } &&
+	unset DDB_THREADS && export OMP_NUM_THREADS=10 && cluster_up -A -m 1 && threads_are 3 && psql --no-psqlrc "$DDB_PG" -c "SELECT 1" &&
+	cluster_kill route-1 TERM && OMP_NUM_THREADS=64 && cluster_up && threads_are 6 &&
+	cluster_kill route-1 TERM && cluster_up -t 2 && threads_are 2 && cluster_down &&
+	test_expect_code 64 ddb-up -t 0 "$cluster" 2>err && grep "threads: from 1 to 256" err
 '
 
 test_done

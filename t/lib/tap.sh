@@ -36,6 +36,7 @@ done
 LC_ALL=C.UTF-8
 export PATH LC_ALL
 unset DDB_ORACLE DDB_RPC DDB_CERTS
+export DDB_THREADS=1 # clusters are the same on any machine
 test_processors=$(nproc)
 test_count=0
 test_failed=0
