@@ -16,14 +16,15 @@ struct FieldsSince {
   size_t count = 0;
 };
 
-/// Without the fields that are newer than `level`.
+/// Without the fields that are newer than `level`. `room`: bytes to reserve.
 template <Fielded T>
-Bytes encode_at(const T& value, uint32_t level) {
+Bytes encode_at(const T& value, uint32_t level, size_t room = 0) {
   static_assert(T::since.back().count == T::fields().size, "a new field needs the level that it comes with");
   size_t count = T::since.front().count;
   for (const FieldsSince& step : T::since)
     if (step.level <= level) count = step.count;
   Bytes out;
+  out.reserve(room);
   Packer packer{out};
   packer.array(static_cast<uint32_t>(count));
   size_t place = 0;

@@ -25,7 +25,8 @@ std::unexpected<Error> damaged_lock(BytesView encoded_key) {
 }  // namespace
 
 Bytes encode_lock(BytesView encoded_key, const Lock& lock, uint32_t level) {
-  return codec::seal(encoded_key, codec::encode_at(lock, level));
+  constexpr size_t numbers = 48;  // timestamps, lengths and the checksum
+  return codec::seal(encoded_key, codec::encode_at(lock, level, numbers + lock.anchor.size() + (lock.row ? lock.row->size() : 0)));
 }
 
 Result<Lock> decode_lock(BytesView encoded_key, BytesView value) {

@@ -162,7 +162,8 @@ SqlResult<void> Backend::insert_copied() {
   if (auto minded = relieves() ? mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   const Firings::Pass pass{firings_, copy.triggers};
-  auto inserted = execute_change(insert_text(copy.command.table, copy.columns, copy.waiting), copy.values, none);
+  if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
+  auto inserted = execute_change(copy.insert, copy.values, none);
   if (!inserted) {
     inserted.error().position.reset();
     changed_ = copy.command.table;
@@ -170,7 +171,7 @@ SqlResult<void> Backend::insert_copied() {
     return std::unexpected(inserted.error());
   }
   if (firings_.any()) {
-    const auto statement = Statement::of_sql(insert_text(copy.command.table, copy.columns, copy.waiting));
+    const auto statement = Statement::of_sql(copy.insert);
     if (auto fired = run_fired(*statement, copy.values, none, *inserted, {}); !fired) return fired;
   }
   copy.rows += std::exchange(copy.waiting, 0);

@@ -58,6 +58,7 @@ struct Backend::CopyIn {
   std::vector<DeclaredType> declared;  // with their lengths
   std::vector<bool> filled;            // they take no NULL: known before a batch of rows is complete
   size_t batch_rows = 1;               // of one INSERT
+  std::string insert = {};             // its text; only the last batch needs another
   std::vector<sql::Parameter> values;  // of rows that wait to be inserted
   size_t waiting = 0;                  // how many
   uint64_t rows = 0;                   // inserted

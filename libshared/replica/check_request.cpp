@@ -53,6 +53,8 @@ Result<void> check_write(const env::Write& write) {
 }
 
 bool has_twice(const std::vector<env::Write>& writes) {
+  const bool ascend = std::ranges::adjacent_find(writes, std::greater_equal{}, &env::Write::key) == writes.end();
+  if (ascend) return false;  // as those of a large transaction do
   std::vector<BytesView> keys;
   keys.reserve(writes.size());
   for (const env::Write& write : writes) keys.push_back(write.key);

@@ -537,7 +537,8 @@ SqlResult<Value> take_digits(BytesView bytes, Format format) {
 
 size_t invalid_utf8(std::string_view text) {
   for (size_t at = 0; at < text.size();) {
-    const size_t size = character_size(text.substr(at));
+    const bool ascii = static_cast<signed char>(text[at]) > 0;
+    const size_t size = ascii ? 1 : character_size(text.substr(at));
     if (size == 0) return at;
     at += size;
   }

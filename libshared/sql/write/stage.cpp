@@ -673,8 +673,8 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   stage.sole.reset();
   if (stage.drawn != new_rowid) {
     stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
-  } else if (const auto key = row_key(table, after); key && table.clustering == Clustering::rowid) {
-    drawn_.insert(*key);
+  } else if (table.clustering == Clustering::rowid) {
+    if (auto key = row_key(table, after)) drawn_.insert(drawn_.end(), *std::move(key));
     stage.drawn.reset();  // who brings the same one later is no longer next to certain of it
   }
 }
