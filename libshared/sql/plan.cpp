@@ -229,6 +229,12 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s,
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);
+  // SQLite 3.40 takes RETURNING for an INSTEAD OF trigger: it would return the rows, and store none.
+  if (const TokenSpan returning = head.dml.returning; !returning.empty()) {
+    Edits without = edits;
+    without.replace(s.tokens[returning.first - 1].offset, s.tokens[returning.last - 1].end(), {});
+    if (!Query::prepare(db_, without.apply())) return std::unexpected(prepare_error(s, without));
+  }
   auto plan = make_query(s, edits);
   if (plan) (*plan)->on_view = true;
   if (plan) (*plan)->claims = claims;

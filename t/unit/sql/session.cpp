@@ -21,6 +21,19 @@ void fail_commits(Database& database, int times, Code code = Code::conflict) {
 
 }  // namespace
 
+TEST_CASE("a change of a view without its trigger is refused with RETURNING, too") {
+  Database database;
+  const auto session = database.session();
+  run(*session, "CREATE TABLE t(a)");
+  run(*session, "CREATE VIEW v AS SELECT a FROM t");
+  for (const char* change : {"INSERT INTO v VALUES(1) RETURNING a", "UPDATE v SET a = 2 RETURNING *", "DELETE FROM v RETURNING a;"})
+    CHECK(run(*session, change) == "Error: cannot modify v because it is a view\n");
+  run(*session, "CREATE TRIGGER adds INSTEAD OF INSERT ON v BEGIN INSERT INTO t VALUES(new.a); END");
+  CHECK(run(*session, "INSERT INTO v VALUES(1) RETURNING a") == "1\n");
+  CHECK(run(*session, "DELETE FROM v RETURNING a") == "Error: cannot modify v because it is a view\n");
+  CHECK(run(*session, "SELECT a FROM t") == "1\n");
+}
+
 TEST_CASE("rows come with names and declared types, once") {
   Database database;
   const auto session = database.session();
