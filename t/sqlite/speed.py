@@ -44,11 +44,14 @@ def work(path, transaction, seconds, start, results):
     db, done = connect(path), 0
     transaction(db)
     start.wait()
-    began = time.monotonic()
-    while time.monotonic() < began + seconds:
+    end = time.monotonic() + seconds
+    # The last transaction does not count: a writer of the file may sleep in its busy handler long after the others have ended.
+    while True:
         transaction(db)
+        if time.monotonic() >= end:
+            break
         done += 1
-    results.put((done, time.monotonic() - began))
+    results.put(done)
 
 
 def rate(path, transaction, processes, seconds):
@@ -56,10 +59,10 @@ def rate(path, transaction, processes, seconds):
     workers = [spawning.Process(target=work, args=(path, transaction, seconds, start, results)) for _ in range(processes)]
     for worker in workers:
         worker.start()
-    counts, times = zip(*(results.get(timeout=seconds + 600) for _ in workers))
+    counts = [results.get(timeout=seconds + 600) for _ in workers]
     for worker in workers:
         worker.join()
-    return sum(counts) / max(times)
+    return sum(counts) / seconds
 
 
 def create(path):
