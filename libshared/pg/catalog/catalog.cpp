@@ -113,7 +113,7 @@ std::string constraint_name(const sql::Table& table, const sql::Index& index) {
 
 /// Of a UNIQUE in CREATE TABLE, which may have given it one.
 std::string declared_name(const sql::Table& table, const sql::Index& index) {
-  const std::string usual = constraint_name(table, index);
+  std::string usual = constraint_name(table, index);
   const sql::ParsedStatement s =
       sql::parse_statement(sql::to_lower(table.sql).contains("constraint") ? std::string_view{table.sql} : std::string_view{});
   for (size_t i = 2, part = 0; i < s.tokens.size(); ++i) {
