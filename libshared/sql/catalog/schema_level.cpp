@@ -48,7 +48,9 @@ bool opens_level_7(const OpenMigration& open) {
 
 bool takes_level_8(const Table& table) {
   const auto always = [](const Column& column) { return identity_of(column) == Identity::always; };
-  const auto says = [](const Index& index) { return is_twin(index.name) || Exclusion::of(index.sql); };
+  const auto says = [](const Index& index) {
+    return is_twin(index.name) || Exclusion::of(index.sql) || index.sql.contains("range_of('");
+  };
   return is_twin(table.name) || table.sql.contains(full_match) || Sequence::of(table).value_or(Sequence{}).increment < 0 ||
          std::ranges::any_of(table.columns, always) || std::ranges::any_of(table.indexes, says);
 }

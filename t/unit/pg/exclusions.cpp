@@ -49,6 +49,7 @@ TEST_CASE("SC11: what earlier releases would misread or not enforce takes level 
     return sql::level_of(*talk.memory.catalog->schema()).number;
   };
   CHECK(level_after(create_booking) == 8);
+  CHECK(level_after("CREATE TABLE t (a date, b date); CREATE INDEX ON t USING gist (daterange(a, b))") == 8);
   CHECK(level_after("CREATE SEQUENCE s INCREMENT -1") == 8);
   CHECK(level_after("CREATE TABLE t (a int GENERATED ALWAYS AS IDENTITY)") == 8);
   CHECK(level_after("CREATE TABLE t (a int, b int, UNIQUE (a, b), FOREIGN KEY (b, a) REFERENCES t (a, b) MATCH FULL)") == 8);
