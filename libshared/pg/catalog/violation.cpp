@@ -108,7 +108,7 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
   return out;
 }
 
-std::optional<Violation> excluded(std::string_view name, std::string_view hint, const sql::Schema& schema) {
+std::optional<Violation> exclusion_violation(std::string_view name, std::string_view hint, const sql::Schema& schema) {
   const sql::Table* const table = schema.find_table_of_index(name);
   const std::string own = between(hint, "a row with (", ") conflicts with one with (");
   for (const IndexView& index : table == nullptr ? std::vector<IndexView>{} : indexes_of(*table)) {
@@ -205,7 +205,7 @@ std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& 
   const size_t colon = said.find(": ");
   const std::string_view what = colon == said.npos ? std::string_view{} : said.substr(colon + 2);
   if (said.starts_with("UNIQUE constraint failed")) return unique(what, error.error.hint, schema);
-  if (said.starts_with("EXCLUDE constraint failed")) return excluded(what, error.error.hint, schema);
+  if (said.starts_with("EXCLUDE constraint failed")) return exclusion_violation(what, error.error.hint, schema);
   if (said.starts_with("CHECK constraint failed")) return check(what, schema, changed);
   if (said.starts_with("FOREIGN KEY constraint failed")) {
     auto found = restricted(error.error, schema);

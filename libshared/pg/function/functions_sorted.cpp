@@ -26,11 +26,11 @@ namespace ddb::pg {
 namespace {
 
 /// made: of values that are JSON already. pick: percentile_disc().
-enum class Shape : uint8_t { array, arrays, json, made, mode, text, bytes, members, pick };
+enum class SortedKind : uint8_t { array, arrays, json, made, mode, text, bytes, members, pick };
 
-constexpr bool takes_second(Shape shape) { return shape >= Shape::text; }
-constexpr bool skips_nulls(Shape shape) {
-  return shape == Shape::text || shape == Shape::bytes || shape == Shape::mode || shape == Shape::pick;
+constexpr bool takes_second(SortedKind shape) { return shape >= SortedKind::text; }
+constexpr bool skips_nulls(SortedKind shape) {
+  return shape == SortedKind::text || shape == SortedKind::bytes || shape == SortedKind::mode || shape == SortedKind::pick;
 }
 
 struct Sorted {
@@ -96,12 +96,12 @@ Sorted*& sorted_of(sqlite3_context* context) {
   return *held;
 }
 
-template <Shape shape>
+template <SortedKind shape>
 void sorted_step(const Call& call) {
   Sorted*& sorted = sorted_of(call.context());
   if (sorted == nullptr) sorted = new Sorted{call.text(0)};
-  if (call.null(1) && shape == Shape::members) return call.fail("field name must not be null");
-  if (call.null(1) && shape == Shape::arrays) return call.fail("array cannot be null: it is accumulated");
+  if (call.null(1) && shape == SortedKind::members) return call.fail("field name must not be null");
+  if (call.null(1) && shape == SortedKind::arrays) return call.fail("array cannot be null: it is accumulated");
   if (call.null(1) && skips_nulls(shape)) return;
   Sorted::Element element{call.null(1) ? std::nullopt : std::optional{call.text(1)}, takes_second(shape) ? call.text(2) : "", {}};
   const int first_key = takes_second(shape) ? 3 : 2;
@@ -112,7 +112,7 @@ void sorted_step(const Call& call) {
 }
 
 /// A window has no keys, and its oldest row leaves first.
-template <Shape shape>
+template <SortedKind shape>
 void sorted_inverse(const Call& call) {
   if (!call.null(1) || !skips_nulls(shape)) sorted_of(call.context())->elements.pop_front();
 }
@@ -140,23 +140,24 @@ void give_most_frequent(const Call& call, Sorted& sorted) {
   call.give(*sorted.elements[best].text);
 }
 
-std::string joined_text(Shape shape, const Sorted& sorted) {
+std::string joined_text(SortedKind shape, const Sorted& sorted) {
   std::string out;
   for (const auto& [text, second, keys] : sorted.elements) {
     const bool first = &text == &sorted.elements.front().text;
     std::string_view one = text ? std::string_view{*text} : "null";
-    if (first && shape == Shape::made && one.starts_with("\n ")) one.remove_prefix(2);  // in views of earlier releases
-    if (!first) out += shape == Shape::arrays ? "," : shape == Shape::made || shape == Shape::members ? ", " : second;
+    if (first && shape == SortedKind::made && one.starts_with("\n ")) one.remove_prefix(2);  // in views of earlier releases
+    if (!first)
+      out += shape == SortedKind::arrays ? "," : shape == SortedKind::made || shape == SortedKind::members ? ", " : second;
     if (!first && sorted.flags.contains('n') && one != "null") out += "\n ";
-    out += shape == Shape::members ? codec::json_string(one) + " : " + second : one;
+    out += shape == SortedKind::members ? codec::json_string(one) + " : " + second : one;
   }
-  return shape == Shape::arrays    ? "{" + out + "}"
-         : shape == Shape::made    ? "[" + out + "]"
-         : shape == Shape::members ? "{ " + out + " }"
-                                   : out;
+  return shape == SortedKind::arrays    ? "{" + out + "}"
+         : shape == SortedKind::made    ? "[" + out + "]"
+         : shape == SortedKind::members ? "{ " + out + " }"
+                                        : out;
 }
 
-template <Shape shape>
+template <SortedKind shape>
 void sorted_value(const Call& call) {
   Sorted* const sorted = sorted_of(call.context());
   if (sorted == nullptr || sorted->elements.empty()) return;
@@ -168,21 +169,21 @@ void sorted_value(const Call& call) {
     elements.erase(
         std::ranges::unique(elements, [&](const auto& a, const auto& b) { return sorted->compare(db, a, b) == 0; }).begin(),
         elements.end());
-  if (shape == Shape::pick) return give_picked(call, elements);
-  if (shape == Shape::mode) return give_most_frequent(call, *sorted);
-  if (shape == Shape::bytes) return call.give_value(codec::BlobView{joined_text(shape, *sorted)});
+  if (shape == SortedKind::pick) return give_picked(call, elements);
+  if (shape == SortedKind::mode) return give_most_frequent(call, *sorted);
+  if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, *sorted)});
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
-  if (shape == Shape::arrays &&
+  if (shape == SortedKind::arrays &&
       std::ranges::any_of(
           elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
     return call.fail("mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
-  if (shape != Shape::array && shape != Shape::json) return call.give(joined_text(shape, *sorted));
+  if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, *sorted));
   Array texts;
   for (const auto& element : elements) texts.push_back(element.text);
-  call.give(shape == Shape::array ? array_text(texts) : array_json(texts));
+  call.give(shape == SortedKind::array ? array_text(texts) : array_json(texts));
 }
 
-template <Shape shape>
+template <SortedKind shape>
 int add_sorted(sqlite3* db, const char* name) {
   const auto value = [](sqlite3_context* context) { entry<sorted_value<shape>>(context, 0, nullptr); };
   const auto final = [](sqlite3_context* context) {
@@ -196,11 +197,11 @@ int add_sorted(sqlite3* db, const char* name) {
 }  // namespace
 
 int add_sorted_aggregates(sqlite3* db) {
-  return add_sorted<Shape::array>(db, "pg_array_agg") | add_sorted<Shape::arrays>(db, "pg_arrays_agg") |
-         add_sorted<Shape::json>(db, "pg_json_agg") | add_sorted<Shape::made>(db, "pg_json_made_agg") |
-         add_sorted<Shape::members>(db, "pg_json_members_agg") | add_sorted<Shape::text>(db, "pg_string_agg") |
-         add_sorted<Shape::bytes>(db, "pg_bytes_agg") | add_sorted<Shape::pick>(db, "pg_pick_agg") |
-         add_sorted<Shape::mode>(db, "pg_mode_agg");
+  return add_sorted<SortedKind::array>(db, "pg_array_agg") | add_sorted<SortedKind::arrays>(db, "pg_arrays_agg") |
+         add_sorted<SortedKind::json>(db, "pg_json_agg") | add_sorted<SortedKind::made>(db, "pg_json_made_agg") |
+         add_sorted<SortedKind::members>(db, "pg_json_members_agg") | add_sorted<SortedKind::text>(db, "pg_string_agg") |
+         add_sorted<SortedKind::bytes>(db, "pg_bytes_agg") | add_sorted<SortedKind::pick>(db, "pg_pick_agg") |
+         add_sorted<SortedKind::mode>(db, "pg_mode_agg");
 }
 
 }  // namespace ddb::pg
