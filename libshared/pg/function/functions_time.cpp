@@ -73,22 +73,27 @@ std::optional<double> part(std::string_view field, int64_t moment) {
   return std::nullopt;
 }
 
+std::optional<int64_t> whole_part(std::string_view field, const Interval& interval) {
+  if (field == "year") return interval.months / 12;
+  if (field == "month") return interval.months % 12;
+  if (field == "day") return interval.days;
+  if (field == "hour") return interval.microseconds / 3'600'000'000;
+  if (field == "minute") return interval.microseconds / 60'000'000 % 60;
+  if (field == "microseconds") return interval.microseconds % 60'000'000;
+  if (field == "quarter") return interval.months % 12 / 3 + 1;
+  if (field == "decade") return interval.months / 120;
+  if (field == "century") return interval.months / 1200;
+  return std::nullopt;
+}
+
 std::optional<double> part(std::string_view field, const Interval& interval) {
+  if (const auto whole = whole_part(field, interval)) return static_cast<double>(*whole);
   const auto seconds = static_cast<double>(interval.microseconds % 60'000'000) / 1e6;
-  if (field == "year") return static_cast<double>(interval.months / 12);
-  if (field == "month") return static_cast<double>(interval.months % 12);
-  if (field == "day") return static_cast<double>(interval.days);
-  if (field == "hour") return static_cast<double>(interval.microseconds / 3'600'000'000);
-  if (field == "minute") return static_cast<double>(interval.microseconds / 60'000'000 % 60);
   if (field == "second") return seconds;
   if (field == "milliseconds") return seconds * 1e3;
-  if (field == "microseconds") return static_cast<double>(interval.microseconds % 60'000'000);
-  if (field == "quarter") return static_cast<double>(interval.months % 12 / 3 + 1);
-  if (field == "decade") return static_cast<double>(interval.months / 120);
-  if (field == "century") return static_cast<double>(interval.months / 1200);
   if (field == "epoch") {  // a year is 365.25 days there
-    const auto days =
-        static_cast<double>(interval.months / 12) * 365.25 + static_cast<double>(interval.months % 12 * 30 + interval.days);
+    const auto years = interval.months / 12;
+    const auto days = static_cast<double>(years) * 365.25 + static_cast<double>(interval.months % 12 * 30 + interval.days);
     return days * 86'400 + static_cast<double>(interval.microseconds) / 1e6;
   }
   return std::nullopt;
