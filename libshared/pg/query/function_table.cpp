@@ -815,7 +815,7 @@ constexpr std::string_view sqlite_lines[]{
     "||(totext, totext) text = $1 || $2", "~~(dynamic, dynamic) bool = pg_like", "~~*(dynamic, dynamic) bool = pg_ilike",
     "->(plain, plain) json = ($1 -> $2)", "->>(plain, plain) dynamic = ($1 ->> $2)",
     "abs(plain) dynamic", "round(plain...) float8", "length(dynamic) int4", "substr(dynamic...) text",
-    "lower(plain) text", "upper(plain) text",
+    "lower(plain) text", "upper(plain) text", "concat() text",
     "typeof(dynamic) text", "quote(dynamic) text", "hex(dynamic) text", "printf(dynamic...) text", "char(dynamic?...) text",
     "instr(dynamic...) int8", "unicode(dynamic) int8", "randomblob(dynamic) bytea", "zeroblob(dynamic) bytea",
     "glob(dynamic...) bool", "like(dynamic...) bool", "regexp(dynamic...) bool",
@@ -830,12 +830,14 @@ constexpr std::string_view sqlite_aggregate_lines[]{
     "sum(plain) dynamic", "avg(plain) float8", "total(dynamic) float8", "group_concat(totext...) text",
     "json_group_array(dynamic) dynamic", "json_group_object(dynamic, dynamic) dynamic", "string_agg(totext) text = group_concat",
 };
+constexpr std::string_view sqlite_window_lines[]{"ntile(plain) int8"};
 // clang-format on
 
 constexpr std::array table_parts{TablePart{Role::scalar, operator_lines}, TablePart{Role::scalar, scalar_lines},
                                  TablePart{Role::aggregate, aggregate_lines}, TablePart{Role::window, window_lines},
                                  TablePart{Role::rows, rows_lines}};
-constexpr std::array sqlite_parts{TablePart{Role::scalar, sqlite_lines}, TablePart{Role::aggregate, sqlite_aggregate_lines}};
+constexpr std::array sqlite_parts{TablePart{Role::scalar, sqlite_lines}, TablePart{Role::aggregate, sqlite_aggregate_lines},
+                                  TablePart{Role::window, sqlite_window_lines}};
 
 }  // namespace
 

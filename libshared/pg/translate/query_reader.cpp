@@ -140,6 +140,7 @@ class QueryReader {
     const bool in_order = is_among(verb_of(reading.text), {"WITH"}) &&
                           !is_among(reading.text.substr(tokens[1].offset, tokens[1].size), {"RECURSIVE"});
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
+                          error.error.message == "subquery has too many columns" ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(reading.text, tokens, error);
     if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading))
       return std::unexpected(std::move(error));

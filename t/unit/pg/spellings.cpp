@@ -60,6 +60,9 @@ TEST_CASE("types that PostgreSQL does not mix still mix where releases gave a us
   CHECK(answer("ARRAY[1, 'a'], 'x' || tags, tags || 3, id::jsonb, id::interval, repeat('x', n)") ==
         "{1,a}|{x,1,2}|{1,2,3}|1|00:00:01|xx");
   CHECK(answer("to_char('2020-01-02', 'DD'), (SELECT x FROM unnest(a) x ORDER BY x DESC)") == "02|2");
+  CHECK(answer("ntile(2.0) OVER (), concat()") == "1|");
+  CHECK(rows(talk, "SELECT id FROM t WHERE (SELECT id, 2) = (1, 2)") == "1");
+  CHECK(talk.sql("SELECT (SELECT 1, 2)").starts_with("E 42601 subquery has too many columns"));
   CHECK(does(talk, "UPDATE t SET (id) = (2)"));
   // These were false, or true, whatever the row had.
   for (const char* const wrong : {"b->>'n' = 7", "b->'n' > 9", "d = 20200101", "d > 2030"})
