@@ -169,6 +169,12 @@ test_expect_success 'a file that cannot be adopted keeps its journal mode' '
 	test_expect_code 77 ddb-sqlite adopt tree.db 2>err && grep "places is left out.*trigger gone uses it" err && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
 '
 
+test_expect_success 'a slow node is no busy row to a program without a busy timeout' '
+	node=$(cluster_pid node-1) && ask promised.db "CREATE TABLE slow (id INTEGER PRIMARY KEY, n); INSERT INTO slow VALUES (1, 0)" &&
+	ask promised.db "SELECT n FROM slow" ".shell kill -STOP $node; (sleep 0.5; kill -CONT $node) &" "UPDATE slow SET n = n + 1 WHERE id = 1" &&
+	test "$(ask promised.db "SELECT n FROM slow")" = 1
+'
+
 # The node stands still, so the first one cannot finish.
 test_expect_success 'while one adopts, neither a second one nor a writer gets the file' '
 	sqlite3 twice.db "CREATE TABLE t (a); INSERT INTO t SELECT value FROM generate_series(1, 1000)" &&

@@ -105,6 +105,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   void get_halves(const std::shared_ptr<Get>& op, const std::vector<size_t>& group);
   void lock_some(const std::shared_ptr<Locking>& op);
   void lock_next(const std::shared_ptr<Locking>& op);
+  void lock_one(Bytes key, env::Lock mode, bool waits, Done<std::optional<Bytes>> done);
 
   ClusterClient& cluster;
   const env::Lease* const lease;
@@ -365,12 +366,23 @@ void Txn::Impl::lock_some(const std::shared_ptr<Locking>& op) {
 
 /// K11: it waits at one place at a time.
 void Txn::Impl::lock_next(const std::shared_ptr<Locking>& op) {
-  const uint64_t id = coordinator.lock({op->keys[op->values.size()]}, op->mode, true);
-  reads.emplace(id, [this, op](Result<proto::ReadReply> reply) {
-    if (!reply) return op->done(std::unexpected(std::move(reply.error())));
-    op->values.push_back(std::move(reply->values.front()));
+  lock_one(op->keys[op->values.size()], op->mode, true, [this, op](Result<std::optional<Bytes>> value) {
+    if (!value) return op->done(std::unexpected(std::move(value.error())));
+    op->values.push_back(*std::move(value));
     lock_some(op);
   });
+}
+
+/// A wait that has timed out may only have had a slow or distant leader. So it asks once more, without waiting, whether the row is locked.
+void Txn::Impl::lock_one(Bytes key, env::Lock mode, bool waits, Done<std::optional<Bytes>> done) {
+  const uint64_t id = coordinator.lock({key}, mode, waits);
+  ReadCallback callback = [this, key, mode, waits, done = std::move(done)](Result<proto::ReadReply> reply) mutable {
+    if (waits && !reply && reply.error().code == Code::busy) return start_clock(), lock_one(std::move(key), mode, false, std::move(done));
+    if (!reply) return done(std::unexpected(std::move(reply.error())));
+    if (!reply->busy.empty()) return done(std::unexpected(txn::busy(key)));
+    done(std::move(reply->values.front()));
+  };
+  reads.emplace(id, trace == nullptr ? std::move(callback) : traced(key, std::move(callback)));
 }
 
 Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* lease, const std::atomic<bool>* interrupted,
@@ -407,17 +419,7 @@ void Txn::get(std::vector<Bytes> keys, Done<Values> done, Bytes select) {
 
 void Txn::get_for_update(Bytes key, Done<std::optional<Bytes>> done) {
   impl_->start_lock_clock();
-  const bool waits = impl_->lock_patience != Duration{};
-  const uint64_t id = impl_->coordinator.lock({key}, env::LockMode::no_key_update, waits);
-  if (waits) {
-    impl_->await_value(id, key, std::move(done));
-  } else {
-    impl_->reads.emplace(id, [key, done = std::move(done)](Result<proto::ReadReply> reply) mutable {
-      if (!reply) return done(std::unexpected(std::move(reply.error())));
-      if (!reply->busy.empty()) return done(std::unexpected(txn::busy(key)));
-      done(std::move(reply->values.front()));
-    });
-  }
+  impl_->lock_one(std::move(key), env::LockMode::no_key_update, impl_->lock_patience != Duration{}, std::move(done));
   impl_->pump();
 }
 
