@@ -54,7 +54,7 @@ test_expect_success 'a row stays locked for longer than any timeout of the clust
 	test_within 60 test -e a.done && test_within 30 test -e b.done && kill -CONT "$three_pid" && test_within 60 test -e c.done &&
 	test "$(answer "SELECT string_agg(n::text, '\'' '\'' ORDER BY id) FROM stock WHERE id BETWEEN 3 AND 5")" = "2 2 2" &&
 	test_within 60 held_for 24 &&
-	finish idle "SELECT 1" && test_within 30 test -e idle.done
+	finish idle "SELECT 1" && test_within 30 test -e idle.done || { ls ./*.done; tail a.err b.err c.err idle.err; false; }
 '
 
 test_expect_success 'SC13, SC14: five transactions add a column each, while five others create tables and roll back' '
