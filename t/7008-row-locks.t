@@ -26,8 +26,9 @@ held_for() {
 	test "$(answer "SELECT count(*) FROM ddb_row_locks WHERE key = '9' AND seconds > $1")" = 1 || { sleep 1 && false; }
 }
 
+# The third will stand still until its locks expire, which takes as long as the default timeout of its requests.
 test_expect_success 'three gateways' '
-	cluster_up && pg_up three && three=$PGPORT three_pid=$pg_pid && pg_up two && two=$PGPORT && pg_up one && one=$PGPORT &&
+	cluster_up && pg_up three --timeout 300s && three=$PGPORT three_pid=$pg_pid && pg_up two && two=$PGPORT && pg_up one && one=$PGPORT &&
 	answer "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock SELECT i, 0 FROM generate_series(1, 9) i"
 '
 
