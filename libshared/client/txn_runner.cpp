@@ -373,7 +373,7 @@ void Txn::Impl::lock_next(const std::shared_ptr<Locking>& op) {
   });
 }
 
-/// A wait that has timed out may only have had a slow or distant leader. So it asks once more, without waiting, whether the row is locked.
+/// K10. A slow or distant leader also makes a wait time out, so one more request, which does not wait, checks whether the row is locked.
 void Txn::Impl::lock_one(Bytes key, env::Lock mode, bool waits, Done<std::optional<Bytes>> done) {
   const uint64_t id = coordinator.lock({key}, mode, waits);
   ReadCallback callback = [this, key, mode, waits, done = std::move(done)](Result<proto::ReadReply> reply) mutable {

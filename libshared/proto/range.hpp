@@ -184,7 +184,7 @@ enum class RecordKind : uint8_t {
 /// Answered by PrepareReply; by SettleReply where the record says already that the attempt is committed.
 struct PrepareRequest {
   Attempt attempt;
-  Bytes anchor;  // the first key that the transaction writes
+  Bytes anchor;  // the written key whose range has the record (K15)
   Timestamp read_ts;
   std::vector<env::Write> writes;  // at least one; no key twice
   std::vector<env::KeySpan> read_spans;

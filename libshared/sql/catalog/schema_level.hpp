@@ -30,7 +30,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///      computes a tsvector: whoever lacks the functions could change no schema
 ///   7  a table has row-level security: whoever does not know it would show all rows. Or an index or a generated column computes a hash, as in 6
 ///   8  an exclusion constraint, MATCH FULL or an identity that is ALWAYS: whoever does not know it would not enforce it. A sequence that
-///      counts down, or names that differ only in case (twin_names.hpp): he would misread it. An index on a range, as in 6
+///      counts down, or names that differ only in case (twin_names.hpp): an earlier program would misread them. An index on a range, as in 6
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.
