@@ -226,6 +226,13 @@ BytesView skip_key_part(BytesView& key, bool descending) {
 }
 
 Result<Value> take_key_part(BytesView& key, KeyOrder order) {
+  // Most parts are ids: ascending integers above zero.
+  if (const size_t bytes = key.empty() ? 0 : static_cast<uint8_t>(key[0] - tag_zero); !order.descending && bytes - 1 < 8 && bytes < key.size()) {
+    if (const uint64_t scaled = big_endian({key.data() + 1, bytes}); scaled % 2 == 0) {
+      key.remove_prefix(1 + bytes);
+      return Result<Value>{std::in_place, static_cast<int64_t>(scaled / 2)};
+    }
+  }
   const BytesView part = skip_key_part(key, order.descending);
   if (part.empty()) return fail(Code::bad_data, "a key is cut short or damaged");
   if (!order.descending) return decode_part(part);

@@ -19,24 +19,18 @@ struct PackValue {
   void operator()(BlobView blob) const { packer.bin(blob.bytes); }
 };
 
-/// A cell. Rows hold no other items than these.
-[[gnu::always_inline]] inline ValueView take_value(ItemReader& reader) {
+/// Rows hold no other items than these.
+[[gnu::always_inline]] inline Item take_cell(ItemReader& reader) {
+  using Type = Unpacker::Type;
   const Item item = reader.next();
-  switch (item.type) {
-    case Unpacker::Type::integer:
-      if (!item.negative && item.number > static_cast<uint64_t>(INT64_MAX)) reader.fail();
-      return static_cast<int64_t>(item.number);
-    case Unpacker::Type::nil: return {};
-    case Unpacker::Type::str: return std::string_view{item.bytes};
-    case Unpacker::Type::bin: return BlobView{item.bytes};
-    case Unpacker::Type::real: return std::bit_cast<double>(item.number);
-    default: reader.fail(); return {};
-  }
+  const bool is_integer = item.type == Type::integer && (item.negative || item.number <= static_cast<uint64_t>(INT64_MAX));
+  if (!is_integer && item.type != Type::nil && item.type != Type::str && item.type != Type::bin && item.type != Type::real) reader.fail();
+  return item;
 }
 
-std::unexpected<Error> damaged() { return fail(Code::bad_data, "a stored row is damaged"); }
-
 }  // namespace
+
+std::unexpected<Error> damaged_cells() { return fail(Code::bad_data, "a stored row is damaged"); }
 
 Bytes encode_row(uint64_t version, std::span<const ValueView> cells) {
   Bytes row;
@@ -56,32 +50,55 @@ Result<void> RowReader::open(BytesView row) {
   const Item items = reader.next();
   const Item version = reader.next();
   const bool fits = items.type == Unpacker::Type::array && items.number > 0 && version.type == Unpacker::Type::integer && !version.negative;
-  if (!reader.ok() || !fits) return damaged();
+  if (!reader.ok() || !fits) return damaged_cells();
   row_ = row;
   version_ = version.number;
   cells_ = static_cast<uint32_t>(items.number - 1);
-  offsets_.clear();
-  offsets_.push_back(static_cast<uint32_t>(reader.at()));
+  const size_t most = std::min<size_t>(cells_, row.size()) + 1;  // each takes a byte
+  if (offsets_.size() < most) offsets_.resize(most);
+  found_ = 0;
+  offsets_[0] = static_cast<uint32_t>(reader.at());
   return {};
 }
 
-Result<ValueView> RowReader::cell(uint32_t id) {
-  if (id >= cells_) return ValueView{};
-  ItemReader reader{row_, offsets_[std::min<size_t>(id, offsets_.size() - 1)]};
-  while (id >= offsets_.size()) {
-    take_value(reader);
-    if (!reader.ok()) return damaged();
-    offsets_.push_back(static_cast<uint32_t>(reader.at()));
+/// Passes the cells before `id`. False: one of them is damaged.
+[[gnu::always_inline]] inline bool RowReader::find(uint32_t id) {
+  for (ItemReader reader{row_, offsets_[found_]}; found_ < id;) {
+    take_cell(reader);
+    if (!reader.ok()) return false;
+    offsets_[++found_] = static_cast<uint32_t>(reader.at());
   }
-  const ValueView value = take_value(reader);
-  if (!reader.ok()) return damaged();
-  if (id + 1 == offsets_.size()) offsets_.push_back(static_cast<uint32_t>(reader.at()));
+  return true;
+}
+
+bool RowReader::read(uint32_t id, ValueView& value) {
+  if (id >= cells_) {
+    value.emplace<std::monostate>();
+    return true;
+  }
+  if (!find(id)) return false;
+  ItemReader reader{row_, offsets_[id]};
+  const Item item = take_cell(reader);
+  if (!reader.ok()) return false;
+  if (id == found_) offsets_[++found_] = static_cast<uint32_t>(reader.at());
+  switch (item.type) {
+    case Unpacker::Type::integer: value.emplace<int64_t>(static_cast<int64_t>(item.number)); break;
+    case Unpacker::Type::str: value.emplace<std::string_view>(item.bytes.data(), item.bytes.size()); break;
+    case Unpacker::Type::bin: value.emplace<BlobView>(item.bytes); break;
+    case Unpacker::Type::real: value.emplace<double>(std::bit_cast<double>(item.number)); break;
+    default: value.emplace<std::monostate>();
+  }
+  return true;
+}
+
+Result<ValueView> RowReader::cell(uint32_t id) {
+  Result<ValueView> value;
+  if (!read(id, *value)) value = damaged_cells();
   return value;
 }
 
-Result<BytesView> RowReader::encoded(uint32_t id) {
-  if (auto value = cell(id); !value) return std::unexpected(value.error());
-  return row_.substr(offsets_[id], offsets_[id + 1] - offsets_[id]);
+BytesView RowReader::encoded(uint32_t id) {
+  return find(id + 1) ? BytesView{row_.data() + offsets_[id], offsets_[id + 1] - offsets_[id]} : BytesView{};
 }
 
 }  // namespace ddb::codec

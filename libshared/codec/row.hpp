@@ -29,14 +29,22 @@ class RowReader {
   uint32_t cells() const { return cells_; }
   /// Cell `id`; NULL when id >= cells(). bad_data: damaged at or before it.
   Result<ValueView> cell(uint32_t id);
-  /// The bytes of cell `id`, which is below cells(). bad_data: damaged.
-  Result<BytesView> encoded(uint32_t id);
+  /// The same in place, for loops over many rows: a copy of a value that was just written stalls the processor. False: damaged.
+  bool read(uint32_t id, ValueView& value);
+  /// The bytes of cell `id`, which is below cells(). Empty: damaged.
+  BytesView encoded(uint32_t id);
 
  private:
+  bool find(uint32_t id);
+
   BytesView row_;
   uint64_t version_ = 0;
   uint32_t cells_ = 0;
-  std::vector<uint32_t> offsets_;  // of the cells found so far, and of the one after them
+  uint32_t found_ = 0;             // cells that were passed
+  std::vector<uint32_t> offsets_;  // of these, and of the one after them; the rest is room
 };
+
+/// What RowReader fails with.
+std::unexpected<Error> damaged_cells();
 
 }  // namespace ddb::codec

@@ -9,8 +9,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <tuple>
-#include <unordered_map>
 #include <vector>
 
 #include "base/field_list.hpp"
@@ -120,82 +118,6 @@ struct Selection {
     return FieldList<&Selection::key, &Selection::columns, &Selection::condition, &Selection::cells, &Selection::totals,
                      &Selection::group_by, &Selection::first, &Selection::order>{};
   }
-};
-
-/// Goes by a Selection over the rows of one page.
-class Selector {
- public:
-  /// bad_data: not a Selection, or one that refers to what it does not have.
-  static Result<Selector> open(BytesView selection);
-  static Result<Selector> open(Selection selection);
-
-  /// What of a row is given out: nullopt: nothing. Until the next call. bad_data: the row is damaged.
-  Result<std::optional<BytesView>> take(BytesView key, BytesView row);
-
-  /// take() gives out nothing, but take_gathered() does: groups, or the first rows.
-  bool gathers() const { return !selection_.totals.empty() || selection_.first > 0; }
-  /// Every row is given out, with these cells.
-  bool only_projects() const { return selection_.cells && selection_.condition.empty() && !gathers(); }
-  size_t gathered() const { return groups_.size() + first_.size(); }
-  size_t gathered_bytes() const { return gathered_bytes_; }  // about what take_gathered() gives out
-  /// What the rows so far come to; it starts anew then.
-  std::vector<env::KeyValue> take_gathered();
-
- private:
-  enum class Truth : uint8_t { no, yes, unknown };
-  struct Tally {
-    int64_t count = 0;
-    uint64_t magnitude = 0;
-    int64_t sum = 0;
-    bool inexact = false;
-    Bytes part;   // of `value`
-    Value value;  // of min and max
-  };
-  struct Group {
-    Bytes key;
-    std::vector<Tally> tallies;
-  };
-  struct Ranked {
-    Bytes place;  // in the order
-    uint64_t number = 0;  // in the scan
-    env::KeyValue row;
-
-    bool operator<(const Ranked& other) const { return std::tie(place, number) < std::tie(other.place, other.number); }
-  };
-
-  explicit Selector(Selection selection) : selection_{std::move(selection)} {}
-  Result<void> prepare();
-  Result<void> check_condition() const;
-  Result<void> open_row(BytesView key, BytesView row);
-  Result<ValueView> value(uint32_t column);
-  Result<const Value*> key_value(uint32_t part);
-  Result<Truth> condition();
-  Result<Truth> compare(const SelectStep& step);
-  Result<void> rank(BytesView key, BytesView row);
-  std::vector<env::KeyValue> take_first();
-  std::vector<env::KeyValue> take_groups();
-  Result<BytesView> project();
-  Result<void> add();
-  Result<void> add(const SelectAggregate& total, Tally& tally);
-  Result<Group*> group();
-
-  Selection selection_;
-  std::vector<Value> missing_;  // by column
-
-  // The row at hand.
-  BytesView key_;
-  RowReader row_;
-  std::vector<Value> key_values_;  // as far as they were wanted
-  std::vector<Truth> stack_;
-  Bytes part_;
-  Bytes scratch_;
-
-  std::vector<Group> groups_;            // in order of first appearance
-  std::unordered_map<Bytes, size_t> by_key_;  // never iterated
-  std::vector<ValueView> group_values_;
-  std::vector<Ranked> first_;  // a heap, with the last of them on top
-  uint64_t ranked_ = 0;
-  size_t gathered_bytes_ = 0;
 };
 
 }  // namespace ddb::codec

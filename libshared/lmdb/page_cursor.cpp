@@ -155,7 +155,7 @@ void PageCursor::read_ahead(size_t level, bool back) {
   }
 }
 
-bool PageCursor::step(bool back, bool scans) {
+[[gnu::noinline]] bool PageCursor::step(bool back, bool scans) {
   damaged_ = 0;
   if (!placed_) return valid_ = false;
   for (size_t level = tree_.depth; level-- > 0;) {
@@ -166,22 +166,42 @@ bool PageCursor::step(bool back, bool scans) {
       if (scans && (node_.flags & elsewhere) != 0 && (node_of(level).flags & elsewhere) != 0) read_ahead(level, back);
       return take();
     }
-    if (scans && is_leaf(level + 1)) read_ahead(level, back);
+    if (scans && is_leaf(level + 1)) {
+      read_ahead(level, back);
+      next_leaf_ = !back && at.index + 1 < at.nodes ? pages_.address(node_at(at.page, false, at.index + 1).number) : nullptr;
+    }
     return settle(level + 1, node_of(level).number, back);
   }
   return valid_ = false;
 }
 
-bool PageCursor::take() {
-  const size_t bottom = tree_.depth - 1U;
-  node_ = node_of(bottom);
-  if ((node_.flags & elsewhere) != 0) {
-    const uint64_t first = load<uint64_t>(node_.value, 0);
-    const auto value = pages_.read_long(first, node_.number);
-    if (!value) return lose(bottom, first);
-    node_.value = *value;
-  }
-  return valid_ = true;
+/// A leaf is read whole for its checksum as soon as it is entered. So each step fetches a line of the next one into the cache.
+[[gnu::flatten]] bool PageCursor::next() {
+  constexpr size_t line_bytes = 64;
+  if (!valid_ || (node_.flags & elsewhere) != 0) return step(false, true);
+  Level& leaf = path_[tree_.depth - 1U];
+  if (leaf.index + 1 == leaf.nodes) return step(false, true);
+  if (const size_t line = leaf.index * line_bytes; next_leaf_ != nullptr && line < leaf.page.size()) __builtin_prefetch(next_leaf_ + line);
+  ++leaf.index;
+  return take();
+}
+
+[[gnu::flatten]] bool PageCursor::take() {
+  const Level& leaf = path_[tree_.depth - 1U];
+  const auto [key, number, flags, value] = node_at(leaf.page, true, leaf.index);
+  node_.key = {key.data(), key.size()};  // by their parts: a copy of the whole would wait for these to be written
+  node_.value = {value.data(), value.size()};
+  node_.number = number;
+  node_.flags = flags;
+  return valid_ = (flags & elsewhere) == 0 || take_long();
+}
+
+[[gnu::noinline]] bool PageCursor::take_long() {
+  const uint64_t first = load<uint64_t>(node_.value, 0);
+  const auto value = pages_.read_long(first, node_.number);
+  if (!value) return lose(tree_.depth - 1U, first);
+  node_.value = *value;
+  return true;
 }
 
 }  // namespace ddb::lmdb

@@ -20,7 +20,7 @@ class PageCursor {
   bool seek(BytesView key);  // first key >= `key`
   bool first() { return start() && settle(0, tree_.root, false); }
   bool last() { return start() && settle(0, tree_.root, true); }
-  bool next() { return step(false, true); }
+  bool next();
   bool prev() { return step(true, true); }
 
   /// Of the page that the last seek() found, and of its parents: those that LMDB may merge them with.
@@ -58,6 +58,7 @@ class PageCursor {
   bool step(bool back, bool scans = false);
   void read_ahead(size_t level, bool back);
   bool take();
+  bool take_long();
   bool lose(size_t level, uint64_t number);
   bool is_here(BytesView key) const;
   size_t lower_bound(const Level& level, bool leaf, size_t from, BytesView key) const;
@@ -68,6 +69,7 @@ class PageCursor {
   PageNode node_;
   const char* checked_ = nullptr;  // leaf whose neighbours are sound
   BytesView before_;               // the last key before the leaf, if the last seek() came by it; else empty
+  const char* next_leaf_ = nullptr;  // where next() is likely to go on; only a hint for the processor's cache
   Passed leaves_;
   Passed long_values_;
   bool placed_ = false;

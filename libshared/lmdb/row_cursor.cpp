@@ -42,8 +42,7 @@ bool RowCursor::seek_before(BytesView key) {
   return choose();
 }
 
-bool RowCursor::next() {
-  if (!long_rows_) return rows_.next();
+bool RowCursor::next_of_two() {
   if (!forward_) {
     const Bytes here{key()};
     seek(here);

@@ -15,7 +15,7 @@ class RowCursor {
 
   bool seek(BytesView key);         // first key >= `key`
   bool seek_before(BytesView key);  // last key < `key`
-  bool next();
+  bool next() { return long_rows_ ? next_of_two() : rows_.next(); }
   bool prev();
 
   bool valid() const { return is_long_ ? long_rows_->valid() : rows_.valid(); }
@@ -25,6 +25,7 @@ class RowCursor {
 
  private:
   bool choose();
+  bool next_of_two();
 
   // Of two, both stand at their first key at or above this one's, or on the way back at their last at or below.
   PageCursor rows_;

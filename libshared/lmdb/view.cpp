@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/below.hpp"
 
 namespace ddb::lmdb {
 
@@ -56,6 +57,7 @@ class SnapshotSource {
   bool valid() const { return at_.valid(); }
   BytesView key() const { return at_.key(); }
   BytesView value() const { return at_.value(); }
+  static bool erased() { return false; }
 
   void seek(BytesView key) { moved(at_.seek(key)); }
   void seek_before(BytesView key) { moved(at_.seek_before(key)); }
@@ -78,6 +80,7 @@ bool same_but_version(BytesView a, BytesView b) {
 /// Invariant while valid: forward, every source stands at its first key at or above the cursor's key; backward, at
 /// its last key at or below. The winner is the newest source among those that stand at the cursor's key.
 /// After seek_version() a source may have been passed over; it is brought up when the cursor moves on.
+/// In a *run*, one source has all keys up to a fence, and the others are not looked at.
 class MergeCursor final : public env::Cursor {
  public:
   MergeCursor(SnapshotReader& reader, const std::array<const Memtable*, 2>& memtables, env::Table table, BytesView end)
@@ -115,12 +118,8 @@ class MergeCursor final : public env::Cursor {
 
   bool next() override {
     DDB_ASSERT(valid_);
-    if (!forward_ || passed_over_) {
-      const Bytes here{key_};
-      seek(here);
-    }
-    step();
-    return settle();
+    if (!runs_) return next_of_all();
+    return at_key_[generations_.size()] ? next_in_run(snapshot_) : next_in_run(generations_[at_key_[0] ? 0 : 1]);
   }
 
   bool prev() override {
@@ -135,6 +134,36 @@ class MergeCursor final : public env::Cursor {
   BytesView value() const override { return value_; }
 
  private:
+  template <class Source>
+  bool next_in_run(Source& source) {
+    source.next();
+    if (!source.valid() || source.erased()) return settle();
+    const BytesView key = source.key();
+    if (!fence_.empty() && !is_below(key, fence_)) return settle();
+    const BytesView value = source.value();
+    key_ = {key.data(), key.size()};  // by their parts, as they were written
+    value_ = {value.data(), value.size()};
+    return true;
+  }
+
+  /// Begins a run if only one source has the key that it comes to.
+  [[gnu::noinline]] bool next_of_all() {
+    if (!forward_ || passed_over_) {
+      const Bytes here{key_};
+      seek(here);
+    }
+    step();
+    if (!settle()) return false;
+    runs_ = at_key_.count() == 1;
+    fence_ = end_;
+    const auto fence_at = [&](const auto& source, size_t number) {
+      if (!at_key_[number] && source.valid() && (fence_.empty() || source.key() < fence_)) fence_ = source.key();
+    };
+    for (size_t i = 0; i < generations_.size(); ++i) fence_at(generations_[i], i);
+    fence_at(snapshot_, generations_.size());
+    return true;
+  }
+
   /// Notes a source that stands at the cursor's key, or ahead of it. True: ahead, so its key is the cursor's now.
   bool offer(size_t source, BytesView key) {
     const int order = at_key_.none() ? -1 : forward_ ? key.compare(key_) : key_.compare(key);
@@ -145,6 +174,7 @@ class MergeCursor final : public env::Cursor {
 
   /// Finds the next key that is not deleted, below the end.
   bool settle() {
+    runs_ = false;
     for (;;) {
       bool erased = false;
       at_key_.reset();
@@ -178,6 +208,8 @@ class MergeCursor final : public env::Cursor {
   bool forward_ = true;
   bool passed_over_ = false;
   bool valid_ = false;
+  bool runs_ = false;
+  BytesView fence_;  // of the run: the lowest key of the other sources, or the end; empty: none
   BytesView key_;
   BytesView value_;
 };

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <cstring>
 
 #include "env/state.hpp"
 
@@ -117,15 +116,6 @@ Bytes version_key(BytesView encoded, Timestamp ts) {
   const uint64_t inverted = std::endian::native == std::endian::little ? std::byteswap(~ts.value) : ~ts.value;
   out.append(reinterpret_cast<const char*>(&inverted), sizeof inverted);
   return out;
-}
-
-std::optional<VersionKey> split_version_key(BytesView stored) {
-  if (stored.size() < 2 + timestamp_bytes) return std::nullopt;
-  const size_t split = stored.size() - timestamp_bytes;
-  uint64_t inverted = 0;
-  std::memcpy(&inverted, stored.data() + split, timestamp_bytes);
-  if constexpr (std::endian::native == std::endian::little) inverted = std::byteswap(inverted);
-  return VersionKey{stored.substr(0, split), Timestamp{~inverted}};
 }
 
 const Bytes& above_all_keys() {

@@ -8,6 +8,8 @@
 // Codes order as the keys do: ended early, longer run, shorter run. Integer keys, mostly zeros, get shorter.
 #pragma once
 
+#include <bit>
+#include <cstring>
 #include <optional>
 #include <vector>
 
@@ -40,7 +42,14 @@ struct VersionKey {
 };
 
 /// nullopt: too short to be the key of a version.
-std::optional<VersionKey> split_version_key(BytesView stored);
+inline std::optional<VersionKey> split_version_key(BytesView stored) {
+  if (stored.size() < 2 + timestamp_bytes) return std::nullopt;
+  const size_t split = stored.size() - timestamp_bytes;
+  uint64_t inverted = 0;
+  std::memcpy(&inverted, stored.data() + split, timestamp_bytes);
+  if constexpr (std::endian::native == std::endian::little) inverted = std::byteswap(inverted);
+  return VersionKey{stored.substr(0, split), Timestamp{~inverted}};
+}
 
 /// The span of the data, lock and txn tables that holds what belongs to the user keys of `span`.
 env::KeySpan stored_span(const env::KeySpan& span);

@@ -12,6 +12,8 @@ class Passed {
  public:
   /// Without `chance` keys are counted, and none is kept.
   void begin(Random* chance) { chance_ = chance, count_ = 0; }
+  /// False: note() does not look at the key.
+  bool keeps_keys() const { return chance_ != nullptr; }
   void note(const Bytes& key) {
     ++count_;
     if (chance_ == nullptr) return;

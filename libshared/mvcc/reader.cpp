@@ -1,6 +1,8 @@
 #include "mvcc/reader.hpp"
 
-#include <algorithm>
+#include <cstring>
+
+#include "base/below.hpp"
 
 namespace ddb::mvcc {
 
@@ -11,48 +13,74 @@ constexpr Timestamp end_of_time{UINT64_MAX};
 /// Steps before a seek: neighbours are mostly what is looked for, and a step costs a fraction of a seek.
 constexpr int steps_before_seek = 4;
 
+/// Neighbours mostly differ in their last byte before the end mark.
 bool is_of(BytesView stored, BytesView encoded) {
-  return stored.size() == encoded.size() + timestamp_bytes && stored.starts_with(encoded);
+  const size_t last = encoded.size() < 3 ? 0 : encoded.size() - 3;
+  return stored.size() == encoded.size() + timestamp_bytes && stored[last] == encoded[last] && stored.starts_with(encoded);
 }
 
 /// Above the stored keys of all versions: the timestamp zero is given to nobody.
 Bytes after_versions(BytesView encoded) { return version_key(encoded, Timestamp{}); }
+
+std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(decode_key(encoded).error()); }
 
 }  // namespace
 
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector) : bounds_{bounds}, selector_{selector} {}
+  PageWriter(const ScanBounds& bounds, codec::Selector* selector, Passed* passed)
+      : bounds_{bounds},
+        selector_{selector},
+        passed_{passed},
+        gathers_{selector != nullptr && selector->gathers()},
+        reads_keys_{selector == nullptr || selector->reads_keys() || (passed != nullptr && passed->keeps_keys())} {}
 
-  bool full() const {
-    const bool gathers = selector_ != nullptr && selector_->gathers();
-    const size_t rows = gathers ? selector_->gathered() : page_.rows.size();
-    return rows >= bounds_.rows_max || (gathers ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
+  bool ended() const {
+    const size_t rows = gathers_ ? selector_->gathered() : page_.rows.size();
+    return seen_ >= bounds_.versions_max || rows >= bounds_.rows_max || (gathers_ ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
   }
-  bool tired() const { return seen_ >= bounds_.versions_max; }
-  void saw_version() { ++seen_; }
 
-  Result<void> add(const Bytes& key, BytesView row) {
-    if (selector_ != nullptr) {
-      const auto wanted = selector_->take(key, row);
-      if (!wanted) return std::unexpected(wanted.error());
-      if (!*wanted) return {};
-      row = **wanted;
-    }
-    bytes_ += key.size() + row.size();
-    page_.rows.emplace_back(key, Bytes{row});
-    return {};
+  /// The scan has come to the next key. False: that is damaged.
+  bool meet(BytesView encoded) {
+    if (reads_keys_ && !decode_key_into(key_, encoded)) return false;
+    ++seen_;
+    if (passed_ != nullptr) passed_->note(key_);
+    return true;
+  }
+
+  /// Of the key that was met last.
+  Result<void> add(BytesView encoded, const Result<Version>& version) {
+    if (!version) return std::unexpected(version.error());
+    if (version->tombstone) return {};
+    if (selector_ == nullptr) return give(version->row);
+    const auto wanted = selector_->take(key_, version->row);
+    if (!wanted) return std::unexpected(wanted.error());
+    if (!*wanted) return {};
+    if (!reads_keys_ && !decode_key_into(key_, encoded)) return damaged_key(encoded);
+    return give(**wanted);
   }
   Page take(std::optional<env::KeySpan> rest = {}) {
-    if (selector_ != nullptr && selector_->gathers()) page_.rows = selector_->take_gathered();
+    if (gathers_) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
     return std::move(page_);
   }
 
  private:
+  Result<void> give(const BytesView& row) {
+    bytes_ += key_.size() + row.size();
+    env::KeyValue& given = page_.rows.emplace_back();
+    given.key.append(key_);
+    given.value.append(row);
+    return {};
+  }
+
   const ScanBounds& bounds_;
   codec::Selector* const selector_;
+  Passed* const passed_;
+  const bool gathers_;
+  const bool reads_keys_;  // else only those of rows that are given out are decoded
+  Bytes key_;
   Page page_;
   uint64_t bytes_ = 0;
   uint32_t seen_ = 0;
@@ -87,33 +115,32 @@ Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, 
                           codec::Selector* selector) {
   if (is_empty(span)) return Page{};
   cursor();
-  PageWriter page{bounds, selector};
+  PageWriter page{bounds, selector, passed_};
   return reverse ? scan_down(span, std::move(page), ts) : scan_up(span, std::move(page), ts);
 }
 
 Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestamp ts) {
   const env::KeySpan stored = stored_span(span);
-  Bytes key;
   Bytes encoded;
   for (bool valid = cursor_->seek(stored.start); valid;) {
     const BytesView newest = cursor_->key();
-    if (!stored.end.empty() && newest >= stored.end) break;
+    if (!stored.end.empty() && !is_below(newest, stored.end)) break;
     const auto found = split_version_key(newest);
-    if (!found || !decode_key_into(key, found->encoded)) return std::unexpected(decode_key(found ? found->encoded : "").error());
-    if (page.full() || page.tired()) return page.take(env::KeySpan{std::move(key), span.end});
+    if (!found) return damaged_key({});
+    if (page.ended()) {
+      auto key = decode_key(found->encoded);
+      if (!key) return std::unexpected(key.error());
+      return page.take(env::KeySpan{*std::move(key), span.end});
+    }
 
-    encoded = found->encoded;
-    page.saw_version();
-    if (passed_ != nullptr) passed_->note(key);
+    if (encoded.size() != found->encoded.size()) encoded.resize(found->encoded.size());
+    std::memcpy(encoded.data(), found->encoded.data(), encoded.size());  // half the time of an assignment
+    if (!page.meet(found->encoded)) return damaged_key(encoded);
     if (found->ts > ts) {
       valid = skip_to(version_key(encoded, ts));
       if (!valid || !is_of(cursor_->key(), encoded)) continue;
     }
-    const auto version = here();
-    if (!version) return std::unexpected(version.error());
-    if (!version->tombstone) {
-      if (auto added = page.add(key, version->row); !added) return std::unexpected(added.error());
-    }
+    if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
     valid = skip_key(encoded);
   }
   return page.take();
@@ -125,22 +152,18 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
   bool valid = cursor_->seek_before(stored.end.empty() ? above_all_keys() : stored.end);
   while (valid && cursor_->key() >= stored.start) {
     const auto found = split_version_key(cursor_->key());
-    auto key = found ? decode_key(found->encoded) : decode_key({});
-    if (!key) return std::unexpected(key.error());
-    if (page.full() || page.tired()) {
+    if (!found) return damaged_key({});
+    if (page.ended()) {
+      auto key = decode_key(found->encoded);
+      if (!key) return std::unexpected(key.error());
       key->push_back('\0');  // just above this key
       return page.take(env::KeySpan{span.start, std::move(*key)});
     }
 
     const Bytes encoded{found->encoded};
-    page.saw_version();
-    if (passed_ != nullptr) passed_->note(*key);
+    if (!page.meet(encoded)) return damaged_key(encoded);
     if (found->ts <= ts && cursor_->seek(version_key(encoded, ts))) {
-      const auto version = here();
-      if (!version) return std::unexpected(version.error());
-      if (!version->tombstone) {
-        if (auto added = page.add(*key, version->row); !added) return std::unexpected(added.error());
-      }
+      if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
     }
     valid = cursor_->seek_before(encoded);
   }
@@ -152,7 +175,7 @@ Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestam
   bool valid = !is_empty(span) && cursor().seek(stored.start);
   while (valid && contains(stored, cursor_->key())) {
     const auto found = split_version_key(cursor_->key());
-    if (!found) return std::unexpected(decode_key({}).error());
+    if (!found) return damaged_key({});
     if (found->ts > ts) {
       auto key = decode_key(found->encoded);
       if (!key) return std::unexpected(key.error());

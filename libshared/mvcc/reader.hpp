@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
 #include "mvcc/key.hpp"

@@ -44,6 +44,26 @@ std::unexpected<Error> damaged_row(BytesView stored_key) {
               damaged_row_advice, named);
 }
 
+/// False: damaged.
+bool read_version(BytesView stored_key, BytesView value, Version& version) {
+  const auto key = split_version_key(stored_key);
+  if (!key || value.size() < 1 + crc_bytes) return false;
+  BytesView payload = value.substr(0, value.size() - crc_bytes);
+  if (checksum(stored_key, payload) != get_le<uint32_t>(value.substr(payload.size()))) return false;
+
+  const auto flags = static_cast<uint8_t>(payload.front());
+  payload.remove_prefix(1);
+  version.ts = key->ts;
+  version.tombstone = (flags & tombstone_bit) != 0;
+  if ((flags & record_bit) != 0) {
+    if (payload.size() < record_bytes) return false;
+    version.record = Writer{Timestamp{get_le<uint64_t>(payload)}, Timestamp{get_le<uint64_t>(payload.substr(8))}};
+    payload.remove_prefix(record_bytes);
+  }
+  version.row = {payload.data(), payload.size()};
+  return true;
+}
+
 }  // namespace
 
 Bytes encode_version(BytesView stored_key, const Version& version) {
@@ -59,21 +79,10 @@ Bytes encode_version(BytesView stored_key, const Version& version) {
   return out;
 }
 
+/// In place: a scan would wait longer for a copy of the result than for the checksum.
 Result<Version> decode_version(BytesView stored_key, BytesView value) {
-  const auto key = split_version_key(stored_key);
-  if (!key || value.size() < 1 + crc_bytes) return damaged_row(stored_key);
-  BytesView payload = value.substr(0, value.size() - crc_bytes);
-  if (checksum(stored_key, payload) != get_le<uint32_t>(value.substr(payload.size()))) return damaged_row(stored_key);
-
-  const auto flags = static_cast<uint8_t>(payload.front());
-  payload.remove_prefix(1);
-  Version version{.ts = key->ts, .tombstone = (flags & tombstone_bit) != 0, .record = {}, .row = {}};
-  if ((flags & record_bit) != 0) {
-    if (payload.size() < record_bytes) return damaged_row(stored_key);
-    version.record = Writer{Timestamp{get_le<uint64_t>(payload)}, Timestamp{get_le<uint64_t>(payload.substr(8))}};
-    payload.remove_prefix(record_bytes);
-  }
-  version.row = payload;
+  Result<Version> version{std::in_place, Timestamp{}};
+  if (!read_version(stored_key, value, *version)) version = damaged_row(stored_key);
   return version;
 }
 

@@ -1,5 +1,5 @@
 // What gateways ask ranges to select, and rows under it.
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 
 #include "codec/archive.hpp"
 #include "fuzz/example.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 
 namespace sim {
 

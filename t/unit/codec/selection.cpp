@@ -1,4 +1,4 @@
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 
 #include <doctest/doctest.h>
 
@@ -217,4 +217,14 @@ TEST_CASE("a selection that makes no sense is refused") {
   CHECK(selector->take(key(1), "damaged").error().code == Code::bad_data);
   selection.condition.front().column = 0;
   CHECK(Selector::open(selection)->take("", row({})).error().code == Code::bad_data);
+}
+
+TEST_CASE("integers are compared with numbers as their parts of keys are") {
+  const std::vector<Value> numbers{INT64_MIN, int64_t{-1}, -0.5, int64_t{0}, int64_t{1}, 1.0, 1.5, int64_t{128}, INT64_MAX, 0x1p63};
+  for (const Value& value : numbers) {
+    for (const Value& constant : numbers) {
+      CHECK(passes({is(SelectOp::lt, constant)}, value) == (part(value) < part(constant)));
+      CHECK(passes({is(SelectOp::eq, constant)}, value) == (part(value) == part(constant)));
+    }
+  }
 }

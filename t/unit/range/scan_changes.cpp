@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "codec/archive.hpp"
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 #include "env/random.hpp"
 #include "proto/changes.hpp"
 #include "unit/range/data_group.hpp"

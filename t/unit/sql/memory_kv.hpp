@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 #include "env/kv.hpp"
 
 namespace ddb::test {

@@ -1,4 +1,4 @@
-#include "codec/selection.hpp"
+#include "codec/selector.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -27,7 +27,16 @@ bool holds(SelectOp op, int order) {
   }
 }
 
-uint64_t magnitude_of(int64_t value) { return value < 0 ? uint64_t{0} - static_cast<uint64_t>(value) : static_cast<uint64_t>(value); }
+/// nullopt: it is not the part of a key that an INTEGER makes.
+std::optional<int64_t> integer_of_part(const Bytes& part) {
+  BytesView rest = part;
+  const auto value = take_key_part(rest);
+  const auto* integer = value ? std::get_if<int64_t>(&*value) : nullptr;
+  if (integer == nullptr) return std::nullopt;
+  Bytes again;
+  append_key_part(again, *integer);
+  return again == part ? std::optional{*integer} : std::nullopt;
+}
 
 }  // namespace
 
@@ -53,12 +62,15 @@ Result<void> Selector::prepare() {
     if (total.total < SelectTotal::rows || total.total > SelectTotal::max || total.collation > Collation::rtrim) return bad();
     if (total.total != SelectTotal::rows && !known(total.column)) return bad();
   }
-  if (s.first > Selection::first_max || s.order.size() > Selection::columns_max || (s.first > 0 && (s.order.empty() || !s.totals.empty()))) return bad();
+  if (s.first > Selection::first_max || s.order.size() > Selection::columns_max ||
+      (s.first > 0 && (s.order.empty() || !s.totals.empty())))
+    return bad();
   for (const auto& term : s.order)
     if (!known(term.column) || term.collation > Collation::rtrim) return bad();
   if (s.cells && !std::ranges::is_sorted(*s.cells)) return bad();
   for (const auto& column : s.columns) {
     if (column.part && *column.part >= s.key.size()) return bad();
+    reads_keys_ |= column.part.has_value();
     if (column.missing.empty()) {
       missing_.emplace_back();
       continue;
@@ -69,7 +81,12 @@ Result<void> Selector::prepare() {
     if (!cell) return bad();
     missing_.push_back(to_owned(*cell));
   }
-  return check_condition();
+  if (auto checked = check_condition(); !checked) return checked;
+  for (const auto& step : s.condition)
+    integers_.push_back(is_comparison(step.op) ? integer_of_part(step.parts.front()) : std::nullopt);
+  reads_keys_ |= s.first > 0;
+  group_values_.resize(s.group_by.size());
+  return {};
 }
 
 /// Its steps find what they take, and leave one result.
@@ -89,9 +106,11 @@ Result<void> Selector::check_condition() const {
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
   if (auto opened = open_row(key, row); !opened) return std::unexpected(opened.error());
-  const auto wanted = selection_.condition.empty() ? Truth::yes : condition();
-  if (!wanted) return std::unexpected(wanted.error());
-  if (*wanted != Truth::yes) return std::nullopt;
+  if (!selection_.condition.empty()) {
+    const auto wanted = condition();
+    if (!wanted) return std::unexpected(wanted.error());
+    if (*wanted != Truth::yes) return std::nullopt;
+  }
   if (gathers()) {
     if (auto added = selection_.first > 0 ? rank(key, row) : add(); !added) return std::unexpected(added.error());
     return std::nullopt;
@@ -109,20 +128,20 @@ Result<void> Selector::open_row(BytesView key, BytesView row) {
   return row_.open(row);
 }
 
-Result<ValueView> Selector::value(uint32_t number) {
+Result<void> Selector::read(uint32_t number, ValueView& value) {
   const SelectColumn& column = selection_.columns[number];
-  if (column.cell >= row_.cells()) return to_view(missing_[number]);
-  auto cell = row_.cell(column.cell);
-  if (!cell) return cell;
-  const auto* real = std::get_if<double>(&*cell);
+  if (column.cell >= row_.cells()) {
+    value = to_view(missing_[number]);
+    return {};
+  }
+  if (!row_.read(column.cell, value)) return damaged_cells();
+  const auto* real = std::get_if<double>(&value);
   if (real != nullptr && std::isnan(*real)) return fail(Code::bad_data, "a stored row holds what is not a number");
-  if (!is_null(*cell) || !column.part) return cell;
-  const auto value = key_value(*column.part);
-  if (!value) return std::unexpected(value.error());
-  return to_view(**value);
+  if (!is_null(value) || !column.part) return {};
+  return read_key(*column.part, value);
 }
 
-Result<const Value*> Selector::key_value(uint32_t part) {
+Result<void> Selector::read_key(uint32_t part, ValueView& value) {
   if (key_values_.empty()) {
     uint64_t table = 0;
     uint64_t index = 0;
@@ -131,20 +150,22 @@ Result<const Value*> Selector::key_value(uint32_t part) {
   key_values_.reserve(selection_.key.size());
   while (key_values_.size() <= part) {
     const SelectKeyPart& shape = selection_.key[key_values_.size()];
-    auto value = take_key_part(key_, {.collation = Collation::binary, .descending = shape.descending});
-    if (!value) return std::unexpected(value.error());
-    const auto* integer = std::get_if<int64_t>(&*value);
-    if (shape.real && integer != nullptr) value = static_cast<double>(*integer);
-    key_values_.push_back(*std::move(value));
+    auto taken = take_key_part(key_, {.collation = Collation::binary, .descending = shape.descending});
+    if (!taken) return std::unexpected(taken.error());
+    const auto* integer = std::get_if<int64_t>(&*taken);
+    if (shape.real && integer != nullptr) taken = static_cast<double>(*integer);
+    key_values_.push_back(*std::move(taken));
   }
-  return &key_values_[part];
+  value = to_view(key_values_[part]);
+  return {};
 }
 
 Result<Selector::Truth> Selector::condition() {
   stack_.clear();
-  for (const SelectStep& step : selection_.condition) {
+  for (size_t number = 0; number < selection_.condition.size(); ++number) {
+    const SelectStep& step = selection_.condition[number];
     if (step.op < SelectOp::both) {
-      const auto truth = compare(step);
+      const auto truth = compare(number);
       if (!truth) return truth;
       stack_.push_back(*truth);
       continue;
@@ -167,16 +188,20 @@ Result<Selector::Truth> Selector::condition() {
 }
 
 /// One column with constants.
-Result<Selector::Truth> Selector::compare(const SelectStep& step) {
+Result<Selector::Truth> Selector::compare(size_t number) {
+  const SelectStep& step = selection_.condition[number];
   const auto truth = [](bool is) { return is ? Truth::yes : Truth::no; };
   if (step.op == SelectOp::unknown) return Truth::unknown;
-  const auto value = this->value(step.column);
-  if (!value) return std::unexpected(value.error());
-  if (step.op == SelectOp::is_null) return truth(is_null(*value));
+  ValueView value;
+  if (auto done = read(step.column, value); !done) return std::unexpected(done.error());
+  if (step.op == SelectOp::is_null) return truth(is_null(value));
   if (step.op == SelectOp::in && step.parts.empty() && !step.unknown) return Truth::no;  // IN (), of NULL too
-  if (is_null(*value)) return Truth::unknown;
+  if (is_null(value)) return Truth::unknown;
+  const auto* integer = std::get_if<int64_t>(&value);
+  if (const auto& constant = integers_[number]; constant && integer != nullptr)
+    return truth(holds(step.op, *integer < *constant ? -1 : static_cast<int>(*integer > *constant)));
   part_.clear();
-  append_key_part(part_, *value, {.collation = step.collation, .descending = false});
+  append_key_part(part_, value, {.collation = step.collation, .descending = false});
   if (step.op != SelectOp::in) return truth(holds(step.op, part_.compare(step.parts.front())));
   if (std::ranges::binary_search(step.parts, part_)) return Truth::yes;
   return step.unknown ? Truth::unknown : Truth::no;
@@ -184,21 +209,28 @@ Result<Selector::Truth> Selector::compare(const SelectStep& step) {
 
 Result<void> Selector::rank(BytesView key, BytesView row) {
   const bool is_full = first_.size() == selection_.first;
+  std::optional<int64_t> leading;
   part_.clear();
   for (const SelectOrder& term : selection_.order) {
-    const auto value = this->value(term.column);
-    if (!value) return std::unexpected(value.error());
-    part_.push_back(is_null(*value) == term.nulls_last ? '1' : '0');
-    append_key_part(part_, *value, {.collation = term.collation, .descending = term.descending});
+    ValueView value;
+    if (auto done = read(term.column, value); !done) return done;
+    if (const auto* integer = std::get_if<int64_t>(&value); integer != nullptr && part_.empty()) {
+      const bool is_known = is_full && first_.front().leading;
+      if (is_known && (term.descending ? *integer < *first_.front().leading : *integer > *first_.front().leading)) return {};
+      leading = *integer;
+    }
+    part_.push_back(is_null(value) == term.nulls_last ? '1' : '0');
+    append_key_part(part_, value, {.collation = term.collation, .descending = term.descending});
     if (is_full && part_ >= first_.front().place) return {};  // later terms only make it longer
   }
   const auto wanted = selection_.cells ? project() : row;
   if (!wanted) return std::unexpected(wanted.error());
   is_full ? void(std::pop_heap(first_.begin(), first_.end())) : void(first_.emplace_back());
   Ranked& last = first_.back();
-  gathered_bytes_ += part_.size() + key.size() + wanted->size();
-  gathered_bytes_ -= last.place.size() + last.row.key.size() + last.row.value.size();
+  first_bytes_ += part_.size() + key.size() + wanted->size();
+  first_bytes_ -= last.place.size() + last.row.key.size() + last.row.value.size();
   last.place = part_;
+  last.leading = leading;
   last.number = ranked_++;
   last.row.key = key;
   last.row.value = *wanted;
@@ -221,98 +253,37 @@ Result<BytesView> Selector::project() {
       packer.nil();
       continue;
     }
-    const auto cell = row_.encoded(id);
-    if (!cell) return std::unexpected(cell.error());
-    scratch_ += *cell;
+    const BytesView cell = row_.encoded(id);
+    if (cell.empty()) return damaged_cells();
+    scratch_ += cell;
     while (wanted != cells.end() && *wanted == id) ++wanted;
   }
   return scratch_;
 }
 
 Result<void> Selector::add() {
-  const auto group = this->group();
-  if (!group) return std::unexpected(group.error());
+  for (size_t i = 0; i < group_values_.size(); ++i)
+    if (auto done = read(selection_.group_by[i], group_values_[i]); !done) return done;
+  const size_t group = groups_.find(group_values_);
   for (size_t i = 0; i < selection_.totals.size(); ++i) {
-    if (auto added = add(selection_.totals[i], (*group)->tallies[i]); !added) return added;
-  }
-  return {};
-}
-
-Result<Selector::Group*> Selector::group() {
-  if (selection_.group_by.empty() && !groups_.empty()) return &groups_.front();
-  group_values_.clear();
-  for (const uint32_t column : selection_.group_by) {
-    auto value = this->value(column);
-    if (!value) return std::unexpected(value.error());
-    group_values_.push_back(*value);
-  }
-  scratch_.clear();
-  append_row(scratch_, 0, group_values_);
-  const auto [at, added] = by_key_.try_emplace(scratch_, groups_.size());
-  if (added) {
-    gathered_bytes_ += scratch_.size() + 16 * selection_.totals.size();
-    groups_.push_back({scratch_, std::vector<Tally>(selection_.totals.size())});
-  }
-  return &groups_[at->second];
-}
-
-Result<void> Selector::add(const SelectAggregate& total, Tally& tally) {
-  if (total.total == SelectTotal::rows) {
-    ++tally.count;
-    return {};
-  }
-  const auto value = this->value(total.column);
-  if (!value) return std::unexpected(value.error());
-  if (is_null(*value)) return {};
-  ++tally.count;
-  if (total.total == SelectTotal::sum) {
-    const auto* integer = std::get_if<int64_t>(&*value);
-    tally.inexact |= integer == nullptr || magnitude_of(*integer) > static_cast<uint64_t>(INT64_MAX) - tally.magnitude;
-    if (tally.inexact) return {};
-    tally.magnitude += magnitude_of(*integer);
-    tally.sum += *integer;
-  } else if (total.total != SelectTotal::count) {
-    part_.clear();
-    append_key_part(part_, *value, {.collation = total.collation, .descending = false});
-    const bool better = total.total == SelectTotal::min ? part_ < tally.part : part_ > tally.part;
-    if (!tally.part.empty() && !better) return {};
-    gathered_bytes_ += part_.size();
-    tally.part = part_;
-    tally.value = to_owned(*value);
+    const SelectAggregate& total = selection_.totals[i];
+    if (total.total == SelectTotal::rows) {
+      groups_.count(group, i);
+      continue;
+    }
+    ValueView value;
+    if (auto done = read(total.column, value); !done) return done;
+    groups_.add(group, i, value);
   }
   return {};
 }
 
 std::vector<env::KeyValue> Selector::take_gathered() {
-  gathered_bytes_ = 0;
-  return selection_.first > 0 ? take_first() : take_groups();
-}
-
-std::vector<env::KeyValue> Selector::take_first() {
+  if (selection_.first == 0) return groups_.take();
+  first_bytes_ = 0;
   std::ranges::sort(first_, {}, &Ranked::number);
   std::vector<env::KeyValue> rows;
   for (Ranked& one : std::exchange(first_, {})) rows.push_back(std::move(one.row));
-  return rows;
-}
-
-std::vector<env::KeyValue> Selector::take_groups() {
-  std::vector<env::KeyValue> rows;
-  rows.reserve(groups_.size());
-  for (Group& group : groups_) {
-    std::vector<ValueView> cells;
-    for (size_t i = 0; i < group.tallies.size(); ++i) {
-      const Tally& tally = group.tallies[i];
-      const SelectTotal total = selection_.totals[i].total;
-      cells.push_back(total >= SelectTotal::min ? to_view(tally.value) : ValueView{tally.count});
-      if (total != SelectTotal::sum) continue;
-      cells.push_back(tally.sum);
-      cells.push_back(tally.inexact ? ValueView{} : ValueView{static_cast<int64_t>(tally.magnitude)});
-    }
-    Bytes value = encode_row(0, cells);
-    rows.push_back({std::move(group.key), std::move(value)});
-  }
-  groups_.clear();
-  by_key_.clear();
   return rows;
 }
 
