@@ -243,7 +243,28 @@ class PieceMaker {
 
 }  // namespace
 
+bool plain_piece(const Table& table, const ReadPlan& plan, sqlite3_value** arguments, KeyPiece& piece) {
+  if (plan.lower || plan.upper) return false;
+  for (size_t part = 0; part < plan.equal.size(); ++part) {
+    const KeyColumn& column = plan.path.parts[part];
+    if (plan.equal[part].op != Op::eq || column.collation != Collation::binary) return false;
+    const ValueView value = view_of(arguments[plan.equal[part].argument]);
+    const Affinity affinity = affinity_of(table, column);
+    const bool is_plain = std::holds_alternative<int64_t>(value) ? affinity >= Affinity::numeric
+                                                                 : std::holds_alternative<std::string_view>(value) && affinity == Affinity::text;
+    if (!is_plain) return false;
+    codec::append_key_part(piece.start, value, column.order());
+  }
+  plan.point ? piece.end.clear() : void(piece.end = prefix_end(piece.start));
+  return true;
+}
+
 KeyPieces key_pieces(const RangeContext& context, sqlite3_value** arguments) {
+  if (KeyPiece piece{context.prefix, {}}; plain_piece(context.table, context.plan, arguments, piece)) {
+    KeyPieces one;
+    one.pieces.push_back(std::move(piece));
+    return one;
+  }
   return PieceMaker{context, arguments}.make();
 }
 

@@ -40,4 +40,8 @@ struct KeyPieces {
 /// `arguments`: xFilter's argv.
 KeyPieces key_pieces(const RangeContext& context, sqlite3_value** arguments);
 
+/// The same where no affinity can matter: there is nothing but =, of INTEGERs with numeric columns and of TEXT with TEXT columns. Then there
+/// is one piece. `piece.start` comes with the prefix of the path's keys. False: it is no such case.
+bool plain_piece(const Table& table, const ReadPlan& plan, sqlite3_value** arguments, KeyPiece& piece);
+
 }  // namespace ddb::sql

@@ -10,18 +10,18 @@
 
 namespace ddb::sql {
 
-namespace {
-
-constexpr size_t known_columns_max = 6;  // beyond that, looking for one costs as much as decoding it
-
-}  // namespace
+bool ReadCursor::read_cell(size_t position, ValueView& value) {
+  if (adds_up_ || position >= table().columns.size() || !has_row(position_)) return false;
+  const uint32_t id = table().columns[position].id;
+  if (id == table().rowid_alias || (page_->some_columns && lacks_columns(position))) return false;
+  ReadPage::Decoded& row = page_->decode(position_);
+  row.open = row.open || (!whole_ && row.cells.open(row_value_at(position_)));
+  return row.open && row.cells.read(id, value) && !codec::is_null(value);
+}
 
 Result<ValueView> ReadCursor::column(size_t position) {
   DDB_ASSERT(!at_end());
   if (adds_up_) return ValueView{};
-  if (page_->decoded.row == position_ && !whole_)
-    for (const auto& [known, value] : page_->decoded.columns)
-      if (known == position) return value;
   const auto& columns = table().columns;
   const bool key_wanted = position == columns.size();
   const bool row_wanted = position >= columns.size() + 1;
@@ -42,10 +42,7 @@ Result<ValueView> ReadCursor::column(size_t position) {
   }
   if (position > columns.size() + 1) return index_expression(position - columns.size() - 2);
   if (row_wanted) return codec::BlobView{row_value_at(position_)};
-  const auto value = row_column(columns[position], position);
-  const bool stays = value && !whole_ && context_.cursors.size() > 1 && columns[position].generated == Generated::no;
-  if (auto& known = page_->decoded.columns; stays && known.size() < known_columns_max) known.emplace_back(position, *value);
-  return value;
+  return row_column(columns[position], position);
 }
 
 /// SQLite has not said that it would want this one.

@@ -12,6 +12,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/read/join_window.hpp"
 #include "sql/read/read_page.hpp"
 #include "sql/read/read_plan.hpp"
 #include "sql/read/route.hpp"
@@ -58,11 +59,9 @@ struct JoinGuess {
   std::vector<Bytes> values;  // of the last read
   bool loads_rows = false;    // rows were wanted, not only index entries
   size_t rows = 0;            // that the last read of several pages went through
-
-  // Of keys that follow no column.
-  uint32_t rising = 0;  // so many were each above the one before
-  uint32_t ahead = 0;   // rows that were last read beyond one of them
-  uint64_t hits = 0;    // of the reader, at that time
+  bool foresees = false;      // the last time, the outer page told the keys that were to come
+  JoinWindow window;
+  Bytes prefix;  // of the path's keys, once the window is open
 };
 
 /// Caches live as long as the statement: a correlated sub-query opens its cursor anew for every outer row.
@@ -109,8 +108,11 @@ struct ReadContext {
     if (cursors.empty()) forget_joins();
   }
   void forget_joins() {
+    if (reader != nullptr) {
+      for (auto& [plan, guess] : guesses) guess.window.close(*reader);
+      reader->drop_prefetched();
+    }
     guesses.clear();
-    if (reader != nullptr) reader->drop_prefetched();
   }
   void forget() {
     reopens = false;

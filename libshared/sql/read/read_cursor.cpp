@@ -21,6 +21,7 @@ constexpr uint32_t growth = 4;
 constexpr uint32_t rows_max = 8192;
 constexpr uint32_t pages_ahead = 4;     // once a scan without a LIMIT has gone beyond its first page
 constexpr size_t points_max = 4096;     // of one multi-get
+constexpr size_t keys_like_a_page = 512;  // a multi-get of so many costs as much as a page of a TableCache
 constexpr uint32_t totals_page = 4096;  // groups
 constexpr uint32_t totals_ahead = 16;   // pages, of a few hundred bytes mostly
 constexpr size_t totals_pieces_max = 64;
@@ -147,12 +148,13 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
   selects_columns_ = false;
   sorts_ = false;
   position_ = 0;
+  end_ = SIZE_MAX;
   passed_ = 0;
   adds_up_ = false;
   lookup_.clear();
   is_remembered_ = false;
   reset_row();
-  if (remembers(arguments)) return {};
+  if (finds_in_window(arguments.data()) || remembers(arguments)) return {};
   new_page();
   auto done = find(plan, arguments.data());
   if (!done) lookup_.clear();
@@ -211,11 +213,16 @@ Result<bool> ReadCursor::filter_at_hand() {
   if (cache == nullptr || computes) return false;
   cache->want(*plan_);
   const bool one_point = !lacks_entries_ && pieces_.size() == 1 && pieces_.front().point();
+  if (!cache->loaded(reader())) {
+    if (const auto served = filter_by_window(); !served || *served) return served;
+  }
   if (one_point && reader().knows(pieces_.front().start)) return false;
   if ((plan_->whole() && !plan_->narrowing) || goes_through_all()) cache->scanned();
   if (one_point && !cache->loaded(reader())) {
-    if (auto done = prefetch_join(pieces_.front().start); !done) return std::unexpected(done.error());
-    if (reader().knows(pieces_.front().start)) return false;
+    const auto prefetched = prefetch_join(pieces_.front().start);
+    if (!prefetched) return std::unexpected(prefetched.error());
+    if (*prefetched < keys_like_a_page && reader().knows(pieces_.front().start)) return false;
+    if (*prefetched >= keys_like_a_page) cache->spent(1);
   }
   const auto loaded = cache->load(reader());
   if (!loaded || !*loaded) return loaded;
@@ -354,13 +361,15 @@ std::vector<KeyPiece> ReadCursor::all_rows() const {
   return {{prefix, prefix_end(prefix)}};
 }
 
+bool ReadCursor::has_own(const KeyPiece& piece) const {
+  const auto own = reader().own().lower_bound(piece.start);
+  return own != reader().own().entries().end() && (piece.point() ? own->first == piece.start : own->first < piece.end);
+}
+
 /// Only ranges that hold all that counts, and each row once, can add it up; a few points are read faster.
 bool ReadCursor::can_be_added_up() const {
-  const auto has_own = [&](const KeyPiece& piece) {
-    const auto own = reader().own().lower_bound(piece.start);
-    return own != reader().own().entries().end() && (piece.point() ? own->first == piece.start : own->first < piece.end);
-  };
-  return index_ == nullptr && !lacks_entries_ && !plan_->point && pieces_.size() <= totals_pieces_max && std::ranges::none_of(pieces_, has_own);
+  if (index_ != nullptr || lacks_entries_ || plan_->point || pieces_.size() > totals_pieces_max) return false;
+  return std::ranges::none_of(pieces_, [&](const KeyPiece& piece) { return has_own(piece); });
 }
 
 /// The pieces' ranges add up what they have. What SQLite takes for a row is a page of that: between two of them it looks
@@ -385,12 +394,10 @@ Result<void> ReadCursor::add_page() {
   TotalsRead& totals = *context_.totals;
   auto page = reader().scan({.span = *std::exchange(rest_, {}), .reverse = false, .rows_max = totals_page, .ahead = totals_ahead, .select = totals.select});
   if (!page) return std::unexpected(page.error());
-  for (auto& answer : page->rows) {
-    totals.bytes += answer.key.size() + answer.value.size() + sizeof answer;
-    totals.answers.push_back(std::move(answer));
-  }
   rest_ = std::move(page->rest);
-  totals.declined = totals.bytes > TotalsRead::bytes_max;
+  for (const auto& answer : page->rows)
+    if (auto merged = totals.groups.merge(answer); !merged) return merged;
+  totals.declined = totals.is_too_large();
   if (!totals.declined) return {};
   pieces_.clear();
   leave_rest();

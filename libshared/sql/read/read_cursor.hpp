@@ -1,6 +1,7 @@
 // A cursor of a read table: pages of rows or index entries, decoded column by column as SQLite asks.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -31,6 +32,8 @@ class ReadCursor : public sqlite3_vtab_cursor {
   bool at_end() const { return adds_up_ ? !rest_ && pieces_.empty() : position_ >= size(); }
   /// By position of declaration; columns.size() is "$key", the one after it "$row". Valid until the cursor moves.
   Result<ValueView> column(size_t position);
+  /// The same in the most frequent case, and quicker: a cell of the row at hand that is not NULL. False: column() has to tell.
+  bool read_cell(size_t position, ValueView& value);
   Result<int64_t> rowid();
 
  private:
@@ -47,7 +50,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   Result<std::vector<std::optional<Bytes>>> read_columns(const std::vector<Bytes>& keys);
 
   // Where rows are: in a page just read, or in the statement's cache.
-  size_t size() const { return page_->size(); }
+  size_t size() const { return std::min(end_, page_->size()); }
   const env::KeyValue& at(size_t i) const { return page_->cached ? (*page_->cached)[page_->picks[i]] : page_->read[i]; }
   bool has_row(size_t i) const;            // the row itself, not only its index entry
   BytesView row_key_at(size_t i) const;
@@ -75,6 +78,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   /// The plan's path leads to no keys that could be read.
   bool goes_through_all() const { return lacks_entries_ || plan_->path.kind == KeyPath::Kind::column; }
   void select_first(codec::Selection selection);
+  bool has_own(const KeyPiece& piece) const;
   bool can_be_added_up() const;
   Result<void> filter_totals();
   Result<void> add_page();
@@ -93,9 +97,12 @@ class ReadCursor : public sqlite3_vtab_cursor {
   /// For guessing joins: the values of columns in any row of the page; nullopt: not at hand.
   std::vector<std::optional<Value>> peek(size_t i, const std::vector<uint32_t>& columns) const;
 
-  // Join remedies: the keys that the outer cursor's page will ask for are read at once.
-  Result<void> read_ahead(JoinGuess& guess, const Bytes& key, bool rises);
-  Result<void> prefetch_join(const Bytes& key);
+  // Join remedies: the keys that the outer cursor's page will ask for are read at once, or a scan reads along.
+  bool may_use_window(const KeyPiece& piece) const;
+  bool take_from(JoinWindow& window, const KeyPiece& piece);
+  bool finds_in_window(sqlite3_value** arguments);
+  Result<bool> filter_by_window();
+  Result<size_t> prefetch_join(const Bytes& key);
   std::vector<std::vector<JoinGuess::Source>> sources_of(const std::vector<Bytes>& values) const;
   std::vector<Bytes> join_keys(const JoinGuess& guess) const;
   ReadCursor* cursor_by_id(uint64_t id) const;
@@ -119,11 +126,13 @@ class ReadCursor : public sqlite3_vtab_cursor {
   bool selects_columns_ = false;  // not all
   bool sorts_ = false;    // rows by columns that SQLite need not have asked for
 
-  std::shared_ptr<ReadPage> page_ = ReadPage::none();  // shared with what the statement remembers
+  std::shared_ptr<ReadPage> page_ = ReadPage::none();  // shared with what the statement remembers, or a JoinWindow
   Bytes lookup_;                // the arguments that led to it, as long as it is the first page; empty: not to be remembered
   uint64_t generation_ = 0;     // of the write buffer, then
   bool is_remembered_ = false;  // as it is
   size_t position_ = 0;
+  size_t end_ = SIZE_MAX;  // of the lookup's rows, in the page of a JoinWindow
+  KeyPiece looked_up_;     // there; kept for its memory
 
   // The current row.
   std::optional<Bytes> whole_;  // read after all, where the page has some columns

@@ -1,20 +1,22 @@
 // The join remedy of read cursors: SQLite asks an inner table for one key per outer row. When each part of that key keeps
 // equalling a column of an open cursor, perhaps plus a constant (or keeps its value), the keys for the rest of that cursor's page go in one multi-get.
-// Keys that are computed in any other way are read ahead by a scan, while they keep rising.
+// Keys that keep rising are read by a scan (join_window.hpp): soon if they are computed in any other way, else in long joins.
 #include <algorithm>
 #include <utility>
 
 #include "sql/read/read_cursor.hpp"
+#include "sql/read/row_selection.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
 constexpr size_t keys_max = 1024;  // of one prefetch
-constexpr uint32_t rising_min = 8;
-constexpr uint32_t ahead_min = 64;
-constexpr uint32_t ahead_max = 4096;
-constexpr uint32_t rows_per_hit_max = 32;  // a request costs about as much as so many rows of a scan
+// A request costs as much as dozens of rows of a scan, and so does a key of a multi-get with all that leads to it. But short joins keep
+// their narrow read set where they can. The rows behind the entries of an index are read by multi-gets in any case.
+constexpr JoinWindow::Terms instead_of_requests{.rising_min = 8, .rows_per_lookup = 32};
+constexpr JoinWindow::Terms instead_of_multi_gets{.rising_min = 1024, .rows_per_lookup = 16};
+constexpr JoinWindow::Terms instead_of_multi_gets_twice{.rising_min = 1024, .rows_per_lookup = 2};
 
 /// The parts of a key, one by one.
 std::vector<Bytes> split(BytesView key, const std::vector<KeyColumn>& columns) {
@@ -89,7 +91,7 @@ std::vector<Bytes> ReadCursor::join_keys(const JoinGuess& guess) const {
     if (best->cursor != 0) columns.push_back(best->column);
   }
   std::vector<Bytes> keys;
-  for (size_t i = outer->position_ + 1; i < outer->size() && keys.size() < keys_max; ++i) {
+  for (size_t i = outer->position_ + 1; i < outer->page_->size() && keys.size() < keys_max; ++i) {
     Bytes key = path_prefix(table(), plan_->path);
     const auto row = outer->peek(i, columns);
     auto value = row.begin();
@@ -108,17 +110,47 @@ std::vector<Bytes> ReadCursor::join_keys(const JoinGuess& guess) const {
   return keys;
 }
 
-/// Rows that are to be locked are read one by one, with their locks.
-Result<void> ReadCursor::read_ahead(JoinGuess& guess, const Bytes& key, bool rises) {
-  const bool has_paid = (reader().hits() - guess.hits) * rows_per_hit_max > guess.ahead;
-  if (!rises || (guess.ahead > 0 && !has_paid)) guess.rising = guess.ahead = 0;
-  if (++guess.rising < rising_min || index_ != nullptr || for_update() || context_.locks != env::LockMode::none) return {};
-  guess.ahead = std::clamp(guess.ahead * 4, ahead_min, ahead_max);
-  guess.hits = reader().hits();
-  return reader().prefetch({key, prefix_end(row_prefix(table()))}, guess.ahead);
+/// Rows that are to be locked are read with their locks. A window has no own writes, and the rows behind its entries may be any.
+bool ReadCursor::may_use_window(const KeyPiece& piece) const {
+  if (goes_through_all() || plan_->whole() || plan_->reverse || plan_->narrowing || for_update() || reader().refers()) return false;
+  return reader().own().empty() || (index_ == nullptr && !has_own(piece));
 }
 
-Result<void> ReadCursor::prefetch_join(const Bytes& key) {
+bool ReadCursor::take_from(JoinWindow& window, const KeyPiece& piece) {
+  JoinWindow::Rows rows;
+  if (!window.find(reader(), piece, rows)) return false;
+  if (page_ != window.page()) page_ = window.page();
+  position_ = rows.begin;
+  end_ = rows.end;
+  pieces_.clear();
+  lookup_.clear();  // the page has more than was looked up
+  return true;
+}
+
+/// The short way to filter_by_window(), for nearly all lookups of a long join.
+bool ReadCursor::finds_in_window(sqlite3_value** arguments) {
+  const auto guess = context_.guesses.find(plan_);
+  if (guess == context_.guesses.end() || !guess->second.window.is_open() || context_.log != nullptr || context_.totals != nullptr) return false;
+  looked_up_.start = guess->second.prefix;
+  return plain_piece(table(), *plan_, arguments, looked_up_) && may_use_window(looked_up_) && take_from(guess->second.window, looked_up_);
+}
+
+/// False: the pieces are to be read otherwise.
+Result<bool> ReadCursor::filter_by_window() {
+  if (pieces_.size() != 1 || !may_use_window(pieces_.front())) return false;
+  const KeyPiece& piece = pieces_.front();
+  JoinGuess& guess = context_.guesses[plan_];
+  if (take_from(guess.window, piece)) return true;
+  const auto& terms = !guess.foresees ? instead_of_requests : guess.loads_rows ? instead_of_multi_gets_twice : instead_of_multi_gets;
+  if (!guess.window.should_read(reader(), piece, terms)) return false;
+  Bytes select = index_ == nullptr && plan_->columns ? selection_of_columns(table(), *plan_->columns) : Bytes{};
+  guess.prefix = path_prefix(table(), plan_->path);
+  if (auto done = guess.window.read(reader(), piece, prefix_end(guess.prefix), std::move(select)); !done) return std::unexpected(done.error());
+  return take_from(guess.window, piece);
+}
+
+/// How many keys it has asked for.
+Result<size_t> ReadCursor::prefetch_join(const Bytes& key) {
   JoinGuess& guess = context_.guesses[plan_];
   std::vector<Bytes> values = split(key, plan_->path.parts);
   auto sources = sources_of(values);
@@ -133,15 +165,15 @@ Result<void> ReadCursor::prefetch_join(const Bytes& key) {
       return source.cursor != 0 && !constant && std::ranges::find(guess.parts[part], source) == guess.parts[part].end();
     });
   }
-  const bool rises = values > guess.values;
   guess.parts = std::move(sources);
   guess.values = std::move(values);
-  if (first) return {};
+  if (first) return 0;
   auto keys = join_keys(guess);
-  if (keys.empty()) return read_ahead(guess, key, rises);
+  guess.foresees = !keys.empty();
+  if (keys.empty()) return 0;
   keys.push_back(key);
-  if (auto done = reader().prefetch(keys); !done) return done;
-  if (index_ == nullptr || !guess.loads_rows) return {};
+  if (auto done = reader().prefetch(keys); !done) return std::unexpected(done.error());
+  if (index_ == nullptr || !guess.loads_rows) return keys.size();
   std::vector<Bytes> rows;
   const auto entries = reader().get(keys);
   if (!entries) return std::unexpected(entries.error());
@@ -151,7 +183,8 @@ Result<void> ReadCursor::prefetch_join(const Bytes& key) {
     if (!row) return std::unexpected(row.error());
     rows.push_back(std::move(*row));
   }
-  return reader().prefetch(rows);
+  if (auto done = reader().prefetch(rows); !done) return std::unexpected(done.error());
+  return keys.size();
 }
 
 }  // namespace ddb::sql

@@ -31,7 +31,6 @@ ReadPage::Decoded& ReadPage::decode(size_t row) {
   decoded.row = row;
   decoded.open = false;
   decoded.key_values.clear();
-  decoded.columns.clear();
   return decoded;
 }
 

@@ -32,7 +32,6 @@ struct ReadPage {
     bool open = false;  // the cells
     codec::RowReader cells;
     std::vector<Value> key_values;
-    std::vector<std::pair<size_t, ValueView>> columns;  // the first that were asked for, by position: most are again
   };
   Decoded decoded;
   Decoded& decode(size_t row);

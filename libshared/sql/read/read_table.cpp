@@ -92,6 +92,10 @@ int read_next(sqlite3_vtab_cursor* cursor) {
 }
 int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->at_end(); }
 int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int number) {
+  if (ValueView cell; self(cursor)->read_cell(static_cast<size_t>(number), cell)) {
+    set_result(context, cell);
+    return SQLITE_OK;
+  }
   auto value = self(cursor)->column(static_cast<size_t>(number));
   if (!value) {
     sqlite3_result_error(context, value.error().message.c_str(), -1);

@@ -61,7 +61,7 @@ std::optional<TotalsRead> TotalsQuery::start(const Bind& bind) const {
     selection = totals_.selection(constants_);
   }
   if (!selection) return std::nullopt;
-  return TotalsRead{.table = totals_.table, .select = codec::encode(*selection), .answers = {}};
+  return TotalsRead{.table = totals_.table, .select = codec::encode(*selection), .groups = {selection->totals, selection->group_by.size()}};
 }
 
 void TotalsQuery::forget() { rows_ = list_of({}); }
@@ -73,7 +73,7 @@ Result<bool> TotalsQuery::take(TotalsRead read) {
   size_t width = 0;
   for (const auto& total : totals_.totals) width += total.total == codec::SelectTotal::sum ? 3 : 1;
   std::vector<uint64_t> magnitudes(totals_.totals.size());
-  for (const auto& [key, value] : read.answers) {
+  for (const auto& [key, value] : read.groups.take()) {
     auto& row = rows.emplace_back();
     if (auto done = append_cells(key, totals_.group_by.size(), row); !done) return std::unexpected(done.error());
     if (auto done = append_cells(value, width, row); !done) return std::unexpected(done.error());

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "codec/groups.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/read/pushdown.hpp"
 #include "sql/row/query.hpp"
@@ -16,11 +17,11 @@ namespace ddb::sql {
 struct TotalsRead {
   const Table* table = nullptr;
   Bytes select;
-  std::vector<env::KeyValue> answers;  // see codec::Selection::totals
-  size_t bytes = 0;                    // of them
+  codec::Groups groups;  // the answers so far, added up
   bool asked = false;
-  bool declined = false;               // it takes the rows themselves
-  static constexpr size_t bytes_max = 32u << 20;
+  bool declined = false;  // it takes the rows themselves
+
+  bool is_too_large() const { return groups.bytes() + groups.size() * sizeof(env::KeyValue) > (32u << 20); }
 };
 
 /// What a read table's cursor may ask its ranges for, in place of all rows: the statement wants only the first ones.
@@ -57,7 +58,7 @@ class TotalsQuery {
 
   sqlite3* db_;
   const Totals totals_;
-  std::shared_ptr<const ListRows> rows_ = list_of({});  // the ranges' answers as they came: what merge_ reads
+  std::shared_ptr<const ListRows> rows_ = list_of({});  // the groups: what merge_ reads
   Query constants_;
   Query probe_;
   Query merge_;

@@ -80,9 +80,8 @@ Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> key
     if (const auto* own = own_.find(keys[i])) {
       saw_own_ = true;
       if (own->kind != env::WriteKind::erase) values[i] = own->value;
-    } else if (const auto at = prefetched_.find(keys[i]); at != prefetched_.end() || is_scanned(keys[i])) {
-      ++hits_;
-      if (at != prefetched_.end()) values[i] = at->second;
+    } else if (const auto at = prefetched_.find(keys[i]); at != prefetched_.end()) {
+      values[i] = at->second;
     } else {
       unknown.push_back(keys[i]);
       where.push_back(i);
@@ -193,7 +192,7 @@ Result<void> Reader::prefetch(std::span<const Bytes> keys) {
   if (unknown.empty()) return {};
   auto fetched = fetch(unknown);
   if (!fetched) return std::unexpected(fetched.error());
-  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) drop_prefetched();
+  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) empty_prefetched();
   for (size_t i = 0; i < unknown.size(); ++i) {
     prefetched_bytes_ += unknown[i].size() + ((*fetched)[i] ? (*fetched)[i]->size() : 0);
     prefetched_.emplace(std::move(unknown[i]), std::move((*fetched)[i]));
@@ -201,26 +200,15 @@ Result<void> Reader::prefetch(std::span<const Bytes> keys) {
   return {};
 }
 
-Result<void> Reader::prefetch(env::KeySpan span, uint32_t rows) {
-  if (refers_) return {};  // such reads lock their rows
-  ++requests_;
-  const env::ScanRequest request{.span = std::move(span), .reverse = false, .rows_max = rows};
-  auto page = txn_.scan(request);
-  if (!page) return std::unexpected(page.error());
-  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) drop_prefetched();
-  scanned_ = covered(request, *page);
-  for (auto& [key, value] : page->rows) {
-    prefetched_bytes_ += key.size() + value.size();
-    prefetched_.emplace(std::move(key), std::move(value));
-  }
-  return {};
+void Reader::drop_prefetched() {
+  ++era_;
+  empty_prefetched();
 }
 
 /// Not clear(), which would pass over all buckets of a large join at every later statement.
-void Reader::drop_prefetched() {
+void Reader::empty_prefetched() {
   if (!prefetched_.empty()) decltype(prefetched_){}.swap(prefetched_);
   prefetched_bytes_ = 0;
-  scanned_.reset();
 }
 
 Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> keys, const Bytes& select) {
@@ -228,6 +216,11 @@ Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> k
   auto values = refers_ ? txn_.lock(keys, env::LockMode::key_share) : select.empty() ? txn_.get(keys) : txn_.get_columns(keys, select);
   if (values && values->size() != keys.size()) return fail(Code::internal, "a multi-get gave too few answers");
   return values;
+}
+
+Result<env::ScanPage> Reader::scan_stored(const env::ScanRequest& request) {
+  ++requests_;
+  return txn_.scan(request);
 }
 
 Result<uint64_t> Reader::count_stored(const env::KeySpan& span) {

@@ -53,6 +53,8 @@ class Reader {
   /// One page. Own writes count neither towards rows_max nor bytes_max. Where there are any, nothing is read ahead: a page's
   /// rest may begin before that of the snapshot's page.
   Result<env::ScanPage> scan(env::ScanRequest request);
+  /// One page of the snapshot, without own writes.
+  Result<env::ScanPage> scan_stored(const env::ScanRequest& request);
   /// The keys of the span in the snapshot, without own writes.
   Result<uint64_t> count_stored(const env::KeySpan& span);
   /// As env::KvTxn::leave.
@@ -60,13 +62,13 @@ class Reader {
 
   /// Reads keys that will be wanted soon into memory, in one request. Bounded: a full cache starts anew.
   Result<void> prefetch(std::span<const Bytes> keys);
-  /// The same of the first so many rows of a span, and of the absence of others between them.
-  Result<void> prefetch(env::KeySpan span, uint32_t rows);
   /// get() would answer without a request.
-  bool knows(const Bytes& key) const { return own_.find(key) != nullptr || prefetched_.contains(key) || is_scanned(key); }
+  bool knows(const Bytes& key) const { return own_.find(key) != nullptr || prefetched_.contains(key); }
   void drop_prefetched();
-  /// Keys that get() has answered from what was prefetched.
-  uint64_t hits() const { return hits_; }
+  /// Changes with each drop_prefetched(): what others have read in advance must be read again, too.
+  uint64_t era() const { return era_; }
+  /// Reads by key lock their rows: see refer().
+  bool refers() const { return refers_; }
 
   /// Zero before the first read.
   Timestamp read_ts() const { return txn_.read_ts(); }
@@ -76,13 +78,12 @@ class Reader {
 
  private:
   Result<std::vector<std::optional<Bytes>>> fetch(std::span<const Bytes> keys, const Bytes& select = {});
-  bool is_scanned(BytesView key) const { return scanned_ && env::contains(*scanned_, key); }
+  void empty_prefetched();
 
   env::KvTxn& txn_;
   const WriteBuffer& own_;
   std::unordered_map<Bytes, std::optional<Bytes>> prefetched_;  // the snapshot's answers: true as long as it lasts. Never iterated
-  std::optional<env::KeySpan> scanned_;                         // has no rows but those
-  uint64_t hits_ = 0;
+  uint64_t era_ = 0;
   size_t prefetched_bytes_ = 0;
   uint64_t requests_ = 0;
   void note_locked(const Bytes& key, env::LockMode mode);

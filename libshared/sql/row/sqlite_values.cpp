@@ -26,8 +26,14 @@ struct SetResult {
   void operator()(std::monostate) const { sqlite3_result_null(context); }
   void operator()(int64_t integer) const { sqlite3_result_int64(context, integer); }
   void operator()(double real) const { sqlite3_result_double(context, real); }
+  /// SQLite reallocates a text that comes without a final NUL as soon as somebody reads it.
   void operator()(std::string_view text) const {
-    sqlite3_result_text64(context, text.empty() ? "" : text.data(), text.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
+    char ended[256];
+    if (text.size() < sizeof ended && !text.contains('\0')) {
+      ended[text.copy(ended, text.size())] = '\0';
+      return sqlite3_result_text(context, ended, -1, SQLITE_TRANSIENT);
+    }
+    sqlite3_result_text64(context, text.data(), text.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
   }
   void operator()(BlobView blob) const {
     sqlite3_result_blob64(context, blob.bytes.empty() ? "" : blob.bytes.data(), blob.bytes.size(), SQLITE_TRANSIENT);
