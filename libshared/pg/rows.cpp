@@ -1,6 +1,7 @@
 #include "pg/rows.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/type/array.hpp"
@@ -46,6 +47,27 @@ std::string in_iso_style(std::string_view text) {
   return array_text(all);
 }
 
+/// Most values: an integer or a text that no setting changes, with its length. False: it is another one.
+bool put_plain_field(Bytes& out, const Field& field, const sql::ValueView& value) {
+  char head[4 + 20];
+  char* end = head + 4;
+  std::string_view rest;
+  const auto* const integer = std::get_if<int64_t>(&value);
+  const auto* const text = std::get_if<std::string_view>(&value);
+  if (integer != nullptr && (field.type == oid::int4 || field.type == oid::int8 || field.type == oid::int2)) {
+    end = std::to_chars(end, std::end(head), *integer).ptr;
+  } else if (text != nullptr && (field.type == oid::text || field.type == oid::varchar)) {
+    rest = *text;
+  } else {
+    return false;
+  }
+  const auto used = static_cast<size_t>(end - head);
+  for (size_t i = 0; i < 4; ++i) head[i] = static_cast<char>((used - 4 + rest.size()) >> (24 - 8 * i));
+  out.append(head, used);
+  if (!rest.empty()) out.append(rest);
+  return true;
+}
+
 }  // namespace
 
 void put_shown(Bytes& out, uint32_t type, const sql::ValueView& value, const Settings& settings) {
@@ -75,11 +97,13 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
   MessageWriter row{out, 'D'};
   if (fields.empty()) values = {};  // see no_columns
   row.u16(static_cast<uint16_t>(values.size()));
+  const bool is_utf8 = settings.encoding().is_utf8();
   for (size_t i = 0; i < values.size(); ++i) {
     if (codec::is_null(values[i])) {
       row.u32(UINT32_MAX);
       continue;
     }
+    if (is_utf8 && fields[i].format == Format::text && put_plain_field(out, fields[i], values[i])) continue;
     const size_t at = row.open_length();
     const size_t begin = out.size();
     if (fields[i].format == Format::text) {
