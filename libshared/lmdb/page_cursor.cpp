@@ -181,7 +181,8 @@ void PageCursor::read_ahead(size_t level, bool back) {
   if (!valid_ || (node_.flags & elsewhere) != 0) return step(false, true);
   Level& leaf = path_[tree_.depth - 1U];
   if (leaf.index + 1 == leaf.nodes) return step(false, true);
-  if (const size_t line = leaf.index * line_bytes; next_leaf_ != nullptr && line < leaf.page.size()) __builtin_prefetch(next_leaf_ + line);
+  if (const size_t line = leaf.index * line_bytes; next_leaf_ != nullptr && line < leaf.page.size())
+    __builtin_prefetch(next_leaf_ + line);
   ++leaf.index;
   return take();
 }

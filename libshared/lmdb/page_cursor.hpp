@@ -67,8 +67,8 @@ class PageCursor {
   Tree tree_;
   std::array<Level, levels_max> path_;  // as far as the tree is deep, once `placed_`
   PageNode node_;
-  const char* checked_ = nullptr;  // leaf whose neighbours are sound
-  BytesView before_;               // the last key before the leaf, if the last seek() came by it; else empty
+  const char* checked_ = nullptr;    // leaf whose neighbours are sound
+  BytesView before_;                 // the last key before the leaf, if the last seek() came by it; else empty
   const char* next_leaf_ = nullptr;  // where next() is likely to go on; only a hint for the processor's cache
   Passed leaves_;
   Passed long_values_;

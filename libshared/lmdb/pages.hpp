@@ -54,7 +54,9 @@ class Pages {
   void read_ahead(uint64_t first, uint64_t count) const;
   bool is_in_memory(uint64_t number) const;
   /// For the processor's prefetch alone: nothing is checked. Null: there is no such page.
-  const char* address(uint64_t number) const { return number < pages_.load(std::memory_order_relaxed) ? at(number).data() : nullptr; }
+  const char* address(uint64_t number) const {
+    return number < pages_.load(std::memory_order_relaxed) ? at(number).data() : nullptr;
+  }
 
   /// Before a transaction that writes: LMDB takes its new pages from the list of free ones. Once for those of one flush.
   Result<void> check_free() const;

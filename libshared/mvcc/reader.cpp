@@ -38,7 +38,8 @@ class Reader::PageWriter {
 
   bool ended() const {
     const size_t rows = gathers_ ? selector_->gathered() : page_.rows.size();
-    return seen_ >= bounds_.versions_max || rows >= bounds_.rows_max || (gathers_ ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
+    return seen_ >= bounds_.versions_max || rows >= bounds_.rows_max ||
+           (gathers_ ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
   }
 
   /// The scan has come to the next key. False: that is damaged.

@@ -112,7 +112,8 @@ Likeness matches(std::string_view text, std::string_view pattern, std::string_vi
       }
     }
     const bool any = pattern.front() == '_' && escape != "_";
-    if (!any && !escape.empty() && pattern.front() == escape.front() && pattern.starts_with(escape)) pattern.remove_prefix(escape.size());
+    if (!any && !escape.empty() && pattern.front() == escape.front() && pattern.starts_with(escape))
+      pattern.remove_prefix(escape.size());
     if (text.empty()) return Likeness::never;
     const uint32_t c = take_utf8(text);
     if (take_utf8(pattern) != c && !any) return Likeness::no;

@@ -61,7 +61,8 @@ std::optional<TotalsRead> TotalsQuery::start(const Bind& bind) const {
     selection = totals_.selection(constants_);
   }
   if (!selection) return std::nullopt;
-  return TotalsRead{.table = totals_.table, .select = codec::encode(*selection), .groups = {selection->totals, selection->group_by.size()}};
+  return TotalsRead{
+      .table = totals_.table, .select = codec::encode(*selection), .groups = {selection->totals, selection->group_by.size()}};
 }
 
 void TotalsQuery::forget() { rows_ = list_of({}); }
