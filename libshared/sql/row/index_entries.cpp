@@ -281,14 +281,15 @@ Result<void> RowWriter::erase(const RowView& row, WriteBuffer& buffer, const Sto
 
 Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, const RowView& after, WriteBuffer& buffer) {
   const BytesView previous = stored.value;
-  auto old_entries = entries(before);
-  if (!old_entries) return std::unexpected(old_entries.error());
-  auto new_entries = entries(after);
-  if (!new_entries) return std::unexpected(new_entries.error());
+  const auto all = [](const Index&) { return true; };
   const auto old_key = row_key(impl_->table, before);
-  const auto new_key = row_key(impl_->table, after);
   if (!old_key) return std::unexpected(old_key.error());
+  auto old_entries = impl_->entries(before, *old_key, all);
+  if (!old_entries) return std::unexpected(old_entries.error());
+  const auto new_key = row_key(impl_->table, after);
   if (!new_key) return std::unexpected(new_key.error());
+  auto new_entries = impl_->entries(after, *new_key, all);
+  if (!new_entries) return std::unexpected(new_entries.error());
 
   auto made = value_that_fits(impl_->table, after, previous);
   if (!made) return std::unexpected(made.error());

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "codec/row.hpp"
+#include "env/kv.hpp"
 
 namespace ddb::sql {
 
@@ -13,10 +14,9 @@ namespace {
 
 using codec::is_null;
 
-std::vector<ValueView> key_values(const Table& table, const RowView& row) {
-  std::vector<ValueView> values;
-  for (const auto& column : table.key_columns()) values.push_back(column_value(table, row, column.column));
-  return values;
+Result<Bytes> if_it_fits(Bytes&& key, const Table& table) {
+  if (key.size() <= env::user_key_bytes_max) return std::move(key);
+  return std::unexpected(codec::check_key_length(key, "table " + table.name).error());
 }
 
 /// A value as encode_missing() has written it.
@@ -109,10 +109,13 @@ Bytes row_prefix(const Table& table) {
 
 Result<Bytes> row_key(const Table& table, const RowView& row) {
   Bytes key = row_prefix(table);
-  const bool has_null = append_parts(key, table.key_columns(), key_values(table, row));
+  bool has_null = false;
+  for (const KeyColumn& column : table.key_columns()) {
+    const ValueView value = column_value(table, row, column.column);
+    has_null |= append_parts(key, {&column, 1}, {&value, 1});
+  }
   if (has_null) codec::append_key_part(key, row.rowid);
-  if (auto fits = codec::check_key_length(key, "table " + table.name); !fits) return std::unexpected(fits.error());
-  return key;
+  return if_it_fits(std::move(key), table);
 }
 
 Result<Bytes> row_key_of(const Table& table, std::span<const ValueView> values) {
@@ -120,8 +123,7 @@ Result<Bytes> row_key_of(const Table& table, std::span<const ValueView> values) 
   DDB_ASSERT(values.size() == columns.size());
   Bytes key = row_prefix(table);
   append_parts(key, columns, values);
-  if (auto fits = codec::check_key_length(key, "table " + table.name); !fits) return std::unexpected(fits.error());
-  return key;
+  return if_it_fits(std::move(key), table);
 }
 
 Bytes row_value(const Table& table, const RowView& row, BytesView previous) {
