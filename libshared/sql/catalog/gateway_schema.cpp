@@ -186,6 +186,7 @@ Result<void> GatewaySchema::tick() {
 
 std::shared_ptr<const Schema> GatewaySchema::seen_by(const std::string& named) const {
   const std::lock_guard lock{mutex_};
+  if (schema_->open.empty()) return sides_.of(Side::before);  // every statement asks several times
   return sides_.of(side_for(*schema_, named, lease_.name(), ahead_).value_or(Side::before));
 }
 
@@ -198,6 +199,7 @@ GatewaySchema::Pinned GatewaySchema::hold(Side side) {
 Result<GatewaySchema::Pinned> GatewaySchema::pin(const std::string& named) {
   if (auto held = ensure_lease(); !held) return std::unexpected(held.error());
   const std::lock_guard lock{mutex_};
+  if (schema_->open.empty()) return hold(Side::before);
   const auto side = side_for(*schema_, named, lease_.name(), ahead_);
   return side ? Result<Pinned>{hold(*side)} : std::unexpected(side.error());
 }
