@@ -667,9 +667,40 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   const RowView after{new_rowid, new_values_};
   note(write_change(stage, inserts ? nullptr : &before, operation == SQLITE_DELETE ? nullptr : &after));
   if (inserts && !table.has_rowid()) unnamed_insert_ = {new_rowid, last_insert_rowid()};  // the stage may have rowids all the same
+  if (operation != SQLITE_DELETE) note_rowid(stage, inserts ? nullptr : &before, after);
+}
+
+Result<int64_t> Stages::draw_rowid(uint64_t table) {
+  begin_row(true);
+  return draw_rowid(*stages_.at(table));
+}
+
+Result<void> Stages::change_row(uint64_t table, const Found* before, const Row* after, bool foreign_keys) {
+  Stage& stage = *stages_.at(table);
+  const auto view = [](const Row* row, std::vector<ValueView>& values) -> std::optional<RowView> {
+    if (row == nullptr) return std::nullopt;
+    values.resize(row->values.size());
+    std::ranges::transform(row->values, values.begin(), [](const Value& value) { return codec::to_view(value); });
+    return RowView{row->rowid, values};
+  };
+  const auto was = view(before != nullptr ? &before->row : nullptr, old_values_);
+  const auto is = view(after, new_values_);
+  foreign_keys_on_ = foreign_keys;
+  if (before != nullptr) paged_.emplace(before->key, before->value);
+  auto written = write_change(stage, was ? &*was : nullptr, is ? &*is : nullptr);
+  if (before != nullptr) paged_.erase(before->key);
+  if (is) note_rowid(stage, was ? &*was : nullptr, *is);
+  if (written) --paged_rows_;
+  return written;
+}
+
+/// Of a row that was written. No `before`: it is new.
+void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& after) {
+  const Table& table = *stage.table;
+  const int64_t new_rowid = after.rowid;
   if (!table.has_rowid()) return;
-  if (operation == SQLITE_UPDATE && new_rowid > old_rowid) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
-  if (!inserts) return;
+  if (before != nullptr && new_rowid > before->rowid) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
+  if (before != nullptr) return;
   stage.sole.reset();
   if (stage.drawn != new_rowid) {
     stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);

@@ -102,6 +102,17 @@ class Stages {
   std::optional<Error> take_error();
   /// True when SQLite has rolled back by itself (ON CONFLICT ROLLBACK).
   bool end_run();
+  /// A stored row, and what decode_stored() has made of it.
+  struct Found {
+    const Bytes& key;
+    const Bytes& value;
+    const Row& row;
+  };
+  /// In place of a run, on a table that is prepared: writes one row that needs no stage (by_key.hpp). No `before`: it is inserted; no
+  /// `after`: deleted.
+  Result<void> change_row(uint64_t table, const Found* before, const Row* after, bool foreign_keys);
+  /// For the next row that this inserts.
+  Result<int64_t> draw_rowid(uint64_t table);
   /// Ids of tables that rows of were changed since the last call.
   std::set<uint64_t> take_written() { return std::exchange(written_, {}); }
   /// Prefixes of the token indexes whose totals this session is to fold after its commit (text/totals.hpp), since the last call.
@@ -113,7 +124,7 @@ class Stages {
   /// the one from before. nullopt: no trigger has changed anything that it may ask about.
   int64_t last_insert_rowid() const;
   std::optional<int64_t> changes_in_trigger() const { return counted_; }
-  /// Rows paged in since begin_statement: SQLite has counted them as changes.
+  /// What SQLite has counted too much since begin_statement: rows that were paged in, less those of change_row().
   int64_t paged_rows() const { return paged_rows_; }
   /// The snapshot was asked for the key during this statement and has none.
   bool known_absent(BytesView key) const { return absent_.contains(key); }
@@ -139,6 +150,7 @@ class Stages {
   Result<std::vector<std::optional<Bytes>>> get_claimed(std::span<const Bytes> keys, env::LockMode absent);
   Result<void> look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims);
   void on_change(int operation, const char* stage_name, int64_t old_rowid, int64_t new_rowid);  // ST1
+  void note_rowid(Stage& stage, const RowView* before, const RowView& after);
   Result<void> write_change(Stage& stage, const RowView* before, const RowView* after);
   Result<std::optional<Row>> row_beyond(Stage& stage, const RowView& row, const StoredRow& stored);
   void tell_beyond(uint64_t table, const std::optional<Row>& before, const std::optional<Row>& after);
