@@ -433,6 +433,10 @@ SqlResult<std::vector<ValueView>> Executor::bind_parameters(const Plan& plan,
   };
   const size_t count = plan.parameters.size();
   std::vector<ValueView> values(count);
+  if (parameters.size() == count && std::ranges::all_of(parameters, &std::string::empty, &Parameter::name)) {
+    std::ranges::transform(parameters, values.begin(), [](const Parameter& one) { return codec::to_view(one.value); });
+    return values;
+  }
   std::vector<bool> given(count);
   size_t next = 0;
   for (const Parameter& parameter : parameters) {
@@ -487,7 +491,7 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
   read_tables_->expect_other_values(bound->plan->reads_temporary || bound->plan->temporary);
   const env::LockMode locks = std::exchange(next_locks_, env::LockMode::none);
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
-  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change(*bound, check_unique) : query(*bound, sink);
+  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change(*bound, check_unique) : query(*bound, locks, sink);
   read_tables_->lock_rows(env::LockMode::none);
   if (!waits()) read_tables_->end_statement();
   if (!one_statement_) judged_ = {};
@@ -508,14 +512,11 @@ SqlError Executor::failure() {
   return to_sql_error(std::move(error), code);
 }
 
-SqlResult<Outcome> Executor::query(const Bound& bound, RowSink& sink) {
+SqlResult<Outcome> Executor::query(const Bound& bound, env::LockMode locks, RowSink& sink) {
   const Plan& plan = *bound.plan;
   auto totals = by_totals(bound);
   if (!totals) return std::unexpected(totals.error());
   const Query& rows = *totals != nullptr ? **totals : plan.main;
-  const auto reset = [](const Query* query) { query->reset(); };
-  std::unique_ptr<const Query, decltype(reset)> guard{&rows, reset};
-  bind_run(rows, bound, 0);
   Outcome outcome;
   outcome.result.kind = plan.kind;
   outcome.result.tag = plan.tag;
@@ -523,6 +524,17 @@ SqlResult<Outcome> Executor::query(const Bound& bound, RowSink& sink) {
   if (!plan.columns.empty()) {
     if (auto taken = sink.columns(plan.columns); !taken) return std::unexpected(to_sql_error(taken.error()));
   }
+  // Cursors know how to lock, to read the past, to tell their route and to pause.
+  const bool plain = plan.by_key && locks == env::LockMode::none && !txn_->only_reads() && log_ == nullptr && (!waiting_ || one_statement_);
+  if (const auto key = plain ? plan.by_key->key(bound.values) : std::nullopt) {
+    const auto given = query_by_key(*plan.by_key, *key, sink);
+    if (!given) return std::unexpected(given.error());
+    outcome.result.rows = *given;
+    return outcome;
+  }
+  const auto reset = [](const Query* query) { query->reset(); };
+  std::unique_ptr<const Query, decltype(reset)> guard{&rows, reset};
+  bind_run(rows, bound, 0);
   const auto pausing = waiting_ && *totals == nullptr ? waiting_->rows.lock() : nullptr;
   if (plan.first) read_tables_->read_first(first_read(bound));
   const auto ended = give_rows(rows, sink, outcome.result.rows, pausing.get());
@@ -605,7 +617,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   total_before_ = sqlite3_total_changes64(db_.get());
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
   if (options_.triggers_run) options_.triggers_run(TriggerPass::begins);
-  const auto changed = on_stage(bound, outcome.rows);
+  const auto changed = change_rows(bound, outcome.rows);
   const bool keeps = changed || kept_changes_;
   const auto finished = keeps ? finish_change(mark, check_unique) : SqlResult<void>{};
   if (!changed && !kept_changes_) checks_.abandon_statement();
@@ -798,7 +810,7 @@ SqlResult<void> Executor::load(const Bound& bound) {
     return paged ? SqlResult<void>{} : std::unexpected(in_words(paged.error()));
   }
   const Plan& plan = *bound.plan;
-  const env::LockMode mode = plan.kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update;
+  const env::LockMode mode = plan.lock_mode();
   bind_run(plan.load, bound, 0);
   read_tables_->reads_for_update(plan.table, mode);
   stages_.lock_found(locks_found_ ? mode : env::LockMode::none);

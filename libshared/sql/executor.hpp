@@ -263,7 +263,7 @@ class Executor {
   SqlResult<std::vector<ValueView>> bind_parameters(const Plan& plan, std::span<const Parameter> parameters) const;
   void bind_run(const Query& query, const Bound& bound, size_t run) const;
 
-  SqlResult<Outcome> query(const Bound& bound, RowSink& sink);
+  SqlResult<Outcome> query(const Bound& bound, env::LockMode locks, RowSink& sink);
   SqlResult<bool> give_rows(const Query& query, RowSink& sink, uint64_t& given, PausingRows* pausing);
   void stop_waiting(const SqlError* error);
   std::optional<FirstRead> first_read(const Bound& bound);
@@ -290,6 +290,15 @@ class Executor {
   SqlResult<void> fetch_children();
   Result<std::shared_ptr<const ListRows>> sequences();  // as sqlite_sequence shows them
   SqlError failure();
+
+  // executor_by_key.cpp. Results are numbers of rows.
+  SqlResult<uint64_t> query_by_key(ByKey& plan, const Bytes& key, RowSink& sink);
+  /// By key, or else on_stage().
+  SqlResult<int64_t> change_rows(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  SqlResult<int64_t> write_by_key(const Bound& bound, const Stages::Found* before, std::vector<std::vector<Value>>& rows);
+  SqlResult<void> give_rowid(const Table& table, Row& row);
+  SqlResult<std::optional<Bytes>> unless_interrupted(Result<std::optional<Bytes>> read) const;
+
   SqlError in_words(Error error) const;
   bool may_tell(const Table& table, uint32_t column) const;
   void name_key(Error& error) const;

@@ -175,6 +175,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
   plan.columns = columns_of(*query);
   plan.main = *std::move(query);
   if (plan.kind == StatementKind::select) {
+    if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
     auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
     if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
     if (plan.totals) ++next_totals_;
@@ -281,6 +282,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     plan.in_pieces = goes_in_pieces(s, head, table, *schema_);
   }
   take_rows_apart(s, head, table, plan);
+  if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
   return keep(said, std::move(plan));
 }
 

@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "sql/by_key.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
@@ -28,6 +29,7 @@ struct Plan {
   std::vector<std::string> parameters;  // names by number; empty for those without
   std::vector<ColumnInfo> columns;      // of its rows; empty: it returns none
   Query main;
+  std::unique_ptr<ByKey> by_key;        // the same without read tables and stages, of a statement about one row
   std::unique_ptr<TotalsQuery> totals;  // the same by totals that the ranges add up, where they can
   std::unique_ptr<FirstQuery> first;    // of a SELECT whose ranges can leave out all but its first rows
   Query load;                           // UPDATE, DELETE on a table: pages its rows in
@@ -48,6 +50,8 @@ struct Plan {
   std::vector<std::string> audited{};   // tables that it uses, and that ask to be told of
 
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
+  /// Of the rows that an UPDATE or DELETE finds (K5).
+  env::LockMode lock_mode() const { return kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update; }
 };
 
 /// Makes plans, and remembers the latest. Not thread-safe.

@@ -1,0 +1,76 @@
+// Statements about one row, which run without read tables and stages:
+//
+//   SELECT columns FROM t WHERE key = value [AND ...] [LIMIT n]
+//   UPDATE t SET column = expression, ... WHERE key = value [AND ...] [RETURNING columns]
+//   DELETE FROM t WHERE key = value [AND ...] [RETURNING columns]
+//   INSERT INTO t [(columns)] VALUES (expression, ...) [RETURNING columns]
+//
+// The key is the whole primary key, and a value is a parameter or a literal. Such a plan has its ordinary statements too, which SQLite has
+// accepted, and it runs at the same place in the executor: rights, schema versions, locks, indexes and foreign keys are the same code.
+//
+//   BK1. The short path makes the same requests, and has the same rows, counts and errors, as the ordinary path.
+//   BK2. Whatever takes SQLite's judgement is left to the ordinary path before any expression is evaluated, because expressions may have
+//        effects. The planner leaves triggers, CHECK, conflict clauses, generated columns, STRICT and comparisons; a run leaves values of
+//        the key, and stored rows, that an affinity would convert.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "sql/parse/answer.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/read/stored_columns.hpp"
+#include "sql/row/query.hpp"
+#include "sql/row/rows.hpp"
+
+namespace ddb::sql {
+
+/// Borrows its table. `parameters` are the values of all that the statement has. Not thread-safe.
+class ByKey {
+ public:
+  /// Of a statement that SQLite has prepared on `db`, and that names no temporary object. nullptr: it has none of the forms above.
+  static std::unique_ptr<ByKey> of(const ParsedStatement& s, const Schema& schema, sqlite3* db);
+
+  explicit ByKey(const Table& table) : table_{table}, stored_{table} {}
+  const Table& table() const { return table_; }
+
+  /// The key of the row; nullopt: BK2. Not of an INSERT.
+  std::optional<Bytes> key(std::span<const ValueView> parameters);
+  /// The result of a SELECT, of a stored row. Valid until the next call, as long as `key` and `value` are. bad_data names the table.
+  Result<std::span<const ValueView>> selected(BytesView key, BytesView value);
+
+  /// BK2: a stage would hold this stored row as it is.
+  bool is_plain(const Row& row) const;
+  /// Evaluates the expressions, and applies the columns' affinities. `row`: as it was, or all NULL. False: SQLite has the error.
+  bool assign(std::span<const ValueView> parameters, Row& row) const;
+  /// Errors: of NOT NULL, as SQLite's.
+  SqlResult<void> check(const Row& row) const;
+  /// The row of RETURNING; empty: there is no such clause.
+  std::vector<Value> returned(const Row& row) const;
+
+ private:
+  class Parser;
+  struct Operand {
+    size_t parameter = 0;  // from 1; zero: the literal
+    Value literal{};
+
+    ValueView in(std::span<const ValueView> parameters) const {
+      return parameter > 0 ? parameters[parameter - 1] : codec::to_view(literal);
+    }
+  };
+
+  const Table& table_;
+  std::vector<Operand> key_;  // in the order of Table::key_columns()
+  std::optional<Operand> limit_;
+  std::vector<size_t> results_;   // positions of columns, as in the next two
+  std::vector<size_t> assigned_;  // in the order in which SQLite evaluates them
+  std::vector<size_t> read_;      // by the expressions, as parameters behind the statement's own
+  Query expressions_;             // SELECT of one for each of assigned_
+  StoredColumns stored_;
+  std::vector<ValueView> values_;  // of a key or a result
+};
+
+}  // namespace ddb::sql
