@@ -144,10 +144,10 @@ void Coordinator::give_up() {
 
 uint64_t Coordinator::read(Bytes key, proto::ReadRequest request) { return add_read(std::move(key), std::move(request), env::LockMode::none); }
 
-uint64_t Coordinator::read_now(Bytes key) {
+uint64_t Coordinator::read_now(Bytes key, bool asked) {
   proto::ReadRequest request;
   request.keys = {key};
-  if (has_read_ || read_ts_ || ranges_.reads_near(key)) return read(std::move(key), std::move(request));
+  if (has_read_ || read_ts_ || (!asked && ranges_.reads_near(key))) return read(std::move(key), std::move(request));
   has_read_ = true;
   reads_[++last_read_] = {.key = std::move(key), .request = std::move(request), .validated = validates_};
   send_read(last_read_);

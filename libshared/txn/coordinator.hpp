@@ -83,8 +83,9 @@ class Coordinator {
   /// Errors of reads: conflict, too_old, unavailable, try_again, and what the range says.
   uint64_t read(Bytes key, proto::ReadRequest request);
   /// Reads one key as it is now, without a timestamp: the first read of a transaction that is likely to read and write nothing
-  /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2).
-  uint64_t read_now(Bytes key);
+  /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2). `asked`: the caller has sent this request
+  /// already, as the transaction's first, and will answer the one that is to be sent with what came.
+  uint64_t read_now(Bytes key, bool asked = false);
   /// Locks keys of one range and reads them; read_ts moves up where one has changed since, all earlier reads with it (K2, K6). One key is
   /// waited for if `waits`; else the reply names the first that others have locked, and all after it. try_again: too many wait for it; deadlock.
   uint64_t lock(std::vector<Bytes> keys, env::Lock mode, bool waits);
