@@ -9,61 +9,109 @@ namespace ddb::client {
 
 namespace {
 
+/// Most transactions read one key as it is now, and end. So the coordinator is only made for a second call, or for an answer that is not
+/// the value, and is then told of the first.
 class FiberTxn : public env::KvTxn {
  public:
   FiberTxn(ClusterClient& cluster, Scheduler& scheduler, const env::TxnOptions& options)
-      : scheduler_{scheduler}, txn_{cluster, {.read_ts = options.read_ts, .newest = options.newest, .isolation = options.isolation, .session = options.session}, options.lease, options.interrupted, options.waiting} {
-    if (options.locks.id) txn_.take_locks(options.locks);
+      : cluster_{cluster}, scheduler_{scheduler}, options_{options} {
+    if (options.read_ts || options.locks.id) txn();
   }
 
-  Timestamp read_ts() const override { return txn_.read_ts(); }
+  Timestamp read_ts() const override { return txn_ ? txn_->read_ts() : committed_; }
 
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) override { return get_columns(keys, {}); }
 
   Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& select) override {
     using Values = std::vector<std::optional<Bytes>>;
-    return await<Values>(scheduler_, [&](Done<Values> done) { txn_.get({keys.begin(), keys.end()}, std::move(done), select); });
+    return await<Values>(scheduler_, [&](Done<Values> done) { txn().get({keys.begin(), keys.end()}, std::move(done), select); });
   }
 
   Result<std::optional<Bytes>> get_for_update(const Bytes& key) override {
-    return await<std::optional<Bytes>>(scheduler_, [&](Done<std::optional<Bytes>> done) { txn_.get_for_update(key, std::move(done)); });
+    return await<std::optional<Bytes>>(scheduler_, [&](Done<std::optional<Bytes>> done) { txn().get_for_update(key, std::move(done)); });
   }
 
   Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override {
     using Values = std::vector<std::optional<Bytes>>;
-    return await<Values>(scheduler_, [&](Done<Values> done) { txn_.lock({keys.begin(), keys.end()}, mode, std::move(done)); });
+    return await<Values>(scheduler_, [&](Done<Values> done) { txn().lock({keys.begin(), keys.end()}, mode, std::move(done)); });
   }
 
   Result<std::optional<Bytes>> get_now(const Bytes& key) override {
-    return await<std::optional<Bytes>>(scheduler_, [&](Done<std::optional<Bytes>> done) { txn_.get_now(key, std::move(done)); });
+    using Value = std::optional<Bytes>;
+    if (txn_ || first_ || cluster_.ranges().map().reads_near(key))
+      return await<Value>(scheduler_, [&](Done<Value> done) { txn().get_now(key, std::move(done)); });
+    const Instant deadline = deadline_from_now();
+    auto reply = await<proto::RangeReply>(scheduler_, [&](Done<proto::RangeReply> done) {
+      auto request = std::make_shared<proto::RangeRequestBody>(std::in_place_type<proto::ReadRequest>);
+      std::get<proto::ReadRequest>(*request).keys.push_back(key);
+      cluster_.router().send(key, std::move(request), 0, deadline, std::move(done), proto::Errand::begins);
+    });
+    auto* const read = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
+    if (read == nullptr || read->values.size() != 1 || !read->busy.empty())
+      return await<Value>(scheduler_, [&](Done<Value> done) { txn().got_now(key, std::move(reply), deadline, std::move(done)); });
+    first_ = {key, read->read_ts};
+    return std::move(read->values.front());
   }
 
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
-    return await<env::ScanPage>(scheduler_, [&](Done<env::ScanPage> done) { txn_.scan(request, std::move(done)); });
+    return await<env::ScanPage>(scheduler_, [&](Done<env::ScanPage> done) { txn().scan(request, std::move(done)); });
   }
 
-  void validate_reads(bool on) override { txn_.validate_reads(on); }
-  void next_statement(bool again) override { txn_.next_statement(again); }
-  void lock_timeout(std::optional<Duration> most) override { txn_.lock_timeout(most); }
-  env::LockMark lock_mark() const override { return txn_.lock_mark(); }
-  void unlock_since(env::LockMark mark) override { txn_.unlock_since(mark); }
-  env::HeldLocks pass_locks() override { return txn_.pass_locks(); }
-  void read_anew() override { txn_.read_anew(); }
-  void keep(std::span<const Bytes> keys, bool alone) override { txn_.keep(keys, alone); }
-  void leave(const env::KeySpan& rest) override { txn_.leave(rest); }
-  void trace(std::vector<env::ReadTrace>* to) override { txn_.trace(to); }
+  void validate_reads(bool on) override { txn().validate_reads(on); }
+  void next_statement(bool again) override { txn().next_statement(again); }
+  void lock_timeout(std::optional<Duration> most) override {
+    lock_timeout_ = most;
+    if (txn_) txn_->lock_timeout(most);
+  }
+  env::LockMark lock_mark() const override { return txn_ ? txn_->lock_mark() : env::LockMark{}; }
+  void unlock_since(env::LockMark mark) override { txn().unlock_since(mark); }
+  env::HeldLocks pass_locks() override { return txn().pass_locks(); }
+  void read_anew() override { txn().read_anew(); }
+  void keep(std::span<const Bytes> keys, bool alone) override { txn().keep(keys, alone); }
+  void leave(const env::KeySpan& rest) override { txn().leave(rest); }
+  void trace(std::vector<env::ReadTrace>* to) override {
+    if (txn_ || to != nullptr) txn().trace(to);
+  }
 
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
-    return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn_.commit(std::move(writes), std::move(done)); });
+    if (!txn_ && first_ && writes.empty()) return committed_ = first_->since;  // P1
+    return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn().commit(std::move(writes), std::move(done)); });
   }
 
   std::function<Result<Timestamp>()> start_commit(std::vector<env::Write> writes) override {
-    return begin_wait<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn_.commit(std::move(writes), std::move(done)); });
+    return begin_wait<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn().commit(std::move(writes), std::move(done)); });
   }
 
  private:
+  struct FirstRead {
+    Bytes key;
+    Timestamp since;  // as its reply said
+  };
+
+  Instant deadline_from_now() const { return net::Loop::now() + cluster_.options().timeout; }
+
+  Txn& txn() {
+    if (txn_) return *txn_;
+    txn_.emplace(cluster_, txn::Options{.read_ts = options_.read_ts, .newest = options_.newest, .isolation = options_.isolation, .session = options_.session},
+                 options_.lease, options_.interrupted, options_.waiting);
+    txn_->lock_timeout(lock_timeout_);
+    if (options_.locks.id) txn_->take_locks(options_.locks);
+    if (first_) {
+      proto::ReadReply reply;  // without the value, which the coordinator does not keep
+      reply.values.resize(1);
+      reply.read_ts = first_->since;
+      txn_->got_now(first_->key, std::move(reply), deadline_from_now(), [](const Result<std::optional<Bytes>>&) {});
+    }
+    return *txn_;
+  }
+
+  ClusterClient& cluster_;
   Scheduler& scheduler_;
-  Txn txn_;
+  const env::TxnOptions options_;
+  std::optional<Duration> lock_timeout_;
+  std::optional<FirstRead> first_;  // made without txn_
+  Timestamp committed_;             // the same
+  std::optional<Txn> txn_;
 };
 
 }  // namespace

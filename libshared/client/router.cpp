@@ -75,7 +75,9 @@ const SentOn* sent_on(const RangeReply& reply) {
 
 /// As codec::encode(RangeRequest{epoch, body}), without a copy of the body.
 Bytes encode_request(const proto::Epoch& epoch, const RangeRequestBody& body) {
+  constexpr size_t usual_bytes = 127;
   Bytes out;
+  out.reserve(usual_bytes);
   codec::Packer packer{out};
   packer.array(2);
   codec::pack(packer, epoch);
@@ -169,9 +171,18 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     return chosen;
   }
 
+  /// Its address; null: not known.
+  const std::string* leader_of(const txn::RangeMap::Route& route) const {
+    const auto& replicas = route.descriptor.replicas;
+    const auto leader = std::ranges::find(replicas, route.leader, &proto::ReplicaInfo::id);
+    return leader != replicas.end() ? cache.map().address(leader->node) : nullptr;
+  }
+
   /// The leader, or who comes next if its process is known not to answer: one that is connected, for another may have gone as well.
   Result<Target> choose(const txn::RangeMap::Route* route) {
     if (route == nullptr) return fail(Code::unavailable, "no range holds the key", "start nodes: they form the first range");
+    if (const std::string* address = leader_of(*route))
+      if (Channel* to = channel(*address); to != nullptr && to->up()) return Target{route->leader, to};
     Target first, unheard;
     for (const auto& replica : txn::RangeMap::targets(*route)) {
       const auto* address = cache.map().address(replica.node);
@@ -186,7 +197,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     return fail(Code::unavailable, "no node of range " + std::to_string(route->descriptor.id.value) + " has a known address");
   }
 
-  void dispatch(Request request, bool may_load) {
+  void dispatch(Request&& request, bool may_load) {
     const auto* route = cache.map().find(request.key);
     const auto near = request.near && route != nullptr ? choose_near(*route, request) : std::nullopt;
     if (request.near && route != nullptr && !near) send_to_leader(request, silent_near);
@@ -210,8 +221,9 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     round_trips.note(to_string(to.address()), now - sent, now);
   }
 
-  void transmit(const Target& target, const txn::RangeMap::Route& route, Request request) {
-    const Duration left = request.deadline - net::Loop::now();
+  void transmit(const Target& target, const txn::RangeMap::Route& route, Request&& request) {
+    const Instant now = net::Loop::now();
+    const Duration left = request.deadline - now;
     if (left <= Duration::zero())
       return fail_later(std::move(request), {Code::unavailable, "no time is left to ask " + to_string(target.channel->address()), {}, {}});
     count(&Figures::requests);
@@ -222,7 +234,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     repeats.sent();
     const proto::Errand errand = request.errand;
     target.channel->request(route.descriptor.id, std::move(encoded), timeout,
-                            [this, range = route.descriptor.id, to = target, sent = net::Loop::now(),
+                            [this, range = route.descriptor.id, to = target, sent = now,
                              request = std::move(request)](Result<Bytes> body) mutable {
                               if (body) note_round_trip(*to.channel, sent, request.near);
                               auto reply = learn(range, to.replica, std::move(body));
@@ -239,7 +251,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
   }
 
   /// X5: whom the nearest cannot tell, the leader can. If it does not answer at all, the next one may.
-  void answered(Request request, Result<RangeReply> reply, const Target& by) {
+  void answered(Request&& request, Result<RangeReply>&& reply, const Target& by) {
     const auto* error = reply ? std::get_if<Error>(&*reply) : nullptr;
     if (const auto told = error != nullptr ? proto::time_to_come_back(*error) : std::nullopt) {
       return turned_away(std::move(request), std::move(reply), *told);
@@ -335,12 +347,8 @@ void Router::ask(const net::Address& address, const proto::AdminRequest& request
 }
 
 bool Router::leads_near(BytesView key) const {
-  const txn::RangeMap& map = impl_->cache.map();
-  const auto* route = map.find(key);
-  if (route == nullptr) return false;
-  const auto& replicas = route->descriptor.replicas;
-  const auto leader = std::ranges::find(replicas, route->leader, &proto::ReplicaInfo::id);
-  const auto* address = leader != replicas.end() ? map.address(leader->node) : nullptr;
+  const auto* route = impl_->cache.map().find(key);
+  const auto* address = route != nullptr ? impl_->leader_of(*route) : nullptr;
   const auto round_trip = address != nullptr ? impl_->round_trips.least(*address, net::Loop::now()) : std::nullopt;
   return round_trip && *round_trip <= near_leader_max;
 }

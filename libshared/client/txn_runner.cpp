@@ -464,6 +464,12 @@ void Txn::get_now(Bytes key, Done<std::optional<Bytes>> done) {
   impl_->pump();
 }
 
+void Txn::got_now(Bytes key, Result<proto::RangeReply> reply, Instant deadline, Done<std::optional<Bytes>> done) {
+  impl_->deadline = deadline;
+  impl_->await_value(impl_->coordinator.read_now(key, true), key, std::move(done));
+  impl_->answered(impl_->coordinator.take().sends.at(0).token, std::move(reply));
+}
+
 void Txn::scan(env::ScanRequest request, Done<env::ScanPage> done) {
   if (is_empty(request.span)) return done(env::ScanPage{});
   impl_->start_clock();

@@ -34,6 +34,8 @@ class Txn {
   void take_locks(const env::HeldLocks& locks);
   void read_anew();
   void get_now(Bytes key, Done<std::optional<Bytes>> done);
+  /// The same as the first call, when the router has answered its request already. A repetition has until `deadline`.
+  void got_now(Bytes key, Result<proto::RangeReply> reply, Instant deadline, Done<std::optional<Bytes>> done);
   void scan(env::ScanRequest request, Done<env::ScanPage> done);
   void validate_reads(bool on);
   void next_statement(bool again);
