@@ -185,8 +185,9 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
 
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.
 std::shared_ptr<const sql::Schema> Backend::shown(std::shared_ptr<const sql::Schema> seen) {
+  if (!session_->in_transaction()) return seen;
   const auto others = surroundings_.schema();
-  if (!session_->in_transaction() || seen == others) return seen;
+  if (seen == others) return seen;
   if (seen == seen_) return shown_;
   sql::Schema all = *seen;
   bool own = false;
@@ -261,17 +262,16 @@ bool Backend::converse() {
       }
       continue;
     }
-    auto message = reader_.next();
-    if (!message) {
-      say_goodbye(message.error().code == Code::too_long ? "54000" : "08P01", message.error().message);
+    if (next == nullptr) {
+      if (const auto none = reader_.next(); !none) say_goodbye(none.error().code == Code::too_long ? "54000" : "08P01", none.error().message);
       break;
     }
-    if (!*message) break;
-    if (std::exchange(resting_, false) && draining_ && !std::holds_alternative<Terminate>(**message)) {
+    Message message = reader_.take();
+    if (std::exchange(resting_, false) && draining_ && !std::holds_alternative<Terminate>(message)) {
       say_goodbye("57P01", stopping_words);
       break;
     }
-    if (!handle(**std::move(message))) over_ = true;
+    if (!handle(message)) over_ = true;
   }
   tell_heard();
   flush();
@@ -396,11 +396,11 @@ void Backend::decode_text(Message& message) const {
   }
 }
 
-bool Backend::handle(Message message) {
+bool Backend::handle(Message& message) {
   if (copy_ && copy_in(message)) return true;
   decode(message);
   if (skipping_ && !std::holds_alternative<Sync>(message) && !std::holds_alternative<Terminate>(message)) return true;
-  const auto answer = [&](SqlResult<void> done) {
+  const auto answer = [&](const SqlResult<void>& done) {
     if (done) return true;
     fail(done.error(), std::holds_alternative<Parse>(message) ? std::string_view{std::get<Parse>(message).sql} : std::string_view{});
     skipping_ = true;
@@ -414,7 +414,7 @@ bool Backend::handle(Message message) {
           [&](const Startup& startup) { return start(startup), true; },
           [&](SimpleQuery& query) { return begin_query(std::move(query)), true; },
           [&](Parse& parse_now) { return answer(parse(parse_now)); },
-          [&](Bind& bind_now) { return answer(bind(std::move(bind_now))); },
+          [&](Bind& bind_now) { return answer(bind(bind_now)); },
           [&](const Describe& describe_now) { return answer(describe(describe_now)); },
           [&](const Close& close_now) { return answer(close(close_now)); },
           [&](Execute& execute_later) { return execute_ = std::move(execute_later), true; },

@@ -118,7 +118,7 @@ class Backend {
 
   // Messages (backend.cpp).
   bool converse();
-  bool handle(Message message);
+  bool handle(Message& message);
   void start(const Startup& message);
   void log_in();
   void prove(const PasswordMessage& message);
@@ -152,7 +152,7 @@ class Backend {
 
   // The extended protocol (backend_extended.cpp).
   SqlResult<void> parse(const Parse& message);
-  SqlResult<void> bind(Bind message);
+  SqlResult<void> bind(Bind& message);
   SqlResult<void> describe(const Describe& message);
   SqlResult<void> close(const Close& message);
   SqlResult<void> execute(const Execute& message, bool alone);

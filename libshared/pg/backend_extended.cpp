@@ -75,7 +75,7 @@ SqlResult<void> Backend::parse(const Parse& message) {
   return {};
 }
 
-SqlResult<void> Backend::bind(Bind message) {
+SqlResult<void> Backend::bind(Bind& message) {
   auto found = statement_to_run(message.statement);
   if (!found) return std::unexpected(found.error());
   const Statement& statement = **found;
@@ -177,8 +177,14 @@ SqlResult<void> Backend::execute(const Execute& message, bool alone) {
   if (auto runs = ready_to_run(*statement); !runs) return runs;
   if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return begin_copy_in(*statement, *copy);
   portal.started = true;
-  const auto rows = std::make_shared<Rows>(*this, portal, rows_max);
   const std::vector<sql::Parameter> parameters = std::move(portal.parameters);
+  if (rows_max == UINT64_MAX) {  // it cannot be suspended
+    Rows all{*this, portal, rows_max};
+    const auto tag = run(*statement, parameters, all, alone);
+    if (!tag) return std::unexpected(tag.error());
+    return put_command_complete(out_, *tag), SqlResult<void>{};
+  }
+  const auto rows = std::make_shared<Rows>(*this, portal, rows_max);
   auto tag = run(*statement, parameters, *rows, alone);
   if (!tag) return std::unexpected(tag.error());
   const bool suspended = portals_.contains(message.portal) && (rows->waits() || !portal.held.empty());

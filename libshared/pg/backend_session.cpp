@@ -118,9 +118,9 @@ SqlResult<void> Backend::learn_seen() {
 }
 
 std::string Backend::begin_of(const TransactionModes& modes) const {
+  if (!modes.read_only.value_or(settings_.parsed().read_only)) return "BEGIN";
   const std::string when = *settings_.get("ddb.as_of_system_time");
-  const bool reads = modes.read_only.value_or(settings_.parsed().read_only);
-  return reads && sql::recent_age(when) ? fmt::format("BEGIN AS OF SYSTEM TIME '{}'", when) : "BEGIN";
+  return sql::recent_age(when) ? fmt::format("BEGIN AS OF SYSTEM TIME '{}'", when) : "BEGIN";
 }
 
 }  // namespace ddb::pg

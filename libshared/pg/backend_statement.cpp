@@ -57,11 +57,16 @@ bool is_definition(const Statement& statement) {
 }
 
 std::string tag_of(const sql::StatementResult& result) {
+  const auto counted = [](std::string verb, auto rows) {
+    const fmt::format_int digits{rows};
+    verb.append(digits.data(), digits.size());
+    return verb;
+  };
   switch (result.kind) {
-    case StatementKind::select: return fmt::format("SELECT {}", result.rows);
-    case StatementKind::insert: return fmt::format("INSERT 0 {}", result.changes);
-    case StatementKind::update: return fmt::format("UPDATE {}", result.changes);
-    case StatementKind::erase: return fmt::format("DELETE {}", result.changes);
+    case StatementKind::select: return counted("SELECT ", result.rows);
+    case StatementKind::insert: return counted("INSERT 0 ", result.changes);
+    case StatementKind::update: return counted("UPDATE ", result.changes);
+    case StatementKind::erase: return counted("DELETE ", result.changes);
     case StatementKind::rollback_to: return "ROLLBACK";
     default: return result.tag;
   }
@@ -208,7 +213,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   session_->only_under(locks_.lease());
   if (!ran_version_ && (block_ || implicit_)) ran_version_ = settings_.version();
   PlanLines lines{rows};
-  auto* const pausing = dynamic_cast<sql::PausingRows*>(&rows);
+  auto* const pausing = typeid(rows) == typeid(Rows) ? static_cast<Rows*>(&rows) : nullptr;
   const auto owned = pausing == nullptr ? nullptr : pausing->weak_from_this().lock();
   const bool may_wait = owned != nullptr && statement.kind == StatementKind::select && !statement.locks();
   auto result = [&]() -> sql::SqlResult<sql::StatementResult> {
@@ -216,7 +221,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
     if (may_wait) {
       const auto started = session_->start_query(statement.sql(), parameters, owned);
       if (!started) return std::unexpected(started.error());
-      return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = static_cast<Rows&>(*pausing).sent()};
+      return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = pausing->sent()};
     }
     if (changes) return execute_change(statement.sql(), parameters, rows);
     return session_->execute(statement.sql(), parameters, explains(statement) ? lines : rows);
@@ -270,6 +275,7 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   auto description = describe_sql(sql);
   if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
+  statement.described.reset();
   if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
   statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size() : sql::parameter_names(sql::parse_statement(statement.sql())).size());

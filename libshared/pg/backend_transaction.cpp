@@ -125,13 +125,13 @@ Backend::Tag Backend::end(const EndCommand& command) {
     notice(Severity::warning, "25P01", "there is no transaction in progress");
     if (!implicit_) return commit ? "COMMIT" : "ROLLBACK";
   }
-  const bool was_block = block_;
-  const TransactionModes same{settings_.parsed().read_only, *settings_.get("transaction_isolation")};
+  const bool chains = command.chain && block_;
+  const auto same = chains ? TransactionModes{settings_.parsed().read_only, *settings_.get("transaction_isolation")} : TransactionModes{};
   auto committed = commit ? commit_session() : sql::SqlResult<sql::StatementResult>{};
   if (!commit || !committed) session_->rollback();  // a deferred constraint that fails ends the transaction
   forget_transaction(commit && committed);
   if (!committed) return std::unexpected(committed.error());
-  if (command.chain && was_block) {
+  if (chains) {
     if (auto started = start_block(same); !started) return std::unexpected(started.error());
   }
   return commit ? "COMMIT" : "ROLLBACK";

@@ -11,20 +11,34 @@ namespace ddb::pg {
 Result<void> Backend::Rows::columns(std::span<const sql::ColumnInfo> columns) {
   const auto& told = portal_.statement->columns;
   const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) { return a.name == b.name && a.declared_type == b.declared_type; };
-  if (told && !told->empty() && !std::ranges::equal(*told, columns, same))
-    return stop(refuse("0A000", std::string{stale_plan}).error());
-  columns_.emplace(columns.begin(), columns.end());
+  const bool was_told = told && !told->empty();
+  if (was_told && !std::ranges::equal(*told, columns, same)) return stop(refuse("0A000", std::string{stale_plan}).error());
+  settles_ = true;
+  if (was_told && portal_.statement->is_sql()) columns_.reset();
+  else columns_.emplace(columns.begin(), columns.end());
   return {};
 }
 
 /// Types that nothing declares are those of the first row.
 void Backend::Rows::settle(std::span<const sql::ValueView> first_row) {
   Statement& statement = *portal_.statement;
-  portal_.fields = fields_of(statement, *columns_, portal_.formats, first_row);
-  columns_.reset();
+  settles_ = false;
+  const Statement::Described* const known = columns_ ? nullptr : statement.described.get();
+  const bool describes = std::exchange(portal_.describe, false);
+  if (known != nullptr && known->formats == portal_.formats && std::ranges::equal(known->fields, statement.types, {}, &Field::type)) {
+    portal_.fields = known->fields;
+    if (describes) backend_.settings_.encoding().is_utf8() ? void(backend_.out_ += known->message) : backend_.tell_columns(portal_.fields);
+    return;
+  }
+  portal_.fields = fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row);
+  if (!columns_ && !statement.types.empty()) {  // not the first time: many run only once
+    Statement::Described described{.formats = portal_.formats, .fields = portal_.fields, .message = {}};
+    put_row_description(described.message, described.fields);
+    statement.described = std::make_shared<const Statement::Described>(std::move(described));
+  }
   statement.types.clear();
   for (const Field& field : portal_.fields) statement.types.push_back(field.type);
-  if (std::exchange(portal_.describe, false)) backend_.tell_columns(portal_.fields);
+  if (describes) backend_.tell_columns(portal_.fields);
 }
 
 Result<void> Backend::Rows::stop(SqlError refusal) {
@@ -34,7 +48,7 @@ Result<void> Backend::Rows::stop(SqlError refusal) {
 }
 
 Result<void> Backend::Rows::row(std::span<const sql::ValueView> values) {
-  if (columns_) settle(values);
+  if (settles_) settle(values);
   const bool hold = sent_ == rows_max_;
   Bytes held;
   Bytes& out = hold ? held : backend_.out_;
@@ -70,7 +84,7 @@ SqlResult<uint64_t> Backend::Rows::go_on(uint64_t more) {
 }
 
 void Backend::Rows::finish() {
-  if (columns_) settle({});
+  if (settles_) settle({});
 }
 
 }  // namespace ddb::pg

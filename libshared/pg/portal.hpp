@@ -61,7 +61,8 @@ class Backend::Rows final : public sql::PausingRows {
   Portal& portal_;
   uint64_t rows_max_;
   uint64_t sent_ = 0;
-  std::optional<std::vector<sql::ColumnInfo>> columns_;  // whose types are not settled yet
+  bool settles_ = false;                                 // there are columns whose types are not settled yet
+  std::optional<std::vector<sql::ColumnInfo>> columns_;  // these; nullopt: the statement's own
   std::optional<SqlError> refusal_;
   bool all_ = false;
   bool waits_ = false;

@@ -9,6 +9,7 @@
 
 #include "pg/query/query.hpp"
 #include "pg/translate/command.hpp"
+#include "pg/wire/reply.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::pg {
@@ -19,6 +20,13 @@ struct Statement {
     std::weak_ptr<const sql::Schema> schema;
     std::optional<std::string> path;  // search_path; nullopt: there was no schema beside public
     std::vector<uint32_t> types;      // that the client has declared
+  };
+
+  /// What the last portal made of `columns`, for the next one with the same formats and types.
+  struct Described {
+    std::vector<Format> formats;
+    std::vector<Field> fields;
+    Bytes message;  // RowDescription, in UTF-8
   };
 
   /// Of a client's text that SQLite runs as `written`.
@@ -39,6 +47,7 @@ struct Statement {
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
   std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run
   Origin origin = {};
+  std::shared_ptr<const Described> described = {};
 
   const std::string& sql() const { return written.sql; }
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }

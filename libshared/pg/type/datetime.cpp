@@ -88,6 +88,13 @@ std::optional<int64_t> take_time(Cutter& in) {
   return total + std::llrint(std::strtod(digits.c_str(), nullptr) * 1e6);  // as PostgreSQL rounds them
 }
 
+/// As "{:0width}", at a quarter of its cost.
+void put_digits(std::string& out, int64_t number, size_t width) {
+  const fmt::format_int digits{number};
+  for (size_t size = digits.size(); size < width; ++size) out += '0';
+  out.append(digits.data(), digits.size());
+}
+
 /// What a zone adds to UTC, in microseconds.
 std::optional<int64_t> take_zone(Cutter& in) {
   (void)in.accept(' ');
@@ -110,7 +117,14 @@ std::optional<int64_t> take_zone(Cutter& in) {
 std::string day_text(int64_t number, std::string_view time) {
   const CalendarDay date = CalendarDay::at(number);
   const bool early = date.year <= 0;
-  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}{}{}"), early ? 1 - date.year : date.year, date.month, date.day, time, early ? before_christ : "");
+  std::string out;
+  out.reserve(sizeof "2024-02-29" + time.size());
+  put_digits(out, early ? 1 - date.year : date.year, 4);
+  put_digits(out += '-', date.month, 2);
+  put_digits(out += '-', date.day, 2);
+  out += time;
+  if (early) out += before_christ;
+  return out;
 }
 
 std::string stored_day(int64_t number, std::string_view time) {
@@ -160,9 +174,12 @@ std::string wall_text(int64_t wall, std::string_view offset) {
 
 std::string time_text(int64_t microseconds) {
   const int64_t second = microseconds / 1'000'000;
-  std::string out = fmt::format(FMT_COMPILE("{:02}:{:02}:{:02}"), second / 3600, second / 60 % 60, second % 60);
+  std::string out;
+  put_digits(out, second / 3600, 2);
+  put_digits(out += ':', second / 60 % 60, 2);
+  put_digits(out += ':', second % 60, 2);
   if (const int64_t fraction = microseconds % 1'000'000; fraction != 0) {
-    out += fmt::format(FMT_COMPILE(".{:06}"), fraction);
+    put_digits(out += '.', fraction, 6);
     out.resize(out.find_last_not_of('0') + 1);
   }
   return out;

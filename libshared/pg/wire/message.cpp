@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <bit>
+#include <cstring>
+
 namespace ddb::pg {
 
 namespace {
@@ -18,25 +22,25 @@ class FieldReader {
  public:
   explicit FieldReader(BytesView bytes) : rest_{bytes} {}
 
-  uint32_t number(size_t size) {
-    uint32_t value = 0;
-    for (const char byte : bytes(size)) value = value << 8 | static_cast<uint8_t>(byte);
-    return value;
-  }
-  uint8_t u8() { return static_cast<uint8_t>(number(1)); }
-  uint16_t u16() { return static_cast<uint16_t>(number(2)); }
-  uint32_t u32() { return number(4); }
+  uint8_t u8() { return number<uint8_t>(); }
+  uint16_t u16() { return number<uint16_t>(); }
+  uint32_t u32() { return number<uint32_t>(); }
   BytesView bytes(size_t size) {
     if (size > rest_.size()) return missing();
     const BytesView taken = rest_.substr(0, size);
     rest_.remove_prefix(size);
     return taken;
   }
-  std::string text() {
-    const size_t end = rest_.find('\0');
-    if (end == rest_.npos) return std::string{missing()};
-    std::string taken{rest_.substr(0, end)};
+  /// `to` is empty before.
+  void text(std::string& to) {
+    const size_t end = rest_.starts_with('\0') ? 0 : rest_.find('\0');
+    if (end == rest_.npos) return void(missing());
+    if (end > 0) to.append(rest_.data(), end);
     rest_.remove_prefix(end + 1);
+  }
+  std::string text() {
+    std::string taken;
+    text(taken);
     return taken;
   }
   bool ok() const { return ok_; }
@@ -44,6 +48,14 @@ class FieldReader {
   BytesView rest() const { return rest_; }
 
  private:
+  template <class Number>
+  Number number() {
+    if (rest_.size() < sizeof(Number)) return missing(), 0;
+    Number value = 0;
+    std::memcpy(&value, rest_.data(), sizeof value);
+    rest_.remove_prefix(sizeof value);
+    return std::endian::native == std::endian::little ? std::byteswap(value) : value;
+  }
   BytesView missing() {
     ok_ = false;
     return rest_ = {};
@@ -65,69 +77,70 @@ bool take_formats(FieldReader& in, std::vector<Format>& formats) {
   return true;
 }
 
-Message parse(FieldReader& in) {
-  Parse message;
-  message.statement = in.text();
-  message.sql = in.text();
+// Messages are decoded in their place: those of a prepared statement are so short that to move them costs as much as to read them.
+
+void read_parse(FieldReader& in, Parse& message) {
+  in.text(message.statement);
+  in.text(message.sql);
   for (uint16_t count = in.u16(); count > 0 && in.ok(); --count) message.types.push_back(in.u32());
-  return message;
 }
 
-Message bind(FieldReader& in) {
-  Bind message;
-  message.portal = in.text();
-  message.statement = in.text();
-  if (!take_formats(in, message.parameter_formats)) return malformed('B', "unsupported format code");
-  for (uint16_t count = in.u16(); count > 0 && in.ok(); --count) {
+void read_bind(FieldReader& in, Message& out) {
+  Bind& message = out.emplace<Bind>();
+  in.text(message.portal);
+  in.text(message.statement);
+  if (!take_formats(in, message.parameter_formats)) return void(out = malformed('B', "unsupported format code"));
+  const uint16_t values = in.u16();
+  message.values.reserve(std::min<size_t>(values, in.rest().size() / sizeof(uint32_t)));
+  for (uint16_t count = values; count > 0 && in.ok(); --count) {
     const uint32_t size = in.u32();
     auto& value = message.values.emplace_back();
-    if (size != UINT32_MAX) value = Bytes{in.bytes(size)};
+    if (size != UINT32_MAX) value.emplace(in.bytes(size));
   }
-  if (!take_formats(in, message.result_formats)) return malformed('B', "unsupported format code");
+  if (!take_formats(in, message.result_formats)) return void(out = malformed('B', "unsupported format code"));
   const size_t formats = message.parameter_formats.size();
   if (in.ok() && formats > 1 && formats != message.values.size()) {
-    return malformed('B', fmt::format("bind message has {} parameter formats but {} parameters", formats, message.values.size()));
+    out = malformed('B', fmt::format("bind message has {} parameter formats but {} parameters", formats, message.values.size()));
   }
-  return message;
 }
 
 /// Of Describe and Close.
 template <class T>
-Message targeted(FieldReader& in, char type) {
+void read_targeted(FieldReader& in, char type, Message& out) {
   const char target = static_cast<char>(in.u8());
   if (in.ok() && target != 'S' && target != 'P') {
-    return malformed(type, fmt::format("invalid subtype {} of message", static_cast<int>(target)));
+    return void(out = malformed(type, fmt::format("invalid subtype {} of message", static_cast<int>(target))));
   }
-  return T{static_cast<Target>(target), in.text()};
+  T& message = out.emplace<T>();
+  message.target = static_cast<Target>(target);
+  in.text(message.name);
 }
 
-Message execute(FieldReader& in) {
-  Execute message;
-  message.portal = in.text();
+void read_execute(FieldReader& in, Execute& message) {
+  in.text(message.portal);
   message.rows_max = in.u32();
   if (message.rows_max > INT32_MAX) message.rows_max = 0;  // a negative limit is none
-  return message;
 }
 
 constexpr std::string_view message_types = "QPBDCEHSXdcfFp";
 
 /// `type` is one of these.
-Message body_of(char type, FieldReader& in) {
+void read_body(char type, FieldReader& in, Message& out) {
   switch (type) {
-    case 'Q': return SimpleQuery{in.text()};
-    case 'P': return parse(in);
-    case 'B': return bind(in);
-    case 'D': return targeted<Describe>(in, type);
-    case 'C': return targeted<Close>(in, type);
-    case 'E': return execute(in);
-    case 'H': return Flush{};
-    case 'S': return Sync{};
-    case 'X': return Terminate{};
-    case 'd': return CopyData{Bytes{in.bytes(in.rest().size())}};
-    case 'c': return CopyDone{};
-    case 'f': return CopyFail{in.text()};
-    case 'F': in.bytes(in.rest().size()); return FunctionCall{};
-    default: return PasswordMessage{Bytes{in.bytes(in.rest().size())}};
+    case 'Q': return in.text(out.emplace<SimpleQuery>().sql);
+    case 'P': return read_parse(in, out.emplace<Parse>());
+    case 'B': return read_bind(in, out);
+    case 'D': return read_targeted<Describe>(in, type, out);
+    case 'C': return read_targeted<Close>(in, type, out);
+    case 'E': return read_execute(in, out.emplace<Execute>());
+    case 'H': return void(out.emplace<Flush>());
+    case 'S': return void(out.emplace<Sync>());
+    case 'X': return void(out.emplace<Terminate>());
+    case 'd': return void(out = CopyData{Bytes{in.bytes(in.rest().size())}});
+    case 'c': return void(out.emplace<CopyDone>());
+    case 'f': return void(out = CopyFail{in.text()});
+    case 'F': return in.bytes(in.rest().size()), void(out.emplace<FunctionCall>());
+    default: out = PasswordMessage{Bytes{in.bytes(in.rest().size())}};
   }
 }
 
@@ -196,14 +209,15 @@ Result<bool> MessageReader::decode() {
   if (waiting() < size + 1) return false;
   FieldReader body{in.bytes(size - 4)};
   begin_ += size + 1;
-  front_ = body_of(type, body);
+  read_body(type, body, front_.emplace());
   if (!body.done() && !std::holds_alternative<Malformed>(*front_)) front_ = malformed(type, "invalid message format");
   return true;
 }
 
-const Message* MessageReader::peek() {
-  const auto there = decode();
-  return there && *there ? &*front_ : nullptr;
+Message MessageReader::take() {
+  Message message = *std::move(front_);
+  front_.reset();
+  return message;
 }
 
 Result<std::optional<Message>> MessageReader::next() {

@@ -87,7 +87,9 @@ class MessageReader {
  public:
   void feed(BytesView bytes);
   /// The next message, which next() will take; nullptr: it has not come as a whole, or next() has an error.
-  const Message* peek();
+  const Message* peek() { return front_ || decode().value_or(false) ? &*front_ : nullptr; }
+  /// The one that peek() has shown.
+  Message take();
   /// nullopt: more bytes are needed. bad_data, too_long: no client of ours, or no more; close.
   Result<std::optional<Message>> next();
   /// Bytes that wait.

@@ -1,11 +1,20 @@
 #include "pg/wire/reply.hpp"
 
+#include <array>
+#include <cstring>
+
 namespace ddb::pg {
 
 namespace {
 
-void put_number(Bytes& out, uint32_t value, int bytes) {
-  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
+std::array<char, 4> big_endian(size_t value) {
+  return {static_cast<char>(value >> 24), static_cast<char>(value >> 16), static_cast<char>(value >> 8), static_cast<char>(value)};
+}
+
+/// The type, and the length of a message whose body has `size` bytes, which are fewer than 252.
+void put_head(Bytes& out, char type, size_t size) {
+  const std::array<char, 5> head{type, 0, 0, 0, static_cast<char>(4 + size)};
+  out.append(head.data(), head.size());
 }
 
 std::string_view name_of(Severity severity) {
@@ -21,12 +30,9 @@ std::string_view name_of(Severity severity) {
 
 }  // namespace
 
-MessageWriter::MessageWriter(Bytes& out, char type) : out_{out}, begin_{out.size() + 1} {
-  out_.push_back(type);
-  u32(0);
-}
-void MessageWriter::u16(uint16_t value) { put_number(out_, value, 2); }
-void MessageWriter::u32(uint32_t value) { put_number(out_, value, 4); }
+MessageWriter::MessageWriter(Bytes& out, char type) : out_{out}, begin_{out.size() + 1} { put_head(out, type, 0); }
+void MessageWriter::u16(uint16_t value) { out_.append(big_endian(value).data() + 2, 2); }
+void MessageWriter::u32(uint32_t value) { out_.append(big_endian(value).data(), 4); }
 void MessageWriter::text(std::string_view value) {
   out_ += value.substr(0, value.find('\0'));
   u8(0);
@@ -35,16 +41,10 @@ size_t MessageWriter::open_length() {
   u32(0);
   return out_.size();
 }
-void MessageWriter::close_length(size_t at) {
-  const auto size = static_cast<uint32_t>(out_.size() - at);
-  for (size_t i = 0; i < 4; ++i) out_[at - 4 + i] = static_cast<char>(size >> (24 - 8 * i));
-}
-void MessageWriter::end() {
-  const auto size = static_cast<uint32_t>(out_.size() - begin_);  // itself included
-  for (size_t i = 0; i < 4; ++i) out_[begin_ + i] = static_cast<char>(size >> (24 - 8 * i));
-}
+void MessageWriter::close_length(size_t at) { std::memcpy(&out_[at - 4], big_endian(out_.size() - at).data(), 4); }
+void MessageWriter::end() { std::memcpy(&out_[begin_], big_endian(out_.size() - begin_).data(), 4); }  // itself included
 
-void put_plain(Bytes& out, char type) { MessageWriter{out, type}.end(); }
+void put_plain(Bytes& out, char type) { put_head(out, type, 0); }
 
 void put_sasl(Bytes& out, std::span<const std::string_view> mechanisms) {
   MessageWriter message{out, 'R'};
@@ -89,9 +89,8 @@ void put_key(Bytes& out, uint32_t process, uint32_t secret) {
 }
 
 void put_ready(Bytes& out, Status status) {
-  MessageWriter message{out, 'Z'};
-  message.u8(static_cast<uint8_t>(status));
-  message.end();
+  put_head(out, 'Z', 1);
+  out += static_cast<char>(status);
 }
 
 void put_notification(Bytes& out, uint32_t process, std::string_view channel, std::string_view payload) {
