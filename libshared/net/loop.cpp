@@ -16,10 +16,17 @@ namespace ddb::net {
 
 namespace asio = boost::asio;
 
+/// Of the loop whose event runs on this thread, if the tasks that it posts are to follow at once; else null.
+static thread_local const asio::io_context* hurried = nullptr;
+
 /// Asio would look for I/O, with a system call, before each task that a task posts. So tasks have their own queue, which takes turns with Asio's.
+///
+/// A turn waits behind all I/O that is ready, so that its work is done in one piece. That takes a system call too, which finds nothing while
+/// messages come one at a time. After `lone_turns_min` such turns in a row, only one in so many waits, and those that timers ask for.
 struct Loop::Impl {
   /// Tasks that tasks post run in the same turn until it has lasted so long.
   static constexpr Duration turn_max = std::chrono::microseconds{200};
+  static constexpr uint32_t lone_turns_min = 16;
 
   asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};  // one thread does I/O; any may post
   asio::executor_work_guard<asio::io_context::executor_type> work = asio::make_work_guard(io);
@@ -34,6 +41,9 @@ struct Loop::Impl {
   size_t next_due = 0;
   bool in_turn = false;
   Instant turn_ends{};
+  uint32_t events = 0;      // that Asio has run since the last turn
+  uint32_t lone_turns = 0;  // in a row that had one event before them
+  bool turn_follows = false;  // the event that runs
 
   /// Tasks may own what posts as it goes.
   ~Impl() {
@@ -46,22 +56,29 @@ struct Loop::Impl {
     posted.push_back(std::move(task));
     if (std::exchange(has_turn, true)) return;
     lock.unlock();
-    await_turn();
+    if (hurried == &io) turn_follows = true;
+    else await_turn();
   }
 
   void await_turn() {
     asio::post(io, [this] {
-      turn_ends = now() + turn_max;
-      take_posted(true);
+      lone_turns = events <= 1 ? lone_turns + 1 : 0;
+      begin_turn();
     });
   }
 
-  void take_posted(bool has_time) {
+  void begin_turn() {
+    events = 0;
+    turn_ends = now() + turn_max;
+    take_posted(true);
+  }
+
+  void take_posted(bool begins) {
     due.clear();
     next_due = 0;
     std::unique_lock lock{mutex};
     has_turn = !posted.empty();
-    in_turn = has_turn && has_time;
+    in_turn = has_turn && (begins || now() < turn_ends);
     if (in_turn) due.swap(posted);
     if (in_turn || !has_turn) return;
     lock.unlock();
@@ -69,8 +86,18 @@ struct Loop::Impl {
   }
 
   void run_one() {
-    if (in_turn && next_due == due.size()) take_posted(now() < turn_ends);
+    if (in_turn && next_due == due.size()) take_posted(false);
     if (in_turn) return std::exchange(due[next_due++], nullptr)();
+    hurried = lone_turns > lone_turns_min && lone_turns % lone_turns_min != 0 ? &io : nullptr;
+    run_event();
+    hurried = nullptr;
+    if (!in_turn) ++events;
+    if (!std::exchange(turn_follows, false)) return;
+    ++lone_turns;
+    begin_turn();
+  }
+
+  void run_event() {
     if (spin > Duration::zero()) {
       const Instant until = now() + spin;
       do {
@@ -148,6 +175,7 @@ void Timer::after(Duration delay, Task task) {
   impl_->timer.async_wait([impl = impl_, round = ++impl_->round](const boost::system::error_code&) {
     if (round != impl->round) return;
     auto due = std::exchange(impl->task, nullptr);
+    hurried = nullptr;  // what has timed out may have its answer among the I/O that is ready
     if (due) due();
   });
 }

@@ -1,5 +1,7 @@
 #include "net/loop.hpp"
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <csignal>
 #include <doctest/doctest.h>
 #include <optional>
@@ -102,4 +104,30 @@ TEST_CASE("run_until() stops between two tasks, and the rest keep their order") 
   loop.post([&] { order += 'd'; });
   run_until(loop, [&] { return order.size() == 4; });
   CHECK(order == "abcd");
+}
+
+TEST_CASE("after many lone events, a task that a timer posts still waits for all that is ready, and soon any task does") {
+  Loop loop;
+  std::string order;
+  const auto event = [&](char name) {
+    boost::asio::post(loop.io(), [&order, &loop, name] {
+      order += name;
+      loop.post([&order] { order += '.'; });
+    });
+  };
+  const auto settle = [&](size_t size) { loop.run_until([&] { return order.size() == size; }); };
+  const auto lone_events = [&] {
+    for (int i = 0; i < 40; ++i, order.clear()) event('a'), settle(2);
+  };
+  lone_events();
+  Timer first{loop}, second{loop};
+  for (Timer* timer : {&first, &second}) timer->after(Duration{0}, [&] { order += 't', loop.post([&] { order += '.'; }); });
+  std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  settle(4);
+  CHECK(std::exchange(order, {}) == "tt..");
+  lone_events();
+  for (int i = 0; i < 40; ++i) event('b');
+  settle(80);
+  CHECK(order.starts_with("b.b."));
+  CHECK(order.contains(std::string(24, 'b')));
 }
