@@ -71,9 +71,9 @@ TEST_CASE("nor those that the statement makes meanwhile") {
   for (const std::string& sql :
        std::vector<std::string>{"CREATE TABLE t(id INTEGER PRIMARY KEY, v)", "CREATE TABLE seen(id INTEGER PRIMARY KEY, v)",
                                 counted_up_to(60) + "INSERT INTO t SELECT n, n FROM g",
-                                "CREATE TRIGGER pass AFTER INSERT ON seen BEGIN UPDATE seen SET v = (SELECT v FROM t WHERE id = "
-                                "new.id * 1) WHERE id = new.id; "
-                                "UPDATE t SET v = -v WHERE id = new.id + 1 AND id % 3 = 0; END",
+                                ("CREATE TRIGGER pass AFTER INSERT ON seen BEGIN UPDATE seen SET v = (SELECT v FROM t WHERE id = "
+                                 "new.id * 1) WHERE id = new.id; "
+                                 "UPDATE t SET v = -v WHERE id = new.id + 1 AND id % 3 = 0; END"),
                                 "INSERT INTO seen SELECT id, 0 FROM t", "SELECT * FROM seen"})
     CHECK_MESSAGE(run(*session, sql) == stock.run(sql), sql);
 }
