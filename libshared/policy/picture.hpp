@@ -38,6 +38,7 @@ struct RangeView {
   std::optional<Load> load;  // nullopt: what is known is too young
   double weight = 0;         // in ranges of full size
   bool busy = false;         // something is under way, or decided
+  bool together = false;     // U16: it is led where those are that it is written with, or is to be
 
   NodeId led_by() const;
   bool has(NodeId node) const;

@@ -62,6 +62,8 @@ constexpr uint32_t snapshots_max = 2;
 const NodeView* find_doubtful(const Round& round);
 /// The node that leads least of those that keep the range, if that evens out the load; zero: it stays as it is. `load`: of what would go there.
 Place idlest_heir(const Round& round, const RangeView& range, const Load& load);
+/// How long the range, or its leader, stays where it was brought, by these notes; zero: it may go.
+Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, const RangeView& range);
 
 void repair_ranges(Round& round);
 void follow_rules(Round& round);
@@ -71,6 +73,7 @@ void split_by_size(Round& round);
 void split_by_load(Round& round);
 void change_readers(Round& round);
 void part_replicas(Round& round);
+void gather_leaders(Round& round);  // a part of the next
 void balance_nodes(Round& round);
 void merge_ranges(Round& round);
 

@@ -24,7 +24,7 @@ enum class Job : uint8_t {
   load,     // U6, U7
   readers,  // of what is read too much, and cannot be cut (U10)
   apart,    // Y1
-  balance,  // U9
+  balance,  // U9, U16
   merge,    // U8
 };
 constexpr std::array<Job, 10> jobs = {Job::repair, Job::place,   Job::room,  Job::drain,   Job::size,

@@ -28,13 +28,6 @@ bool has_lasted(Round& round, const std::string& what, bool is_uneven) {
   return time_since(round.memory.uneven.try_emplace(what, round.now).first->second, round.now) >= round.limits.balance_after;
 }
 
-/// How long it stays where it was brought; zero: it may go.
-Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, const RangeView& range) {
-  const auto moves = known.find(range.range.id);
-  if (moves == known.end()) return {};
-  return std::max(Duration{}, hold_of(moves->second.times) - time_since(moves->second.last, round.now));
-}
-
 /// Nodes that even out among themselves: all of them what has no rule, and those of a region what rules keep there (Y2).
 struct Pool {
   std::string region{};  // empty: all
@@ -156,7 +149,7 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
   const std::string why = compare_text(kind.name, gap, kind.of_node(*gap.from), kind.of_node(*gap.to));
   const double mean = kind.of_node(*gap.from) / static_cast<double>(std::max<uint64_t>(gap.from->leaders, 1));
   if (RangeView* range = choose(round, pool, round.memory.leads, gap, kind.of_range, mean,
-                                [&](const RangeView& one) { return one.led_by() == from && votes_on(one, to.node); })) {
+                                [&](const RangeView& one) { return one.led_by() == from && !one.together && votes_on(one, to.node); })) {
     const auto heir = std::ranges::find(range->range.replicas, to.node, &proto::ReplicaInfo::node);
     round.act(Job::balance, *range, why, LeadAction{heir->id, to.node});
     return true;
@@ -164,7 +157,7 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
   if (!takes_replicas(gap.to->store)) return false;
   const auto stores = round.picture.stores();
   const auto fits = [&](const RangeView& one) {
-    return one.led_by() == from && !one.has(to.node) && round.can_copy(one, to.node);
+    return one.led_by() == from && !one.together && !one.has(to.node) && round.can_copy(one, to.node);
   };
   const auto suits = [&](const RangeView& one) { return find_leaver(round, pool, one, to, stores) != nullptr; };
   RangeView* range = choose(round, pool, round.memory.moves, gap, kind.of_range, mean, fits, suits);
@@ -198,7 +191,7 @@ bool even_out_weight(Round& round, const Pool& pool) {
 }
 
 void explain_balance(Round& round, const RangeView& range) {
-  if (!round.is_asked(range) || range.busy) return;
+  if (!round.is_asked(range) || range.busy || range.together) return;
   const auto node = round.picture.nodes.find(range.led_by());
   if (node == round.picture.nodes.end()) return round.tell(Job::balance, range, "no: nobody leads it");
   if (const Duration left = hold_left(round, round.memory.leads, range); left > Duration{}) {
@@ -236,8 +229,15 @@ std::string why_not_now(const Round& round) {
 
 }  // namespace
 
+Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, const RangeView& range) {
+  const auto moves = known.find(range.range.id);
+  if (moves == known.end()) return {};
+  return std::max(Duration{}, hold_of(moves->second.times) - time_since(moves->second.last, round.now));
+}
+
 void balance_nodes(Round& round) {
   const std::string wait = why_not_now(round);
+  if (wait.empty()) gather_leaders(round);
   for (const Pool& pool : pools_of(round)) {
     for (const Kind& kind : kinds) {
       for (int i = 0; i < moves_max && wait.empty() && even_out_load(round, pool, kind); ++i) {

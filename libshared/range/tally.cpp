@@ -33,6 +33,8 @@ void Tally::end(const proto::RangeRequestBody& request, const Verdict& verdict) 
                  [&](const proto::PrepareRequest& r) { return count(r.writes); }, [](const auto&) { return uint64_t{0}; }},
       request);
   if (rows > 0) load->touched(rows, host_.now());
+  const auto* prepare = std::get_if<proto::PrepareRequest>(&request);
+  if (prepare != nullptr && !prepare->large && prepare->record == proto::RecordKind::none) load->joined(prepare->anchor, host_.now());
   if (sampled_) sample(request);
 }
 

@@ -7,12 +7,15 @@ namespace ddb::replica {
 namespace {
 
 constexpr uint64_t steps_of_growth = 6;  // and the one that runs
+constexpr size_t anchors_max = 32;
+constexpr size_t anchor_bytes_max = 64;  // the figures of a thousand ranges are one answer
 
 }  // namespace
 
 void Load::begin_anew(Instant now) {
   since_ = number_of(now);
   steps_ = {};
+  anchors_ = std::vector<Bytes>{};
   sample_.clear();
   sampling_ = false;
 }
@@ -53,6 +56,11 @@ void Load::touched(uint64_t rows, Instant now) {
 
 void Load::read_past(Instant now) { ++running(now).load.past; }
 
+void Load::joined(BytesView anchor, Instant now) {
+  const size_t place = running(now).joint++ % anchors_max;
+  (anchors_.size() < anchors_max ? anchors_.emplace_back() : anchors_[place]) = anchor.substr(0, anchor_bytes_max);
+}
+
 void Load::grew(uint64_t rows, uint64_t in_order, Instant now) {
   Step& step = running(now);
   step.inserted += rows;
@@ -70,6 +78,7 @@ void Load::worked(Duration time, Instant now) {
 void Load::forget_old(Instant now) {
   if (steps_.empty() || steps_.back().number + steps_max >= number_of(now)) return;
   steps_ = {};
+  anchors_ = std::vector<Bytes>{};
   sample_.clear();
 }
 
@@ -93,7 +102,9 @@ void Load::tell(proto::RangeFigures& out, Instant now) const {
     if (recent.number + steps_of_growth < number) continue;
     out.inserted += recent.inserted;
     out.appended += recent.appended;
+    out.joint += recent.joint;
   }
+  if (out.joint > 0) out.anchors = anchors_;
   if (steps_.empty() || steps_.back().number + 1 < number) return;  // what was sampled is of long ago
   const bool is_whole = steps_.back().number == number && !sample_.complete().empty();
   out.sample = is_whole ? sample_.complete() : sample_.running();

@@ -28,6 +28,8 @@ class Load {
   void touched(uint64_t rows, Instant now);
   /// Of the request in hand: any other replica could have answered it as well (U10).
   void read_past(Instant now);
+  /// The request in hand is a prepare with this anchor, which another range has (U16).
+  void joined(BytesView anchor, Instant now);
   /// Of the request in hand: its rows are wanted, by sample().take(). There are samples above a quarter of the limits.
   bool draws() { return sampling_ && sample_.draws(); }
   Sample& sample() { return sample_; }
@@ -63,6 +65,7 @@ class Load {
     proto::LoadStep load{};
     uint64_t inserted = 0;
     uint64_t appended = 0;
+    uint64_t joint = 0;
   };
 
   uint64_t number_of(Instant now) const { return static_cast<uint64_t>(now.time_since_epoch() / step_); }
@@ -76,6 +79,7 @@ class Load {
   uint64_t since_;           // the step in which it began anew
   std::vector<Step> steps_;  // in order, those in which something was counted
   uint64_t effort_ = 0;
+  std::vector<Bytes> anchors_;  // a ring
 };
 
 }  // namespace ddb::replica

@@ -59,6 +59,23 @@ TEST_CASE("requests, rows and bytes are told of the range that was asked, by the
   for (const auto& step : figures_of(reply, left).steps) CHECK(step.requests == 0);
 }
 
+TEST_CASE("U16: a range tells the anchors of the transactions that it takes part in") {
+  SplitGroup group;
+  for (int i = 0; i < 20; ++i) group.put(left, key(i), "row");
+  group.split(left, key(10), right);
+  group.run(std::chrono::seconds{1});
+  for (int i = 0; i < 40; ++i) {
+    const Timestamp ts = group.next_timestamp();
+    const proto::PrepareRequest prepare{{ts, ts}, key(i % 2), ts, {{env::WriteKind::put, key(20 + i), "new"}}, {}, proto::RecordKind::none, {}};
+    group.ask<proto::PrepareReply>(group.leader_of(right), right, prepare);
+  }
+  const auto reply = group.leader_of(right).core->figures({{}, true}, group.now);
+  CHECK(figures_of(reply, right).joint == 40);
+  CHECK(figures_of(reply, right).anchors.size() == 32);
+  CHECK(std::ranges::count(figures_of(reply, right).anchors, key(1)) == 16);
+  CHECK(figures_of(reply, left).anchors.empty());
+}
+
 TEST_CASE("a split and a new leader begin the figures anew") {
   SplitGroup group;
   for (int i = 0; i < 20; ++i) group.put(left, key(i), "row");
