@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "base/advice.hpp"
+#include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "codec/checked.hpp"
+#include "env/span.hpp"
 #include "mvcc/ascending.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/lock_mark.hpp"
@@ -22,7 +24,15 @@ std::unexpected<Error> damaged_lock(BytesView encoded_key) {
               damaged_row_advice, named);
 }
 
+bool is_pending(const Tentative& entry) { return entry.state == Tentative::State::pending && DDB_KEEPS("T1"); }
+
 }  // namespace
+
+Result<Lock> lock_of(const Tentative& entry, BytesView stored_key, BytesView value) {
+  const auto version = decode_version(stored_key, value);
+  if (!version) return std::unexpected(version.error());
+  return Lock{entry.attempt, entry.anchor, entry.ts, version->tombstone ? std::nullopt : std::optional{Bytes{version->row}}, 0};
+}
 
 Bytes encode_lock(BytesView encoded_key, const Lock& lock, uint32_t level) {
   constexpr size_t numbers = 48;  // timestamps, lengths and the checksum
@@ -38,6 +48,12 @@ Result<Lock> decode_lock(BytesView encoded_key, BytesView value) {
 }
 
 Result<std::optional<Lock>> LockReader::at(BytesView user_key) {
+  for (const Tentative& entry : tentatives_.all()) {
+    if (!is_pending(entry)) continue;
+    const Bytes stored = version_key(encode_key(user_key), entry.attempt.c0);
+    const auto value = env::contains(entry.span, stored) ? state_.get(env::Table::data, stored) : std::nullopt;
+    if (value && is_tentative(*value)) return lock_of(entry, stored, *value);
+  }
   if (!any_) return std::nullopt;
   const Bytes encoded = encode_key(user_key);
   const auto value = state_.get(env::Table::lock, encoded);
@@ -62,25 +78,50 @@ Result<std::vector<Bytes>> LockReader::held_by(const Writer& attempt, const std:
   return held;
 }
 
-Result<std::vector<LockAt>> LockReader::in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own,
-                                                   size_t locks_max) {
-  std::vector<LockAt> found;
-  if (!any_ || is_empty(span)) return found;
-  const auto is_met = [&](const Lock& lock) { return lock.min_commit_ts <= ts && lock.attempt != own; };
+Result<std::vector<LockAt>> LockReader::in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own, size_t locks_max,
+                                                   std::span<const Writer> passed) {
+  Result<std::vector<LockAt>> found;
+  if ((!any_ && !tentatives_.any(Tentative::State::pending)) || is_empty(span)) return found;
   if (env::is_point(span)) {
     auto lock = at(span.start);
     if (!lock) return std::unexpected(lock.error());
-    if (*lock && is_met(**lock)) found.push_back({span.start, **std::move(lock)});
+    const bool is_met = *lock && (*lock)->min_commit_ts <= ts && (*lock)->attempt != own;
+    if (is_met && std::ranges::find(passed, (*lock)->attempt) == passed.end()) found->push_back({span.start, **std::move(lock)});
     return found;
   }
   const env::KeySpan stored = stored_span(span);
+  if (any_) found = stored_in_the_way(stored, ts, own, locks_max);
+  for (const Tentative& entry : tentatives_.all()) {
+    if (!found || !found->empty()) break;
+    const bool is_passed = entry.attempt == own || std::ranges::find(passed, entry.attempt) != passed.end();
+    if (is_pending(entry) && entry.ts <= ts && !is_passed && env::overlap(entry.span, stored))
+      found = first_pending(entry, env::intersect(entry.span, stored));
+  }
+  return found;
+}
+
+Result<std::vector<LockAt>> LockReader::first_pending(const Tentative& entry, const env::KeySpan& stored) {
+  const auto cursor = state_.cursor(env::Table::data, stored.end);
+  for (bool on = cursor->seek(stored.start); on; on = cursor->next()) {
+    if (tentatives_.of_row(cursor->key(), cursor->value()) != &entry) continue;
+    auto lock = lock_of(entry, cursor->key(), cursor->value());
+    if (!lock) return std::unexpected(lock.error());
+    auto key = decode_key(cursor->key().substr(0, cursor->key().size() - timestamp_bytes));
+    if (!key) return std::unexpected(key.error());
+    return std::vector<LockAt>{{*std::move(key), *std::move(lock)}};
+  }
+  return {};
+}
+
+Result<std::vector<LockAt>> LockReader::stored_in_the_way(const env::KeySpan& stored, Timestamp ts, const Writer& own, size_t locks_max) {
+  std::vector<LockAt> found;
   const LockMark own_mark{own};
   const auto cursor = state_.cursor(env::Table::lock, stored.end);
   for (bool on = cursor->seek(stored.start); on && found.size() < locks_max; on = cursor->next()) {
     if (own_mark.is_on(cursor->value())) continue;
     auto lock = decode_lock(cursor->key(), cursor->value());
     if (!lock) return std::unexpected(lock.error());
-    if (!is_met(*lock)) continue;
+    if (lock->min_commit_ts > ts) continue;
     auto key = decode_key(cursor->key());
     if (!key) return std::unexpected(key.error());
     found.push_back({*std::move(key), *std::move(lock)});

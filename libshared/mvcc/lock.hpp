@@ -11,6 +11,7 @@
 #include "codec/fields_since.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
+#include "mvcc/tentative.hpp"
 #include "mvcc/version.hpp"
 
 namespace ddb::mvcc {
@@ -40,28 +41,36 @@ inline Version version_of(const Lock& lock, Timestamp ts) {
   return {.ts = ts, .tombstone = !lock.row, .record = {}, .row = lock.row ? BytesView{*lock.row} : BytesView{}};
 }
 
+/// The lock that this pending version of the entry is (T1), but for `rows`. Errors: as decode_version.
+Result<Lock> lock_of(const Tentative& entry, BytesView stored_key, BytesView value);
+
 /// A lock and the user key that it is on.
 struct LockAt {
   Bytes key;
   Lock lock;
 };
 
-/// The locks of a state. Valid within one callback of a core. All errors are bad_data.
+/// The locks of a range, which include the versions that are pending (T1). Valid within one callback of a core. All errors are bad_data.
 class LockReader {
  public:
-  /// `any`: false when there are none in the range: nothing is looked for.
-  LockReader(env::State& state, bool any) : state_{state}, any_{any} {}
+  /// `any`: false when table `lock` has none of those that matter: nothing is looked for there.
+  LockReader(env::State& state, bool any, const Tentatives& tentatives) : state_{state}, any_{any}, tentatives_{tentatives} {}
 
   Result<std::optional<Lock>> at(BytesView user_key);
-  /// Which of these keys the attempt has locked; in any order.
+  /// Which of these keys the attempt has locked in table `lock`; in any order.
   Result<std::vector<Bytes>> held_by(const Writer& attempt, const std::vector<Bytes>& user_keys);
-  /// In key order, up to `locks_max`, those of the span that commit at `ts` or below, if they do (R2), but for
-  /// those of attempt `own`.
-  Result<std::vector<LockAt>> in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own, size_t locks_max);
+  /// Some of those of the span that commit at `ts` or below, if they do (R2), but for those of attempt `own`: in key order, up to
+  /// `locks_max`. Or else one pending version, also not of the attempts in `passed`.
+  Result<std::vector<LockAt>> in_the_way(const env::KeySpan& span, Timestamp ts, const Writer& own, size_t locks_max,
+                                         std::span<const Writer> passed = {});
 
  private:
+  Result<std::vector<LockAt>> stored_in_the_way(const env::KeySpan& stored, Timestamp ts, const Writer& own, size_t locks_max);
+  Result<std::vector<LockAt>> first_pending(const Tentative& entry, const env::KeySpan& stored);
+
   env::State& state_;
   const bool any_;
+  const Tentatives& tentatives_;
 };
 
 }  // namespace ddb::mvcc

@@ -163,7 +163,7 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
 
     const Bytes encoded{found->encoded};
     if (!page.meet(encoded)) return damaged_key(encoded);
-    if (found->ts <= ts && cursor_->seek(version_key(encoded, ts))) {
+    if (found->ts <= ts && cursor_->seek_version(version_key(encoded, ts))) {
       if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
     }
     valid = cursor_->seek_before(encoded);

@@ -22,6 +22,10 @@ void RecentWrites::note(BytesView key, Timestamp ts) {
   before_ = std::exchange(now_, {});
 }
 
+void RecentWrites::miss(Timestamp ts) {
+  if (complete_above_) complete_above_ = std::max(*complete_above_, ts);
+}
+
 std::optional<Bytes> RecentWrites::newer_in(const env::KeySpan& span, Timestamp ts) {
   DDB_ASSERT(knows_since(ts));
   if (is_empty(span)) return std::nullopt;

@@ -22,6 +22,8 @@ class RecentWrites {
   void start(Timestamp ts);
 
   void note(BytesView key, Timestamp ts);
+  /// There are versions at `ts` that were not noted.
+  void miss(Timestamp ts);
 
   /// Whether all versions newer than `ts` are noted: else ask the rows.
   bool knows_since(Timestamp ts) const { return complete_above_ && ts >= *complete_above_; }

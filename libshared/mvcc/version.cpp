@@ -16,6 +16,8 @@ namespace {
 // Bits of the first byte. On disk: never reuse.
 constexpr uint8_t tombstone_bit = 1;
 constexpr uint8_t record_bit = 2;
+constexpr uint8_t tentative_bit = 4;
+constexpr uint8_t replaces_bit = 8;
 
 constexpr size_t crc_bytes = 4;
 constexpr size_t record_bytes = 16;
@@ -55,6 +57,8 @@ bool read_version(BytesView stored_key, BytesView value, Version& version) {
   payload.remove_prefix(1);
   version.ts = key->ts;
   version.tombstone = (flags & tombstone_bit) != 0;
+  version.tentative = (flags & tentative_bit) != 0;
+  version.replaces = (flags & replaces_bit) != 0;
   if ((flags & record_bit) != 0) {
     if (payload.size() < record_bytes) return false;
     version.record = Writer{Timestamp{get_le<uint64_t>(payload)}, Timestamp{get_le<uint64_t>(payload.substr(8))}};
@@ -66,10 +70,13 @@ bool read_version(BytesView stored_key, BytesView value, Version& version) {
 
 }  // namespace
 
+bool is_tentative(BytesView value) { return !value.empty() && (value.front() & tentative_bit) != 0; }
+
 Bytes encode_version(BytesView stored_key, const Version& version) {
   Bytes out;
   out.reserve(1 + (version.record ? record_bytes : 0) + version.row.size() + crc_bytes);
-  out.push_back(static_cast<char>((version.tombstone ? tombstone_bit : 0) | (version.record ? record_bit : 0)));
+  out.push_back(static_cast<char>((version.tombstone ? tombstone_bit : 0) | (version.record ? record_bit : 0) |
+                                  (version.tentative ? tentative_bit : 0) | (version.replaces ? replaces_bit : 0)));
   if (version.record) {
     put_le(out, version.record->id.value);
     put_le(out, version.record->c0.value);

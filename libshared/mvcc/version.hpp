@@ -27,7 +27,12 @@ struct Version {
   /// the version, a commit writes one row less and finding its record costs no read of its own.
   std::optional<Writer> record;
   BytesView row;  // empty for a tombstone
+  bool tentative = false;  // written so: `ts` is its attempt's C0, and its range may know more (mvcc/tentative.hpp)
+  bool replaces = false;   // tentative, and the version before it is a live row
 };
+
+/// Version::tentative, without a look at the rest.
+bool is_tentative(BytesView value);
 
 /// The value for `stored_key` (see version_key). Its CRC32C covers both (H1). `ts` is in the key alone.
 Bytes encode_version(BytesView stored_key, const Version& version);

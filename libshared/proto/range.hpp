@@ -193,20 +193,22 @@ struct PrepareRequest {
   std::vector<Bytes> there{};  // these two as CommitRequest's
   bool minds_locks = false;
   Timestamp min_commit_ts{};  // with a pending record: its coordinator will not commit below this (J3); zero: it does not say
+  bool large = false;         // its record is never STAGING, and its C is above C0: the writes may be tentative versions (T1)
 
   bool operator==(const PrepareRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&PrepareRequest::attempt, &PrepareRequest::anchor, &PrepareRequest::read_ts, &PrepareRequest::writes,
                      &PrepareRequest::read_spans, &PrepareRequest::record, &PrepareRequest::keys, &PrepareRequest::there,
-                     &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts>{};
+                     &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts, &PrepareRequest::large>{};
   }
 };
 
 struct PrepareReply {
   Timestamp min_commit_ts;
+  bool tentative = false;  // T1: one resolve of any key will do for the range
 
   bool operator==(const PrepareReply&) const = default;
-  static constexpr auto fields() { return FieldList<&PrepareReply::min_commit_ts>{}; }
+  static constexpr auto fields() { return FieldList<&PrepareReply::min_commit_ts, &PrepareReply::tentative>{}; }
 };
 
 /// Whether what was read at read_ts is still so at `at` (P4): Done, or conflict.

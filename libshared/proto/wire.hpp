@@ -223,7 +223,8 @@ struct RestRound {
 /// 3: ranges that begin or end at keys above 501 bytes
 /// 4: programs say what they know when they register (proto/level.hpp), and commands at which level they were evaluated (UP2);
 ///    leaders hand over their row locks (K12)
-constexpr uint32_t program_level = 4;
+/// 5: tentative versions (T1)
+constexpr uint32_t program_level = 5;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.
 enum class Space : uint8_t {

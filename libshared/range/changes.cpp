@@ -15,8 +15,8 @@ constexpr size_t version_overhead_bytes = 16;
 /// Gathers the changes of one key after the other until a bound is reached.
 class ChangesPage {
  public:
-  ChangesPage(env::State& state, Timestamp since, Timestamp at, const mvcc::ScanBounds& bounds)
-      : cursor_{state.cursor(env::Table::data)}, since_{since}, at_{at}, bounds_{bounds} {}
+  ChangesPage(std::unique_ptr<env::Cursor> versions, Timestamp since, Timestamp at, const mvcc::ScanBounds& bounds)
+      : cursor_{std::move(versions)}, since_{since}, at_{at}, bounds_{bounds} {}
 
   /// Of the keys that the leader remembers.
   Result<mvcc::Page> look_up(const std::vector<Bytes>& keys, const env::KeySpan& span) {
@@ -101,12 +101,12 @@ class ChangesPage {
 
 }  // namespace
 
-Result<mvcc::Page> scan_changes(env::State& state, mvcc::RecentWrites* recent, const env::KeySpan& span, Timestamp since,
+Result<mvcc::Page> scan_changes(std::unique_ptr<env::Cursor> versions, mvcc::RecentWrites* recent, const env::KeySpan& span, Timestamp since,
                                 Timestamp at, const mvcc::ScanBounds& bounds) {
   if (env::is_empty(span)) return mvcc::Page{};
   // A page takes at least one key, whatever the client asks for.
   const mvcc::ScanBounds least{bounds.rows_max, std::max<uint64_t>(bounds.bytes_max, 1), bounds.versions_max};
-  ChangesPage page{state, since, at, least};
+  ChangesPage page{std::move(versions), since, at, least};
   return recent != nullptr && recent->knows_since(since) ? page.look_up(recent->all_newer_in(span, since), span)
                                                          : page.walk(span);
 }

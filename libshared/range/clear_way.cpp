@@ -12,22 +12,19 @@
 
 namespace ddb::range {
 
-namespace {
-
-std::vector<mvcc::LockMark> marks_to_pass(const proto::ReadRequest& request) {
-  std::vector<mvcc::LockMark> marks;
+std::vector<mvcc::Writer> later_attempts(const proto::ReadRequest& request) {
+  std::vector<mvcc::Writer> later;
   for (const auto& [attempt, min_commit_ts] : request.postponed) {
     const bool is_later = min_commit_ts > request.read_ts || !DDB_KEEPS("J3.pass");
-    if (is_later && marks.size() < proto::Postponements::kept_max) marks.emplace_back(mvcc::Writer{attempt.id, attempt.c0});
+    if (is_later && later.size() < proto::Postponements::kept_max) later.push_back({attempt.id, attempt.c0});
   }
-  return marks;
+  return later;
 }
-
-}  // namespace
 
 Result<std::optional<env::KeySpan>> clear_way(env::State& state, const proto::ReadRequest& request) {
   if (!request.scan || request.reverse || !request.keys.empty() || env::is_empty(*request.scan)) return std::nullopt;
-  const auto marks = marks_to_pass(request);
+  std::vector<mvcc::LockMark> marks;
+  for (const mvcc::Writer& attempt : later_attempts(request)) marks.emplace_back(attempt);
   if (marks.empty()) return std::nullopt;
   const env::KeySpan stored = mvcc::stored_span(*request.scan);
   const auto cursor = state.cursor(env::Table::lock, stored.end);

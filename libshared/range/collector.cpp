@@ -25,13 +25,13 @@ bool has_dropped(const env::KeySpan& range, const replica::Allowance& allowance)
 }  // namespace
 
 bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) {
-  return record.versions > record.rows || record.records > 0 || has_dropped(range, allowance);
+  return record.versions > record.rows || record.records > 0 || !record.tentatives.all().empty() || has_dropped(range, allowance);
 }
 
 bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range,
                                  const replica::Allowance& allowance) const {
   constexpr uint64_t rows_per_garbage_max = 10;
-  const uint64_t garbage = record.versions - std::min(record.rows, record.versions) + record.records;
+  const uint64_t garbage = record.versions - std::min(record.rows, record.versions) + record.records + record.tentatives.all().size();
   if (has_dropped(range, allowance)) return true;
   return garbage > 0 && (record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max ||
                          record.threshold < allowance.overdue);
@@ -58,7 +58,7 @@ std::optional<CollectCommand> Collector::next(env::State& state, const env::KeyS
   const bool none = env::is_empty(left);
   mvcc::Garbage garbage;
   if (!none) {
-    garbage = mvcc::find_garbage(state, left, threshold,
+    garbage = mvcc::find_garbage(state, left, record.tentatives.collectable(threshold),
                                  {.keys_max = keys, .versions_max = options_.piece_max, .whole = part.dropped.has_value()});
   }
   if (options_.pace != nullptr && garbage.next)

@@ -56,10 +56,11 @@ struct PrepareCommand {
   std::vector<Write> writes;
   proto::RecordKind record = proto::RecordKind::none;
   std::vector<Bytes> keys;  // of a staging record
+  bool tentative = false;   // T1: the writes, which are in key order, become versions at C0
 
   static constexpr auto fields() {
     return FieldList<&PrepareCommand::attempt, &PrepareCommand::anchor, &PrepareCommand::min_commit_ts, &PrepareCommand::writes,
-                     &PrepareCommand::record, &PrepareCommand::keys>{};
+                     &PrepareCommand::record, &PrepareCommand::keys, &PrepareCommand::tentative>{};
   }
 };
 
@@ -78,7 +79,7 @@ struct DecideCommand {
   }
 };
 
-/// Exactly this attempt's locks become versions, or go (V1).
+/// Exactly this attempt's locks become versions, or go (V1). Its tentative versions do so whatever the keys are, a piece of them if it is aborted (T4).
 struct ResolveCommand {
   proto::Attempt attempt;
   std::optional<Timestamp> commit_ts;

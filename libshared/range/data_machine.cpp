@@ -73,10 +73,7 @@ Latches::Want want_of(const proto::RangeRequestBody& body) {
                  [](const proto::SettleRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::RecoverRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
                  [](const proto::DecideRequest& r) { return Want{r.keys, record_of(r.anchor, r.attempt), {}}; },
-                 [](const proto::ResolveRequest& r) {
-                   constexpr size_t many = 1025;  // K14. Readers still wait for their own resolves (K4), of up to 1024 keys
-                   return Want{.keys = r.keys, .records = {}, .shared = {}, .all = false, .admits_reads = r.keys.size() >= many};
-                 },
+                 [](const proto::ResolveRequest& r) { return Want{r.keys, {}, {}}; },
                  [](const proto::SplitRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },
                  [](const proto::ChangeReplicasRequest&) { return Want{{}, {}, {}, true}; },
                  [](const proto::MergeRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },
@@ -92,7 +89,7 @@ proto::RangeDescriptor raised(proto::RangeDescriptor range, const RaiseCommand& 
 /// What has been done, in the words of who asked for it. `range`: as it was before.
 proto::RangeReply reply_to(const proto::RangeRequestBody& request, const CommandBody& done, const proto::RangeDescriptor& range) {
   return std::visit(Overloaded{[](const CommitCommand& c) -> proto::RangeReply { return proto::CommitReply{c.commit_ts}; },
-                               [](const PrepareCommand& c) -> proto::RangeReply { return proto::PrepareReply{c.min_commit_ts}; },
+                               [](const PrepareCommand& c) -> proto::RangeReply { return proto::PrepareReply{c.min_commit_ts, c.tentative}; },
                                [&](const DecideCommand& c) -> proto::RangeReply {
                                  if (std::holds_alternative<proto::RecoverRequest>(request)) return proto::RecoverReply{};
                                  return proto::SettleReply{c.commit_ts};
@@ -140,6 +137,7 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
     : host_{host},
       options_{options},
       tally_{host},
+      latches_{options.latched_many},
       row_locks_{options.row_locks},
       sweeper_{options.sweep},
       recent_{options.recent_writes_max},
@@ -167,11 +165,14 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   const auto* absorb = std::get_if<AbsorbCommand>(&command->body);
   if (absorb != nullptr && state_.takes(*command, host_.descriptor()) && !host_.has_reached(absorb->right)) return;
   note_growth(*command);
+  const auto pending = [&] { return std::ranges::count(record().tentatives.all(), mvcc::Tentative::State::pending, &mvcc::Tentative::state); };
+  const auto was_pending = pending();
   const bool done = state_.apply({index, term}, *command, host_.descriptor(), host_.state(), out);
   if (done) reshape(command->body);
   if (done) follow_rows(command->body, cookie.has_value());
   if (done && is_urgent(command->body)) host_.hurry_followers();
   if (done && floor_known_) remember_writes(*command);
+  if (pending() < was_pending && floor_known_) note_decided();
   if (!cookie) return;
   if (*cookie == upkeep_) return upkeep_applied(*command);
   const auto task = tasks_.find(*cookie);
@@ -227,6 +228,14 @@ void DataMachine::remember_writes(const DataCommand& command) {
                         [&](const ResolveCommand& c) { resolved(c.keys, c.commit_ts); },
                         [](const auto&) {}},
              command.body);
+}
+
+/// T1: nobody knows the keys of these locks.
+void DataMachine::note_decided() {
+  for (const mvcc::Tentative& entry : record().tentatives.all()) {
+    if (entry.state == mvcc::Tentative::State::committed && DDB_KEEPS("T3.recent")) recent_.miss(entry.ts);
+  }
+  all_unlocked_ = true;
 }
 
 void DataMachine::became_leader() {
@@ -411,7 +420,9 @@ void DataMachine::applied() {
   if (barred() && !tasks_.empty()) begin_anew();
   std::vector<TaskId> waiters;
   for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
+  if (std::exchange(all_unlocked_, false)) lock_waits_.expire(Instant::max(), waiters);
   relatch(waiters, false);
+  discard_aborted();
   if (std::exchange(split_lately_, false)) {
     for (const TaskId id : shrink_rows()) finish(id, redirect_for(tasks_.at(id).request));
   }
@@ -510,11 +521,13 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::Passed* passed) {
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
-                   return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_, &verdicts_);
+                   return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_);
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
                  [&](const proto::SettleRequest& r) { return evaluate_settle(context, r); },
-                 [&](const proto::PrepareRequest& r) { return evaluate_prepare(context, r); },
+                 [&](const proto::PrepareRequest& r) {
+                   return evaluate_prepare(context, r, r.large && host_.level() >= replica::level_of_tentatives ? &options_.tentative : nullptr);
+                 },
                  [&](const proto::ValidateRequest& r) -> Verdict { return evaluate_validate(context, r); },
                  [&](const proto::DecideRequest& r) { return evaluate_decide(context, r); },
                  [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r), postponed_.of(r.attempt)); },
@@ -540,6 +553,8 @@ void DataMachine::refuse_full(TaskId id, Task& task, Error full) {
 }
 
 void DataMachine::propose(TaskId id, Task& task, CommandBody command) {
+  const auto* prepare = std::get_if<PrepareCommand>(&command);
+  if (prepare != nullptr && prepare->tentative && options_.needs) options_.needs(replica::level_of_tentatives);
   proposed(id, task, host_.propose(encode_command(std::move(command)), id));
 }
 
@@ -616,8 +631,8 @@ void DataMachine::note_renewal(const proto::RangeRequestBody& body) {
 
 /// V4. Needs no lease: what it finds is only asked about.
 void DataMachine::sweep() {
-  if (record().locks == 0 && record().records == 0) return;
-  for (auto& locked : sweeper_.next(host_.state(), host_.descriptor().span, host_.now())) host_.orphaned(std::move(locked));
+  if (!record().may_have_locks() && record().records == 0) return;
+  for (auto& locked : sweeper_.next(host_.state(), host_.descriptor().span, record().tentatives, host_.now())) host_.orphaned(std::move(locked));
 }
 
 void DataMachine::forget(const proto::ForgetRequest& request) {
@@ -689,9 +704,11 @@ void DataMachine::reply(replica::RequestToken to, const proto::RangeReply& what)
 Bytes DataMachine::encode_command(CommandBody body) const {
   constexpr size_t around_each = 10;
   size_t bytes = 0;
-  if (const auto* commit = std::get_if<CommitCommand>(&body)) {
-    for (const VersionWrite& write : commit->writes) bytes += write.key.size() + (write.row ? write.row->size() : 0) + around_each;
-  }
+  const auto count = [&](const auto& writes) {
+    for (const auto& write : writes) bytes += write.key.size() + (write.row ? write.row->size() : 0) + around_each;
+  };
+  if (const auto* commit = std::get_if<CommitCommand>(&body)) count(commit->writes);
+  if (const auto* prepare = std::get_if<PrepareCommand>(&body)) count(prepare->writes);
   Bytes out;
   out.reserve(bytes);
   codec::Packer packer{out};

@@ -23,6 +23,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -54,6 +55,7 @@ struct DataOptions {
   size_t requests_max = 8192;
   size_t request_bytes_max = 64 << 20;
   size_t recent_writes_max = 16'384;   // keys that validation remembers; beyond, it walks over rows
+  size_t latched_many = 256;           // keys of a request: see Latches
   size_t commit_bytes_max = 16 << 20;  // keys and values of one commit; beyond: too_long
   // K1: how long a request waits for another transaction's lock before it is sent to find out about it: behind a younger
   // transaction, and behind an older one. All its locks together, and less than any client waits for one answer: a
@@ -67,6 +69,9 @@ struct DataOptions {
   RowLockOptions row_locks;
   SweepOptions sweep;
   CollectOptions collect;
+  TentativeOptions tentative;
+  // Hears, before it is in the log, that a program has to know this level to read the store (UP1). May be empty.
+  std::function<void(uint32_t level)> needs;
   // R1 refuses timestamps above any that the oracle is known to have given. At zero a request with a newer one
   // than this replica has heard of waits while it asks the oracle: one round trip for all such requests.
   // Above zero, timestamps up to that far ahead of the last one heard pass at once: a client that makes them up
@@ -92,8 +97,8 @@ class DataMachine : public replica::Machine {
   std::optional<proto::PeerBody> bequest(Heir heir) override;
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
-  /// Nobody renews promises while it rests.
-  bool busy() const override { return !tasks_.empty() || record().ahead_ms > 0; }
+  /// Nobody renews promises while it rests, or erases what was aborted.
+  bool busy() const override { return !tasks_.empty() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted); }
   void connection_closed(replica::ConnectionId connection) override;
   void became_leader() override;
   void lost_leadership() override;
@@ -160,6 +165,7 @@ class DataMachine : public replica::Machine {
   void note_growth(const DataCommand& command);
   void reshape(const CommandBody& done);
   void remember_writes(const DataCommand& command);
+  void note_decided();
   bool asks_the_past(const proto::RangeRequestBody& body) const;
   proto::RangeReply read_closed(const proto::RangeRequest& request);
   proto::RangeReply read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read);
@@ -226,6 +232,7 @@ class DataMachine : public replica::Machine {
   Bytes encode_command(CommandBody body) const;
   std::optional<Error> hold_back(uint32_t level, Code code, const std::string& what) const;
 
+  void discard_aborted();
   bool wants_upkeep() const;
   void follow_collector();
   void wake_for_upkeep();
@@ -254,6 +261,7 @@ class DataMachine : public replica::Machine {
   std::vector<proto::RowLock> split_off_;     // K12: those beyond the last split
   bool split_lately_ = false;                 // since the last applied()
   std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
+  bool all_unlocked_ = false;                 // or any key's may have
   Sweeper sweeper_;
   std::map<Bytes, Instant> pending_met_;      // when a PENDING record was renewed last, or else first asked about
   proto::Postponements postponed_;            // J3: of the PENDING records here
@@ -281,7 +289,7 @@ class DataMachine : public replica::Machine {
   std::optional<Instant> frozen_since_;  // as far as this leader knows
 
   Collector collector_;
-  TaskId upkeep_ = 0;    // what the collector is waiting for
+  TaskId upkeep_ = 0;    // what the collector, or discard_aborted(), is waiting for
   Timestamp threshold_;  // that it is about to propose
 };
 

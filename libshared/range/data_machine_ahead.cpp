@@ -80,7 +80,7 @@ void DataMachine::look_ahead(Timestamp fresh, bool leased) {
 bool DataMachine::is_calm() const {
   if (record().ahead_ms == 0 || !floor_known_ || host_.level() < level_of_promises) return false;
   if (record().frozen || unsound() || !host_.config_settled() || host_.last() != host_.reached()) return false;
-  if (record().locks > 0) return false;  // whoever meets one is sent to the leader
+  if (record().may_have_locks()) return false;  // whoever meets one is sent to the leader
   const bool changes = std::ranges::any_of(tasks_, [](const auto& one) { return may_change(one.second.request.body); });
   return !(changes && DDB_KEEPS("E2.calm")) && host_.now() - changed_ >= options_.calm_before_promise;
 }
@@ -133,7 +133,8 @@ Verdict DataMachine::evaluate_ahead(const proto::AheadRequest& request) const {
 
 /// A leader that has never heard of promises would write below them (E3).
 uint32_t DataMachine::level_wanted() const {
-  return std::max(record().ahead_ms > 0 ? level_of_promises : 0, replica::level_wanted(host_.descriptor().span));
+  return std::max({record().ahead_ms > 0 ? level_of_promises : 0, record().tentatives.all().empty() ? 0 : replica::level_of_tentatives,
+                   replica::level_wanted(host_.descriptor().span)});
 }
 
 void DataMachine::tell(proto::RangeFigures& out) const {

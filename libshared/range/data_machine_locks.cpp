@@ -43,7 +43,7 @@ const std::vector<env::Write>* writes_of(const proto::RangeRequestBody& body, pr
 /// K5. None: it needs no lock. A key that cannot be read counts as a row; the read will report it.
 env::LockMode DataMachine::mode_wanted(const proto::ReadRequest& read, const Bytes& key) {
   if (read.absent_lock.value_or(read.lock) == read.lock) return read.lock;
-  mvcc::Reader reader{host_.state()};
+  mvcc::Reader reader = reader_of(host_.state(), record(), Timestamp{UINT64_MAX});
   const auto newest = reader.at(key, Timestamp{UINT64_MAX});
   return !newest || (*newest && !(*newest)->tombstone) ? read.lock : *read.absent_lock;
 }

@@ -1,4 +1,5 @@
 // What a leader sees to in its own time: who has waited long enough, and old versions (H2, L3, L4).
+#include <algorithm>
 #include <utility>
 
 #include "base/rule.hpp"
@@ -13,6 +14,7 @@ void DataMachine::tick() {
   const bool stale = std::exchange(heard_lately_, false) && options_.timestamp_slack.count() > 0;
   if (stale && timestamps_.cookie == 0) ask_timestamp();
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
+  discard_aborted();
   propose_forgetting();
   if (DDB_KEEPS("V4")) sweep();
   std::erase_if(pending_met_, [&](const auto& met) { return host_.now() - met.second > 2 * options_.pending_patience; });
@@ -21,6 +23,15 @@ void DataMachine::tick() {
   relatch(waiters, true);
   if (!row_locks_.empty()) pass_rows(row_locks_.expire(host_.now()));
   run();
+}
+
+/// T4: one step after the other. Nobody sees these rows, so it takes neither latch nor lease.
+void DataMachine::discard_aborted() {
+  const auto entries = record().tentatives.all();
+  const auto aborted = std::ranges::find(entries, mvcc::Tentative::State::aborted, &mvcc::Tentative::state);
+  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred()) return;
+  const TaskId id = ++last_id_;
+  if (host_.propose(encode_command(ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
 }
 
 bool DataMachine::wants_upkeep() const {

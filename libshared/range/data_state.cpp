@@ -20,10 +20,6 @@ namespace {
 
 /// After a split the counts of rows are estimates.
 void lower(uint64_t& count, uint64_t by) { count -= std::min(count, by); }
-void change(uint64_t& count, int64_t by) {
-  if (by < 0) return lower(count, static_cast<uint64_t>(-by));
-  count += static_cast<uint64_t>(by);
-}
 
 constexpr uint64_t parted_max = 10'000;  // locks or records that a split counts one by one
 
@@ -110,27 +106,28 @@ void DataState::forget_absent(const proto::RangeDescriptor& descriptor, env::Wri
 }
 
 void DataState::write(const CommitCommand& command, env::WriteBatch& out) {
-  change(record_.rows, command.rows);
+  count_rows(command.rows);
   out.ops.reserve(out.ops.size() + command.writes.size() + 1);  // and the range's record
   std::optional<mvcc::Writer> record = mvcc::Writer{command.attempt.id, command.attempt.c0};
   for (const VersionWrite& write : command.writes) {
-    put_version(write.key, command.commit_ts, write.row, std::exchange(record, std::nullopt), out);
+    const BytesView row = write.row ? BytesView{*write.row} : BytesView{};
+    put_version(write.key, {.ts = command.commit_ts, .tombstone = !write.row, .record = std::exchange(record, std::nullopt), .row = row}, out);
   }
 }
 
-void DataState::put_version(BytesView key, Timestamp ts, const std::optional<Bytes>& row,
-                            std::optional<mvcc::Writer> record, env::WriteBatch& out) {
-  mvcc::Version version{.ts = ts, .tombstone = !row, .record = record, .row = {}};
-  if (row) version.row = *row;
-  Bytes stored = mvcc::version_key(mvcc::encode_key(key), ts);
+void DataState::count_rows(int64_t more) {
+  if (more < 0) return lower(record_.rows, static_cast<uint64_t>(-more));
+  record_.rows += static_cast<uint64_t>(more);
+}
+
+void DataState::put_version(BytesView key, const mvcc::Version& version, env::WriteBatch& out) {
+  Bytes stored = mvcc::version_key(mvcc::encode_key(key), version.ts);
   Bytes value = mvcc::encode_version(stored, version);
   put(std::move(stored), std::move(value), out);
 }
 
-void DataState::write(const PrepareCommand& command, env::State& state, env::WriteBatch& out) {
-  const mvcc::Writer attempt{command.attempt.id, command.attempt.c0};
-  mvcc::Lock lock{attempt, command.anchor, command.min_commit_ts, {}, 0};
-  out.ops.reserve(out.ops.size() + command.writes.size() + 2);  // and both records
+void DataState::write_locks(const PrepareCommand& command, env::WriteBatch& out) {
+  mvcc::Lock lock{{command.attempt.id, command.attempt.c0}, command.anchor, command.min_commit_ts, {}, 0};
   for (const PrepareCommand::Write& write : command.writes) {
     lock.row = write.row;
     lock.rows = write.rows;
@@ -140,6 +137,12 @@ void DataState::write(const PrepareCommand& command, env::State& state, env::Wri
     record_.hash += replica::row_hash(key, value);
     out.put(env::Table::lock, std::move(key), std::move(value));
   }
+}
+
+void DataState::write(const PrepareCommand& command, env::State& state, env::WriteBatch& out) {
+  out.ops.reserve(out.ops.size() + command.writes.size() + 2);  // and both records
+  const bool tentative = command.tentative && record_.tentatives.admits({command.attempt.id, command.attempt.c0});
+  tentative ? write_tentative(command, out) : write_locks(command, out);
   if (command.record == proto::RecordKind::none) return;
   const auto kind = command.record == proto::RecordKind::staging ? TransactionRecord::State::staging
                                                                  : TransactionRecord::State::pending;
@@ -154,6 +157,7 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
   // Latched from evaluation to here: where it is not so, this replica's rows are damaged, and H1 will find out.
   if (!record || record->c0 != command.attempt.c0) return;
   if (!command.commit_ts) {
+    decide_tentative(command.attempt, std::nullopt, state, out);
     // V2: the floor that the leader raised, and every later leader's, keeps the attempt aborted.
     return erase(env::Table::txn, record_.records, key, *stored, out);
   }
@@ -169,6 +173,7 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
 
 void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
                         env::State& state, env::WriteBatch& out) {
+  decide_tentative(attempt, commit_ts, state, out);
   if (keys.empty()) return;
   // `state` does not show what this command has written: a key that is named twice would count twice (H1).
   std::vector<BytesView> sorted{keys.begin(), keys.end()};
@@ -189,7 +194,7 @@ void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> 
     Bytes stored = mvcc::version_key(key, *commit_ts);
     // A prepare that was sent again and came late locks what was resolved before: the version is there, and counts once (H1).
     if (versions.get(stored)) continue;
-    change(record_.rows, lock->rows);
+    count_rows(lock->rows);
     Bytes version = mvcc::encode_version(stored, mvcc::version_of(*lock, *commit_ts));
     put(std::move(stored), std::move(version), out);
   }
@@ -227,13 +232,14 @@ void DataState::erase(env::Table table, uint64_t& count, const Bytes& key, Bytes
 
 void DataState::write(const ThresholdCommand& command) {
   record_.threshold = std::max(record_.threshold, command.threshold);
+  record_.tentatives.forget(record_.threshold);
 }
 
 void DataState::write(const CollectCommand& command, env::State& state, env::WriteBatch& out) {
   const Timestamp threshold = DDB_KEEPS("F3") ? record_.threshold : Timestamp{UINT64_MAX};
   const bool whole = command.dropped && (*command.dropped <= threshold || !DDB_KEEPS("H3"));
   const auto garbage =
-      mvcc::find_garbage(state, command.span, threshold, {.versions_max = command.versions_max, .whole = whole});
+      mvcc::find_garbage(state, command.span, record_.tentatives.collectable(threshold), {.versions_max = command.versions_max, .whole = whole});
   lower(record_.rows, garbage.rows);
   for (const env::KeyValue& row : garbage.versions) erase(row, out);
   for (const env::KeyValue& record : find_old_records(state, command.span, threshold, command.versions_max)) {
@@ -254,6 +260,8 @@ void DataState::write(const SplitCommand& command, const proto::RangeDescriptor&
   const env::KeySpan moved = mvcc::stored_span(command.right.span);
   part(state, {env::Table::lock, moved.start, moved.end}, record_.locks, right.locks);
   part(state, {env::Table::txn, moved.start, moved.end}, record_.records, right.records);
+  right.tentatives = DDB_KEEPS("T6") ? record_.tentatives.within(moved) : mvcc::Tentatives{};
+  record_.tentatives = record_.tentatives.within(mvcc::stored_span(command.left.span));
   record_.hash = right.hash = 0;
   right.health = inherited_health(record_.health, before, command.right);
   record_.health = inherited_health(record_.health, before, command.left);
@@ -273,6 +281,9 @@ void DataState::write(const AbsorbCommand& command, env::State& state, env::Writ
   record_.locks += right.locks;
   record_.records += right.records;
   record_.hash += right.hash;
+  for (const mvcc::Tentative& entry : right.tentatives.all()) {
+    if (DDB_KEEPS("T6.merge")) record_.tentatives.add(entry);
+  }
   record_.health.check = {};
   record_.health.concluded = true;
   record_.health.checked_at = std::min(record_.health.checked_at, right.health.checked_at);

@@ -39,8 +39,12 @@ class DataState {
   void write(const ForgetCommand& command, env::State& state, env::WriteBatch& out);
   void resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
                env::State& state, env::WriteBatch& out);
-  void put_version(BytesView key, Timestamp ts, const std::optional<Bytes>& row, std::optional<mvcc::Writer> record,
-                   env::WriteBatch& out);
+  void write_locks(const PrepareCommand& command, env::WriteBatch& out);
+  void write_tentative(const PrepareCommand& command, env::WriteBatch& out);
+  void decide_tentative(const proto::Attempt& decided, std::optional<Timestamp> commit_ts, env::State& state, env::WriteBatch& out);
+  std::optional<Bytes> discard(const mvcc::Tentative& entry, env::State& state, env::WriteBatch& out);
+  void count_rows(int64_t more);
+  void put_version(BytesView key, const mvcc::Version& version, env::WriteBatch& out);
   void put_record(const Bytes& key, std::optional<BytesView> old, const TransactionRecord& record, env::WriteBatch& out);
   void write(const SplitCommand& command, const proto::RangeDescriptor& before, env::State& state, env::WriteBatch& out);
   void write(LogIndex index, const CheckCommand& command);

@@ -6,7 +6,7 @@
 #include <expected>
 
 #include "base/rule.hpp"
-#include "mvcc/reader.hpp"
+#include "env/span.hpp"
 #include "range/evaluate_record.hpp"
 
 namespace ddb::range {
@@ -59,6 +59,7 @@ Result<std::optional<Timestamp>> committed_at(mvcc::Reader& reader, BytesView an
 /// What one written key says.
 struct Written {
   Timestamp min_commit_ts;
+  Timestamp newest;  // of its versions; zero: none
   int8_t rows = 0;  // live ones more, or less
   bool exists = false;  // it must not, but does
 };
@@ -73,7 +74,10 @@ bool are_on_new_ground(env::State& state, env::Table table, const std::vector<en
 
 /// One look may spare one for each key.
 mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env::Write>& writes) {
-  return {context.state, context.record.locks > 0 && !are_on_new_ground(context.state, env::Table::lock, writes)};
+  static const mvcc::Tentatives none;
+  const bool is_pending = context.record.tentatives.any(mvcc::Tentative::State::pending) && !are_on_new_ground(context.state, env::Table::data, writes);
+  return {context.state, context.record.locks > 0 && !are_on_new_ground(context.state, env::Table::lock, writes),
+          is_pending ? context.record.tentatives : none};
 }
 
 /// P3 and P5 for one key. `is_new`: it has no version.
@@ -88,6 +92,7 @@ Checked<Written> check_key(const CommitContext& context, mvcc::Reader& reader, m
   const int live_after = write.kind == env::WriteKind::erase ? 0 : 1;
   const Timestamp floor = DDB_KEEPS("P5") ? context.floor.at(write.key, context.fresh) : Timestamp{};
   return Written{.min_commit_ts = std::max(newest->ts.next(), floor.next()),
+                 .newest = newest->ts,
                  .rows = static_cast<int8_t>(live_after - (newest->live ? 1 : 0)),
                  .exists = newest->live && write.kind == env::WriteKind::insert};
 }
@@ -104,7 +109,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
-    each(write, written->rows);
+    each(write, *written);
   }
   if (exists == nullptr) return min_commit_ts;
   // P3 has passed: what is live now is live at read_ts. The answer is a read of that (R3).
@@ -205,6 +210,17 @@ Checked<> check_record(const CommitContext& context, const proto::PrepareRequest
   return {};
 }
 
+/// T1, T2. Other transactions lock too few keys for it, and their entries would only be in the way.
+bool may_be_tentative(const CommitContext& context, const proto::PrepareRequest& request, const TentativeOptions& options) {
+  const auto& writes = request.writes;
+  if (!request.large || request.attempt.c0 <= context.record.threshold || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
+  if (std::max({request.anchor.size(), writes.front().key.size(), writes.back().key.size()}) > env::bound_bytes_max) return false;
+  if (context.record.tentatives.of({request.attempt.id, request.attempt.c0}) != nullptr) return true;
+  size_t bytes = 0;
+  for (const env::Write& write : writes) bytes += write.key.size() + write.value.size();
+  return (writes.size() >= options.keys_min || bytes >= options.bytes_min) && context.record.tentatives.all().size() < options.attempts_max;
+}
+
 }  // namespace
 
 Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest& request) {
@@ -213,7 +229,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   const bool blind = request.read_ts == proto::never_read;
   if (blind && !context.fresh && DDB_KEEPS("P14")) return NeedsTimestamp{};
   const Timestamp read_ts = blind ? std::max(attempt.c0, context.fresh) : request.read_ts;
-  mvcc::Reader reader{context.state};
+  mvcc::Reader reader = context.reader(std::min(read_ts, attempt.c0));
   const auto newest = newest_of(reader, anchor);
   if (!newest) return newest.error();
   const auto recorded = committed_at(reader, anchor, *newest, attempt);
@@ -225,7 +241,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
 
   CommitCommand command{.attempt = attempt, .commit_ts = std::max(attempt.c0, context.fresh), .writes = {}, .rows = 0};
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, read_ts, attempt.c0, [&](const env::Write&, int8_t rows) { command.rows += rows; });
+      check_written(context, reader, request.writes, read_ts, attempt.c0, [&](const env::Write&, const Written& one) { command.rows += one.rows; });
   if (!min_commit_ts) return min_commit_ts.error();
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
@@ -237,7 +253,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   return CommandBody{std::move(command)};
 }
 
-Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareRequest& request) {
+Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareRequest& request, const TentativeOptions* tentative) {
   const proto::Attempt& attempt = request.attempt;
   const bool is_anchor = request.record != proto::RecordKind::none;
   if (is_anchor) {
@@ -253,25 +269,28 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
   if (DDB_KEEPS("P6") && *before) return proto::PrepareReply{**before};
   if (auto ok = check_age(context, request.read_ts, request.anchor); !ok) return ok.error();
 
-  mvcc::Reader reader{context.state};
+  mvcc::Reader reader = context.reader(std::min(request.read_ts, attempt.c0));
   PrepareCommand command{.attempt = attempt, .anchor = request.anchor, .min_commit_ts = {}, .writes = {},
-                         .record = request.record, .keys = request.keys};
+                         .record = request.record, .keys = request.keys,
+                         .tentative = tentative != nullptr && may_be_tentative(context, request, *tentative)};
   command.writes.reserve(request.writes.size());
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, request.read_ts, attempt.c0, [&](const env::Write& write, int8_t rows) {
-        command.writes.push_back({write.key, row_of(write), rows});
+      check_written(context, reader, request.writes, request.read_ts, attempt.c0, [&](const env::Write& write, const Written& one) {
+        command.writes.push_back({write.key, row_of(write), one.rows});
+        if (one.newest >= attempt.c0 && DDB_KEEPS("T2")) command.tentative = false;
       });
   if (!min_commit_ts) return min_commit_ts.error();
   if (*min_commit_ts > mvcc::TimestampCache::unknown) return NeedsTimestamp{};
   command.min_commit_ts = *min_commit_ts;
   auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, request.read_ts, attempt.c0);  // P5
   if (!valid) return valid.error();
+  if (command.tentative && DDB_KEEPS("T2.floor")) context.floor.raise({request.writes.front().key, request.writes.back().key + '\0'}, attempt.c0);
   return CommandBody{std::move(command)};
 }
 
 proto::RangeReply evaluate_validate(const CommitContext& context, const proto::ValidateRequest& request) {
   if (auto ok = check_age(context, request.read_ts, request.read_spans.front().start); !ok) return ok.error();
-  mvcc::Reader reader{context.state};
+  mvcc::Reader reader = context.reader(std::min(request.read_ts, request.at));
   auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, request.read_ts, request.at);
   if (!valid) return valid.error();
   return proto::Done{};

@@ -12,6 +12,7 @@
 
 #include "env/state.hpp"
 #include "mvcc/lock.hpp"
+#include "mvcc/reader.hpp"
 #include "mvcc/recent_writes.hpp"
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/range.hpp"
@@ -22,6 +23,19 @@ namespace ddb::range {
 
 constexpr size_t locks_named_max = 64;  // in one answer
 
+/// The versions of a range, for whoever compares their timestamps with none below `since` (T3).
+inline mvcc::Reader reader_of(env::State& state, const replica::DataRecord& record, Timestamp since, mvcc::Passed* passed = nullptr) {
+  return {state, passed, record.tentatives.cursor(state, since)};
+}
+inline mvcc::LockReader locks_of(env::State& state, const replica::DataRecord& record) { return {state, record.locks > 0, record.tentatives}; }
+
+/// T1: from which size on the first piece of a large transaction in a range is stored as tentative versions.
+struct TentativeOptions {
+  size_t keys_min = 2'048;
+  size_t bytes_min = 256 << 10;  // of keys and values; either is enough
+  size_t attempts_max = 64;      // about, in a range: their entries are written again with each command
+};
+
 /// What the leader knows.
 struct CommitContext {
   env::State& state;
@@ -31,7 +45,8 @@ struct CommitContext {
   const replica::DataRecord& record;
   Timestamp fresh{};  // that the oracle gave for this request, since it has its latches; zero: none yet
 
-  mvcc::LockReader locks() const { return {state, record.locks > 0}; }
+  mvcc::LockReader locks() const { return locks_of(state, record); }
+  mvcc::Reader reader(Timestamp since) const { return reader_of(state, record, since); }
 };
 
 /// It cannot be said without a fresh timestamp: C0 is too low (P8) or may be old (P14), or a key was read at a time that only such a one tells (R3).
@@ -43,7 +58,8 @@ using Verdict = std::variant<proto::RangeReply, NeedsTimestamp, CommandBody>;
 /// C is the fresh timestamp, or else C0.
 Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest& request);
 
-Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareRequest& request);
+/// `tentative`: null where replicas may not know of that (UP1).
+Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareRequest& request, const TentativeOptions* tentative = nullptr);
 
 /// P4: Done, conflict or Locked.
 proto::RangeReply evaluate_validate(const CommitContext& context, const proto::ValidateRequest& request);

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
-#include "mvcc/committed_cursor.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
@@ -77,9 +76,8 @@ bool reads_newest(const proto::ReadRequest& request) {
 }
 
 /// R2: the locks in the way of what was read, those of the first one's attempt.
-Result<std::optional<proto::Locked>> locked_below(env::State& state, const proto::ReadRequest& request,
-                                                  const std::optional<env::KeySpan>& rest, const mvcc::Writer& but = {}) {
-  mvcc::LockReader reader{state, true};
+Result<std::optional<proto::Locked>> locked_below(mvcc::LockReader reader, const proto::ReadRequest& request,
+                                                  const std::optional<env::KeySpan>& rest, std::span<const mvcc::Writer> passed) {
   const Timestamp highest = reads_newest(request) ? Timestamp{UINT64_MAX} : request.read_ts;
   std::optional<proto::Locked> locked;
   const auto meet = [&](const Bytes& key, const mvcc::Lock& lock) {
@@ -93,7 +91,7 @@ Result<std::optional<proto::Locked>> locked_below(env::State& state, const proto
     if (*lock && (*lock)->min_commit_ts <= highest) meet(key, **lock);
   }
   if (!request.scan) return locked;
-  const auto found = reader.in_the_way(covered(*request.scan, request.reverse, rest), request.read_ts, but, locks_met_max);
+  const auto found = reader.in_the_way(covered(*request.scan, request.reverse, rest), request.read_ts, {}, locks_met_max, passed);
   if (!found) return std::unexpected(found.error());
   for (const auto& at : *found) meet(at.key, at.lock);
   return locked;
@@ -119,9 +117,8 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
                fmt::format("read at {} or later", record.threshold.value), {}};
 }
 
-Result<void> read_rows(env::State& state, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache* floor,
-                       mvcc::Passed* passed, proto::ReadReply& reply) {
-  mvcc::Reader reader{state, request.select.empty() ? nullptr : passed};
+Result<void> read_rows(mvcc::Reader reader, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache* floor,
+                       proto::ReadReply& reply) {
   auto opened = selector_of(request);
   if (!opened) return std::unexpected(opened.error());
   codec::Selector* const selector = *opened ? &**opened : nullptr;
@@ -134,10 +131,10 @@ Result<void> read_rows(env::State& state, const proto::ReadRequest& request, con
 }
 
 /// J1.
-Result<void> read_changes(env::State& state, const proto::ReadRequest& request, Timestamp since, const ReadLimits& limits,
+Result<void> read_changes(std::unique_ptr<env::Cursor> versions, const proto::ReadRequest& request, Timestamp since, const ReadLimits& limits,
                           mvcc::TimestampCache* floor, mvcc::RecentWrites* recent, proto::ReadReply& reply) {
   if (!request.scan || request.reverse || !request.keys.empty()) return fail(Code::usage, "changes are read by an ascending scan");
-  return take_page(scan_changes(state, recent, *request.scan, since, request.read_ts, bounds_of(request, limits)), request, floor, reply);
+  return take_page(scan_changes(std::move(versions), recent, *request.scan, since, request.read_ts, bounds_of(request, limits)), request, floor, reply);
 }
 
 /// `floor`: null where it is closed.
@@ -145,45 +142,23 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
                           mvcc::TimestampCache* floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
   proto::ReadReply reply;
   const auto changes = proto::changes_wanted(request.select);
-  const auto read = [&](const proto::ReadRequest& what) {
-    return changes ? read_changes(state, what, changes->since, limits, floor, recent, reply)
-                   : read_rows(state, what, limits, floor, passed, reply);
-  };
-  if (record.locks > 0 && !request.postponed.empty()) {  // J3
+  std::optional<proto::ReadRequest> part;  // J3: up to where table `lock` has nothing in its way
+  const auto later = later_attempts(request);
+  if (record.locks > 0 && !later.empty()) {
     const auto clear = clear_way(state, request);
     if (!clear) return clear.error();
-    if (*clear) {
-      proto::ReadRequest part = request;
-      part.scan = *clear;
-      if (const auto done = read(part); !done) return done.error();
-      if (part.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : part.scan->end, request.scan->end};
-      return reply;
-    }
+    if (*clear) part.emplace(request).scan = *clear;
   }
-  if (const auto done = read(request); !done) return done.error();
-  if (record.locks == 0 || !DDB_KEEPS("R2")) return reply;
-  auto locked = locked_below(state, request, reply.rest);
-  if (!locked) return locked.error();
-  if (*locked) return **std::move(locked);
-  return reply;
-}
-
-/// K14. Others wait: a descending scan, single keys, a read that locks, and a feed, whose place in time rests on resolved locks (J1).
-bool may_read_locks(const proto::ReadRequest& request) {
-  return request.scan && !request.reverse && request.keys.empty() && !request.update_id && !proto::changes_wanted(request.select);
-}
-
-proto::RangeReply scan_committed(env::State& state, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache& floor,
-                                 const mvcc::Committed& committed) {
-  auto selector = selector_of(request);
-  if (!selector) return selector.error();
-  mvcc::Reader reader{state, nullptr, mvcc::committed_cursor(state, committed, mvcc::stored_span(*request.scan).end)};
-  auto page = reader.scan(*request.scan, false, request.read_ts, bounds_of(request, limits), *selector ? &**selector : nullptr);
-  proto::ReadReply reply;
-  if (auto taken = take_page(std::move(page), request, &floor, reply); !taken) return taken.error();
-  auto locked = locked_below(state, request, reply.rest, committed.attempt);
-  if (!locked) return locked.error();
-  if (*locked) return **std::move(locked);
+  const proto::ReadRequest& what = part ? *part : request;
+  const auto done = changes ? read_changes(record.tentatives.cursor(state, std::min(changes->since, what.read_ts)), what, changes->since, limits, floor, recent, reply)
+                            : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : passed), what, limits, floor, reply);
+  if (!done) return done.error();
+  if (record.may_have_locks() && DDB_KEEPS("R2")) {
+    auto locked = locked_below({state, record.locks > 0 && !part, record.tentatives}, what, reply.rest, later);
+    if (!locked) return locked.error();
+    if (*locked) return **std::move(locked);
+  }
+  if (what.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : what.scan->end, request.scan->end};
   return reply;
 }
 
@@ -199,10 +174,10 @@ proto::RangeReply scan_committed(env::State& state, const proto::ReadRequest& re
 /// key's and another's there is no telling which t.
 Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord& record, mvcc::TimestampCache& floor) {
   if (DDB_KEEPS("R3.now")) floor.raise_to_now(key);
-  const auto lock = mvcc::LockReader{state, record.locks > 0}.at(key);
+  const auto lock = locks_of(state, record).at(key);
   if (!lock) return lock.error();
   if (DDB_KEEPS("R2.now") && *lock) return NeedsTimestamp{};
-  mvcc::Reader reader{state};
+  mvcc::Reader reader = reader_of(state, record, {});
   const auto newest = reader.at(key, Timestamp{UINT64_MAX});
   if (!newest) return newest.error();
   proto::ReadReply reply;
@@ -215,18 +190,14 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 }  // namespace
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent, const Verdicts* verdicts) {
+                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
   if (auto error = too_old(request, record)) return *std::move(error);
   proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
-  const auto* const locked = std::get_if<proto::Locked>(&reply);
-  const auto* const known = locked != nullptr && verdicts != nullptr && DDB_KEEPS("K14") ? verdicts->find(locked->attempt) : nullptr;
-  if (known != nullptr && known->commit_ts && may_read_locks(request))
-    reply = scan_committed(state, request, limits, floor, {{known->attempt.id, known->attempt.c0}, *known->commit_ts});
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if (!reads_newest(request) || read == nullptr) return reply;
-  mvcc::Reader reader{state};
+  mvcc::Reader reader = reader_of(state, record, request.read_ts);
   const auto changed = fresh ? Result<bool>{false} : changed_since(reader, request);
   if (!changed) return changed.error();
   if (*changed) return NeedsTimestamp{};

@@ -7,7 +7,6 @@
 #include "proto/range.hpp"
 #include "range/data_state.hpp"
 #include "range/evaluate_commit.hpp"
-#include "range/verdicts.hpp"
 
 namespace ddb::range {
 
@@ -27,10 +26,10 @@ struct ReadLimits {
 /// timestamp that meets a lock.
 ///
 /// `passed` gets the keys that a scan which selects comes by; null: nobody wants them. `recent`: spares a scan for changes the
-/// walk over all rows (J4); may be null. `verdicts`: a scan reads the locks of those that have committed (K14); may be null.
+/// walk over all rows (J4); may be null.
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
                       Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed = nullptr,
-                      mvcc::RecentWrites* recent = nullptr, const Verdicts* verdicts = nullptr);
+                      mvcc::RecentWrites* recent = nullptr);
 
 /// The same at a time that is closed, on any replica: nobody can commit below it any more, so no floor has to rise (F13). Not for an
 /// update, nor as of now.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/lock_mark.hpp"
 #include "mvcc/reader.hpp"
@@ -30,6 +31,12 @@ bool is_held(const std::optional<mvcc::Lock>& lock, const proto::Attempt& attemp
   return lock && lock->attempt == mvcc::Writer{attempt.id, attempt.c0};
 }
 
+/// Null: the attempt has no pending versions in the range.
+const mvcc::Tentative* pending_of(const CommitContext& context, const proto::Attempt& attempt) {
+  const mvcc::Tentative* entry = context.record.tentatives.of({attempt.id, attempt.c0});
+  return entry != nullptr && entry->state == mvcc::Tentative::State::pending ? entry : nullptr;
+}
+
 }  // namespace
 
 Error unknown_outcome() {
@@ -50,7 +57,7 @@ Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest
   if (!record) return record.error();
   if (*record && (*record)->state == State::committed) return proto::SettleReply{(*record)->commit_ts};
   if (*record) return abort(context, request.anchor, request.attempt);
-  mvcc::Reader reader{context.state};
+  mvcc::Reader reader = context.reader(request.attempt.c0);
   const auto version = reader.record(request.anchor, {request.attempt.id, request.attempt.c0});  // P8
   if (!version) return version.error();
   if (DDB_KEEPS("P8.record") && *version) return proto::SettleReply{(*version)->ts};
@@ -98,8 +105,11 @@ proto::RangeReply evaluate_query(const CommitContext& context, const proto::Quer
 /// Of a committed attempt no lock comes any more, so this is a question about what is applied. Of an aborted one, late ones are found later.
 proto::RangeReply evaluate_find_locks(const CommitContext& context, const proto::FindLocksRequest& request) {
   proto::FindLocksReply reply;
-  if (context.record.locks == 0) return reply;
   const env::KeySpan stored = mvcc::stored_span(request.span);
+  // T6: any key stands for all of them, but only until the range splits.
+  if (const auto* pending = pending_of(context, request.attempt); pending != nullptr && env::overlap(pending->span, stored))
+    return proto::FindLocksReply{{request.span.start}, DDB_KEEPS("T6.again") ? std::optional{request.span.start} : std::nullopt};
+  if (context.record.locks == 0) return reply;
   const auto cursor = context.state.cursor(env::Table::lock, stored.end);
   const mvcc::LockMark mark{{request.attempt.id, request.attempt.c0}};
   size_t left = locks_looked_at_max;
@@ -120,7 +130,7 @@ proto::RangeReply evaluate_find_locks(const CommitContext& context, const proto:
 Verdict evaluate_resolve(const CommitContext& context, const proto::ResolveRequest& request) {
   auto held = DDB_KEEPS("V1") ? context.locks().held_by({request.attempt.id, request.attempt.c0}, request.keys) : request.keys;
   if (!held) return held.error();
-  if (held->empty()) return proto::Done{};
+  if (held->empty() && pending_of(context, request.attempt) == nullptr) return proto::Done{};
   return CommandBody{ResolveCommand{request.attempt, request.commit_ts, *std::move(held)}};
 }
 

@@ -1,6 +1,7 @@
 #include "range/latches.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "base/assert.hpp"
 #include "mvcc/key.hpp"
@@ -21,6 +22,17 @@ void for_each_in(Slots& slots, const env::KeySpan& span, Visit visit) {
   for (auto slot = slots.lower_bound(span.start); slot != end; ++slot) visit(slot->second);
 }
 
+/// `many` are in order, and at least one.
+bool has_any_in(const std::vector<Bytes>& many, const env::KeySpan& span) {
+  const auto first = std::ranges::lower_bound(many, span.start);
+  return first != many.end() && env::contains(span, *first);
+}
+
+bool has_any_of(const std::vector<Bytes>& many, std::span<const Bytes> keys, const std::vector<env::KeySpan>& spans) {
+  return std::ranges::any_of(keys, [&](const Bytes& key) { return std::ranges::binary_search(many, key); }) ||
+         std::ranges::any_of(spans, [&](const env::KeySpan& span) { return has_any_in(many, span); });
+}
+
 }  // namespace
 
 bool Latches::acquire(OwnerId id, Want want) {
@@ -33,9 +45,17 @@ bool Latches::acquire(OwnerId id, Want want) {
     }
     all_last_ = id;
   }
+  const std::vector<Bytes>& keys = self.want.keys;
+  const bool has_many = !keys.empty() && keys.size() >= many_ && std::ranges::is_sorted(keys);
+  for (const OwnerId other : of_many_) {
+    const std::vector<Bytes>& theirs = owners_.at(other).want.keys;
+    std::span<const Bytes> near = keys;
+    if (has_many) near = {std::ranges::lower_bound(keys, theirs.front()), std::ranges::upper_bound(keys, theirs.back())};
+    if (has_any_of(theirs, near, self.want.shared)) block(id, self, other);
+  }
   // Shared first: nobody waits for himself.
   for (const env::KeySpan& span : self.want.shared) queue_shared(id, self, span);
-  queue_exclusive(id, self, keys_, self.want.keys, self.keys);
+  has_many ? queue_many(id, self) : queue_exclusive(id, self, keys_, keys, self.keys);
   queue_exclusive(id, self, records_, self.want.records, self.records);
   if (self.blockers > 0) return false;
   hold(id, self);
@@ -44,13 +64,17 @@ bool Latches::acquire(OwnerId id, Want want) {
 
 bool Latches::wait(OwnerId id, const std::vector<Bytes>& keys, const std::vector<env::KeySpan>& spans) {
   if (owners_.empty()) return true;
-  Owner self{.want = {}, .reader = true, .blockers = 0, .blocking = {}};
+  Owner self{.want = {}, .reader = true, .holds = false, .blockers = 0, .blocking = {}};
   block(id, self, all_holder_);
   for (const Bytes& key : keys) {
     if (const auto slot = keys_.find(key); slot != keys_.end()) block(id, self, slot->second.holder);
   }
   for (const env::KeySpan& span : spans) {
     for_each_in(keys_, span, [&](const Slot& slot) { block(id, self, slot.holder); });
+  }
+  for (const OwnerId other : of_many_) {
+    const Owner& owner = owners_.at(other);
+    if (owner.holds && has_any_of(owner.want.keys, keys, spans)) block(id, self, other);
   }
   if (self.blockers == 0) return true;
   owners_.emplace(id, std::move(self));
@@ -83,6 +107,19 @@ void Latches::queue_exclusive(OwnerId id, Owner& self, Slots& slots, const std::
   }
 }
 
+void Latches::queue_many(OwnerId id, Owner& self) {
+  const std::vector<Bytes>& keys = self.want.keys;
+  for (auto at = keys_.lower_bound(keys.front()); at != keys_.end() && at->first <= keys.back(); ++at) {
+    if (!std::ranges::binary_search(keys, at->first)) continue;
+    block(id, self, at->second.last);
+    for (const OwnerId other : at->second.shared) block(id, self, other);
+  }
+  for (const auto& [span, other] : spans_) {
+    if (has_any_in(keys, span)) block(id, self, other);
+  }
+  of_many_.push_back(id);
+}
+
 void Latches::queue_shared(OwnerId id, Owner& self, const env::KeySpan& span) {
   if (env::is_point(span)) {
     Slot& slot = keys_[span.start];
@@ -94,8 +131,9 @@ void Latches::queue_shared(OwnerId id, Owner& self, const env::KeySpan& span) {
   spans_.emplace_back(span, id);
 }
 
-void Latches::hold(OwnerId id, const Owner& self) {
-  for (const auto& at : self.keys) at->second.holder = self.want.admits_reads ? 0 : id;
+void Latches::hold(OwnerId id, Owner& self) {
+  self.holds = true;
+  for (const auto& at : self.keys) at->second.holder = id;
   for (const auto& at : self.records) at->second.holder = id;
   if (self.want.all) all_holder_ = id;
 }
@@ -138,10 +176,11 @@ void Latches::leave(OwnerId id, const Owner& self) {
     if (found != keys_.end()) give_up(keys_, found);  // else somebody came for it exclusively, and went
   }
   std::erase_if(spans_, [&](const auto& shared) { return shared.second == id; });
+  std::erase(of_many_, id);
   if (all_last_ == id) all_last_ = 0;
   if (all_holder_ == id) all_holder_ = 0;
 }
 
-void Latches::clear() { *this = {}; }
+void Latches::clear() { *this = Latches{many_}; }
 
 }  // namespace ddb::range

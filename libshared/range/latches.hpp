@@ -4,7 +4,7 @@
 // all at once, and holds them until its effect is applied. It waits for conflicting commits that came before
 // it and for nobody else, so nobody starves and nobody waits in a circle. A read waits for the commits that
 // hold a latch on its keys when it comes; not for those behind them in the queue, because it raises
-// the floor as it comes, so they will commit above it (R1, R3). No read waits for a large resolve (K14).
+// the floor as it comes, so they will commit above it (R1, R3).
 #pragma once
 
 #include <cstdint>
@@ -25,8 +25,10 @@ class Latches {
     std::vector<Bytes> records;  // exclusive, in a key space of their own
     std::vector<env::KeySpan> shared;
     bool all = false;  // exclusive on everything (L3)
-    bool admits_reads = false;  // its keys read the same before and after its effect (K14)
   };
+
+  /// `many`: from so many keys in order on, an owner's keys are searched where they are, and get no slots.
+  explicit Latches(size_t many = 256) : many_{many} {}
 
   /// Queues for latches. True: they are held already. To be released either way.
   bool acquire(OwnerId owner, Want want);
@@ -52,6 +54,7 @@ class Latches {
   struct Owner {
     Want want;
     bool reader = false;
+    bool holds = false;
     size_t blockers = 0;            // on how many he still waits
     std::vector<OwnerId> blocking;  // who waits on him, once per time counted there
     std::vector<Slots::iterator> keys{};     // those of `want`, which are there as long as he is
@@ -61,10 +64,13 @@ class Latches {
   void block(OwnerId owner, Owner& waiter, OwnerId by);
   void queue_exclusive(OwnerId owner, Owner& self, Slots& slots, const std::vector<Bytes>& keys, std::vector<Slots::iterator>& places);
   void queue_shared(OwnerId owner, Owner& self, const env::KeySpan& span);
-  void hold(OwnerId owner, const Owner& self);
+  void queue_many(OwnerId owner, Owner& self);
+  void hold(OwnerId owner, Owner& self);
   void leave(OwnerId owner, const Owner& self);
 
+  size_t many_;
   std::map<OwnerId, Owner> owners_;
+  std::vector<OwnerId> of_many_;  // those whose keys have no slots
   Slots keys_;
   Slots records_;
   std::vector<std::pair<env::KeySpan, OwnerId>> spans_;  // shared and longer than one key

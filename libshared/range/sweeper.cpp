@@ -38,14 +38,15 @@ void Sweeper::renewed(const proto::Attempt& attempt, Instant now) {
   if (const auto seen = seen_.find(attempt); seen != seen_.end()) seen->second.since = now;
 }
 
-std::vector<proto::Locked> Sweeper::next(env::State& state, const env::KeySpan& span, Instant now) {
+std::vector<proto::Locked> Sweeper::next(env::State& state, const env::KeySpan& span, const mvcc::Tentatives& tentatives, Instant now) {
+  Found found;
   if (!position_) {
     if (now < next_round_) return {};
     next_round_ = now + options_.round_min;
     table_ = env::Table::lock;
     position_ = Bytes{};
+    for (const mvcc::Tentative& entry : tentatives.all()) look_at_tentative(entry, now, found);
   }
-  Found found;
   uint32_t left = options_.piece_max;
   bool at_end = walk(state, table_, span, left, now, found);
   if (at_end && table_ == env::Table::lock) {
@@ -84,6 +85,12 @@ void Sweeper::look_at_lock(BytesView key, BytesView value, Instant now, Found& f
   if (!has_expired(attempt, now)) return;
   auto& locked = found.try_emplace(attempt, proto::Locked{attempt, lock->anchor, {}}).first->second;
   locked.keys.push_back(*user_key);
+}
+
+void Sweeper::look_at_tentative(const mvcc::Tentative& entry, Instant now, Found& found) {
+  const proto::Attempt attempt{entry.attempt.id, entry.attempt.c0};
+  if (entry.state != mvcc::Tentative::State::pending || !has_expired(attempt, now)) return;
+  if (auto first = mvcc::decode_key(entry.span.start)) found.try_emplace(attempt, proto::Locked{attempt, entry.anchor, {*std::move(first)}});
 }
 
 /// An undecided one; and a committed one whose coordinator has not said that all its locks are gone (P9).

@@ -12,6 +12,7 @@
 #include "env/clock.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
+#include "mvcc/tentative.hpp"
 #include "proto/range.hpp"
 
 namespace ddb::range {
@@ -33,7 +34,7 @@ class Sweeper {
   /// The coordinator of the attempt, whose record is here, is at work.
   void renewed(const proto::Attempt& attempt, Instant now);
   /// Looks at the next piece of the span's locks and records: the attempts in it to be recovered, with their keys in it.
-  std::vector<proto::Locked> next(env::State& state, const env::KeySpan& span, Instant now);
+  std::vector<proto::Locked> next(env::State& state, const env::KeySpan& span, const mvcc::Tentatives& tentatives, Instant now);
 
  private:
   using Found = std::map<proto::Attempt, proto::Locked>;
@@ -44,6 +45,7 @@ class Sweeper {
 
   bool walk(env::State& state, env::Table table, const env::KeySpan& span, uint32_t& left, Instant now, Found& found);
   void look_at_lock(BytesView key, BytesView value, Instant now, Found& found);
+  void look_at_tentative(const mvcc::Tentative& entry, Instant now, Found& found);
   void look_at_record(BytesView key, BytesView value, Instant now, Found& found);
   bool has_expired(const proto::Attempt& attempt, Instant now);
   void end_round();

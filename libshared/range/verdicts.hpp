@@ -1,4 +1,4 @@
-// What became of attempts whose locks are being taken away just now (K4, K14).
+// What became of attempts whose locks are being taken away just now (K4).
 #pragma once
 
 #include <deque>

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/field_list.hpp"
+#include "mvcc/tentative.hpp"
 #include "proto/admin.hpp"
 #include "proto/raft.hpp"
 
@@ -24,12 +25,16 @@ struct DataRecord {
   uint64_t checked_hash = 0;  // `hash` as it was at health.check
   std::optional<proto::Frozen> frozen;  // M1
   uint32_t ahead_ms = 0;                // how far its leaders may promise ahead of time (E1); zero: not at all
+  mvcc::Tentatives tentatives;          // T1
+
+  /// False: no key is locked.
+  bool may_have_locks() const { return locks > 0 || tentatives.any(mvcc::Tentative::State::pending); }
 
   bool operator==(const DataRecord&) const = default;
   static constexpr auto fields() {
     return FieldList<&DataRecord::threshold, &DataRecord::rows, &DataRecord::versions, &DataRecord::bytes, &DataRecord::hash,
                      &DataRecord::locks, &DataRecord::records, &DataRecord::health, &DataRecord::checked_hash,
-                     &DataRecord::frozen, &DataRecord::ahead_ms>{};
+                     &DataRecord::frozen, &DataRecord::ahead_ms, &DataRecord::tentatives>{};
   }
 };
 

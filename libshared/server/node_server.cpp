@@ -250,7 +250,10 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   StoreHostOptions options;
   options.core.seed = net::entropy();
   options.knows = known_level();
+  const auto needs = std::make_shared<uint32_t>(0);
+  options.needs = [needs] { return *needs; };
   range::DataOptions data;
+  data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = timestamp_slack;
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
   auto host = StoreHost::start(

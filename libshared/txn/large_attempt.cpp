@@ -20,6 +20,7 @@ void LargeAttempt::prepare(const Pieces::Piece& piece) {
   proto::PrepareRequest request =
       prepare_request({begin + static_cast<std::ptrdiff_t>(piece.first), begin + static_cast<std::ptrdiff_t>(piece.end)});
   if (piece.first == 0) request.record = proto::RecordKind::pending;
+  request.large = true;
   prepared_ = true;
   calls_.call(writes()[piece.first].key, std::move(request), [this, self = shared_from_this(), piece](Answer answer) {
     if (!over_) prepare_answered(piece, std::move(answer.reply));
@@ -31,6 +32,7 @@ void LargeAttempt::prepare_answered(const Pieces::Piece& piece, proto::RangeRepl
     calls_.got_on();
     reroutes_ = 0;
     min_commit_ts_ = std::max(min_commit_ts_, lock->min_commit_ts);
+    tentative_ = tentative_ || lock->tentative;
     recorded_ = recorded_ || piece.first == 0;
     pieces_.done(piece);
     return pieces_.all_done() ? events_.want_timestamp() : send_next();
@@ -51,6 +53,11 @@ proto::DecideRequest LargeAttempt::decision(Timestamp commit_ts) const {
 }
 
 void LargeAttempt::resolve_locks(std::optional<Timestamp> commit_ts, std::function<void(bool)> done) {
+  // After an abort, pieces may still be under way: a resolve of their keys queues behind them, and a search would miss them.
+  if (commit_ts && tentative_) {
+    const auto spans = spans_of(ranges_, writes());
+    return resolve(calls_, ranges_, LockSearch{plan_.attempt, commit_ts, {spans.begin(), spans.end()}}, std::move(done));
+  }
   resolve(calls_, plan_.attempt, commit_ts, pieces_.taken(), std::move(done));
 }
 

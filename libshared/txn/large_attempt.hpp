@@ -4,7 +4,7 @@
 //   preparing   the other pieces, a few at a time, in every range at once; readers of the past need not wait for it (J3)
 //   validating  all that was read, once, at a fresh C (P7)
 //   deciding    COMMITTED(C), which names spans instead of keys (P9); the client hears of it
-//   resolving   the locks, piece by piece
+//   resolving   tentative versions in one step for each range (T1); other locks piece by piece
 //
 // Until it is deciding, nobody can commit it: so it ends committed, or cleanly refused.
 #pragma once
@@ -34,6 +34,7 @@ class LargeAttempt final : public Attempt {
 
   const PieceBounds bounds_;
   Pieces pieces_;
+  bool tentative_ = false;  // some range keeps its writes so (T1)
 };
 
 }  // namespace ddb::txn

@@ -88,7 +88,9 @@ class LockFinder : public std::enable_shared_from_this<LockFinder> {
     } else if (found == nullptr) {
       all_ = false;
     } else {
-      if (found->next) search_.spans.push_front({*found->next, span.end});
+      // T6: to look at the same keys again makes sense only when these are resolved.
+      if (found->next == span.start && !is_refused_) search_.spans.push_back(span);
+      if (found->next > span.start) search_.spans.push_front({*found->next, span.end});
       take_away(std::move(found->keys));
     }
     go_on();
@@ -102,6 +104,7 @@ class LockFinder : public std::enable_shared_from_this<LockFinder> {
       --self->resolving_;
       self->calls_.got_on();
       self->all_ = self->all_ && all;
+      self->is_refused_ = self->is_refused_ || !all;
       self->go_on();
     });
   }
@@ -112,6 +115,7 @@ class LockFinder : public std::enable_shared_from_this<LockFinder> {
   const Resolved done_;
   size_t resolving_ = 0;
   bool asking_ = false;
+  bool is_refused_ = false;  // a resolve was
   bool all_ = true;
 };
 

@@ -74,6 +74,7 @@ class Dump {
         damaged_ = true;
       } else if (record->replica && record->descriptor.id) {
         spans_[record->descriptor.id] = mvcc::stored_span(record->descriptor.span);
+        tentatives_[record->descriptor.id] = data_record(record->descriptor.id).tentatives;
       }
     }
   }
@@ -94,9 +95,7 @@ class Dump {
       const auto record = key.starts_with(replica::record_prefix) ? replica::open_record<ReplicaRecord>(key, value) : fail(Code::bad_data, {});
       const RangeId id = record ? replica::range_in_key(key).value_or(RangeId{}) : RangeId{};
       if (!record || (wanted_ && id.value != *wanted_)) continue;
-      const auto sums = store_.range_rows().find(replica::data_record_key(id));
-      const auto data = sums == store_.range_rows().end() ? Result<DataRecord>{} : replica::open_record<DataRecord>(sums->first, sums->second);
-      const DataRecord counts = data ? *data : DataRecord{};
+      const DataRecord counts = data_record(id);
       const auto& descriptor = record->descriptor;
       context_.out().row(id, bound_text(descriptor.span.start), bound_text(descriptor.span.end), record->replica, members_text(descriptor),
                          fmt::format("{}.{}", descriptor.epoch.conf, descriptor.epoch.split), record->hard.term, record->hard.vote,
@@ -110,22 +109,33 @@ class Dump {
     scan(env::Table::data, [&](RangeId range, BytesView stored, BytesView value) {
       const auto version = mvcc::decode_version(stored, value);
       if (!version) return damaged(range, stored, value);
+      const mvcc::Tentative* entry = tentatives_[range].of_row(stored, value);
+      if (entry != nullptr && entry->state != mvcc::Tentative::State::committed) return true;
       const auto key = cli::name_stored_key(user_key(stored));
       const auto row = version->tombstone ? std::nullopt : std::optional{cli::stored_row_text(version->row)};
       const auto record = version->record ? std::optional{version->record->id} : std::nullopt;
-      return context_.out().row(range, key.table, key.index, key.parts, version->ts, row, record);
+      return context_.out().row(range, key.table, key.index, key.parts, entry != nullptr ? entry->ts : version->ts, row, record);
     });
   }
 
   void locks() {
     context_.out().columns({"range", "table", "index", "key", "transaction", "c0", "min_commit", "anchor", "row"});
+    const auto print_lock = [&](RangeId range, const Bytes& user_key, const mvcc::Lock& lock) {
+      const auto key = cli::name_stored_key(user_key);
+      const auto row = lock.row ? std::optional{cli::stored_row_text(*lock.row)} : std::nullopt;
+      return context_.out().row(range, key.table, key.index, key.parts, lock.attempt.id, lock.attempt.c0, lock.min_commit_ts,
+                                to_string(cli::name_stored_key(lock.anchor)), row);
+    };
     scan(env::Table::lock, [&](RangeId range, BytesView stored, BytesView value) {
       const auto lock = mvcc::decode_lock(stored, value);
-      if (!lock) return damaged(range, stored, value);
-      const auto key = cli::name_stored_key(mvcc::decode_key(stored).value_or(Bytes{stored}));
-      const auto row = lock->row ? std::optional{cli::stored_row_text(*lock->row)} : std::nullopt;
-      return context_.out().row(range, key.table, key.index, key.parts, lock->attempt.id, lock->attempt.c0, lock->min_commit_ts,
-                                to_string(cli::name_stored_key(lock->anchor)), row);
+      return lock ? print_lock(range, mvcc::decode_key(stored).value_or(Bytes{stored}), *lock) : damaged(range, stored, value);
+    });
+    if (std::ranges::none_of(tentatives_, [](const auto& one) { return one.second.any(mvcc::Tentative::State::pending); })) return;
+    scan(env::Table::data, [&](RangeId range, BytesView stored, BytesView value) {
+      const mvcc::Tentative* entry = tentatives_[range].of_row(stored, value);
+      if (entry == nullptr || entry->state != mvcc::Tentative::State::pending) return true;
+      const auto lock = mvcc::lock_of(*entry, stored, value);
+      return lock ? print_lock(range, user_key(stored), *lock) : damaged(range, stored, value);
     });
   }
 
@@ -156,6 +166,12 @@ class Dump {
   }
 
  private:
+  /// Empty if it is missing or damaged.
+  DataRecord data_record(RangeId range) const {
+    const auto found = store_.range_rows().find(replica::data_record_key(range));
+    return found == store_.range_rows().end() ? DataRecord{} : replica::open_record<DataRecord>(found->first, found->second).value_or(DataRecord{});
+  }
+
   static Bytes user_key(BytesView stored) {
     const auto parts = mvcc::split_version_key(stored);
     return parts ? mvcc::decode_key(parts->encoded).value_or(Bytes{stored}) : Bytes{stored};
@@ -207,6 +223,7 @@ class Dump {
   lmdb::StoppedStore& store_;
   const std::optional<uint64_t> wanted_;
   std::map<RangeId, env::KeySpan> spans_;  // stored keys of the replicas that live here
+  std::map<RangeId, mvcc::Tentatives> tentatives_;
   bool damaged_ = false;
 };
 

@@ -79,40 +79,6 @@ TEST_CASE("a row may be as long as the limit says, and is read, changed and eras
   CHECK(group.value("k") == std::nullopt);
 }
 
-TEST_CASE("K14: a scan reads the locks of a committed transaction as its versions, and resolves none") {
-  DataGroup group;
-  group.commit_now(
-      {DataGroup::put("a", "old"), DataGroup::put("c", "old"), DataGroup::put("d", "old"), DataGroup::put("f", "old")});
-  for (int i = 0; i < 9; ++i) group.commit_now({DataGroup::put("c", "old")});  // too many versions to step over
-  const auto txn = group.txn({DataGroup::put("b", "new"), DataGroup::put("c", "new"), DataGroup::erase("d"),
-                              DataGroup::put("e", "new"), DataGroup::put("g", "new")});
-  group.ask<proto::PrepareReply>(prepare(txn, "z"));
-  const Timestamp before = group.next_timestamp();
-  const Timestamp commit_ts = group.next_timestamp();
-  group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, commit_ts, {"e"}});
-  const auto rows = [&](Timestamp at, uint32_t page) {
-    std::string all;
-    for (std::optional rest{env::KeySpan{"a", "h"}}; rest;) {
-      auto scan = DataGroup::scan(at, rest->start, rest->end);
-      scan.rows_max = page;
-      const auto reply = group.ask<proto::ReadReply>(scan);
-      for (const auto& [key, value] : reply.rows) all.append(key).append("=").append(value).append(" ");
-      rest = reply.rest;
-    }
-    return all;
-  };
-  for (const uint32_t page : {1u, 2u, 100u}) {
-    CHECK(rows(commit_ts, page) == "a=old b=new c=new e=new f=old g=new ");
-    CHECK(rows(before, page) == "a=old c=old d=old f=old ");
-  }
-  CHECK(group.machine().record().locks == 4);
-
-  group.ask<proto::PrepareReply>(prepare(group.txn({DataGroup::put("f", "undecided")}), "z"));
-  const auto waits = group.send(DataGroup::scan(group.next_timestamp(), "a", "h"));
-  group.settle();
-  CHECK_FALSE(group.answered(waits));
-}
-
 TEST_CASE("V1: many locks are resolved in any order, once each, and others' stay") {
   DataGroup group;
   std::vector<env::Write> own;

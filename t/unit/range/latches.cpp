@@ -133,8 +133,12 @@ TEST_CASE("latches: no two that conflict ever hold, all get their turn, in order
     return want;
   };
 
+  size_t many = 256;
+  SUBCASE("with slots") {}
+  SUBCASE("without") { many = 1; }
+  SUBCASE("both") { many = 2; }
   Random random{9};
-  Latches latches;
+  Latches latches{many};
   std::map<Latches::OwnerId, Holder> owners;
   Latches::OwnerId last = 0;
   for (int step = 0; step < 20'000; ++step) {
@@ -167,13 +171,14 @@ TEST_CASE("latches: no two that conflict ever hold, all get their turn, in order
   CHECK(latches.idle());
 }
 
-TEST_CASE("K14: latches that admit reads still exclude writers") {
-  range::Latches latches;
-  CHECK(latches.acquire(1, {.keys = {"k"}, .records = {}, .shared = {}, .all = false, .admits_reads = true}));
-  CHECK(latches.wait(2, {"k"}, {{"a", "z"}}));
-  CHECK_FALSE(latches.acquire(3, {.keys = {"k"}, .records = {}, .shared = {}}));
-  std::vector<range::Latches::OwnerId> ready;
-  latches.release(1, ready);
-  CHECK(ready == std::vector<range::Latches::OwnerId>{3});
-  CHECK_FALSE(latches.wait(4, {"k"}, {}));
+TEST_CASE("R1: many keys in order hold back those who want one of them, and nobody between them") {
+  Latches latches{2};
+  CHECK(latches.acquire(1, writes({"b", "d", "f"})));
+  CHECK(latches.acquire(2, writes({"c", "e"})));
+  CHECK_FALSE(latches.acquire(3, writes({"f", "g"})));
+  CHECK(latches.wait(4, {"a", "g"}, {{"d0", "e"}}));
+  CHECK_FALSE(latches.wait(5, {"d"}, {}));
+  CHECK_FALSE(latches.wait(6, {}, {{"a", "c"}}));
+  CHECK(release(latches, 1) == Ids{3, 5, 6});
+  CHECK_FALSE(latches.wait(7, {"g"}, {}));
 }

@@ -371,3 +371,27 @@ TEST_CASE("J3: a reader of the past asks again with what the anchor has said, un
   CHECK(asks_again({RecoverReply::State::pending, {}, {}}).empty());
   CHECK(asks_again({}).empty());
 }
+
+TEST_CASE("T6: tentative versions are looked for in each range until it has none, also in the right half of a split") {
+  SeveralRanges world{small_pieces()};
+  world.begin({}, many);
+  while (world.has<proto::PrepareRequest>()) world.answer<proto::PrepareRequest>(proto::PrepareReply{Timestamp{c0}, true});
+  commit_at(world, 30);
+  world.answer<proto::FindLocksRequest>(proto::FindLocksReply{{"a"}, "a"}, "a");
+  world.cuts.at = {"e", "m"};
+  CHECK(world.answer<proto::ResolveRequest>(proto::Done{}).keys == std::vector<Bytes>{"a"});
+  world.answer<proto::FindLocksRequest>(proto::FindLocksReply{}, "z");
+  world.answer<proto::FindLocksRequest>(proto::FindLocksReply{}, "a");
+  world.answer<proto::FindLocksRequest>(proto::FindLocksReply{{"e"}, "e"}, "e");
+  bool resolved = true;
+  SUBCASE("resolved") { world.answer<proto::ResolveRequest>(proto::Done{}, "e"); }
+  SUBCASE("refused") {
+    resolved = false;
+    world.answer<proto::ResolveRequest>(Error{Code::bad_data, "damaged", {}, {}}, "e");
+  }
+  CHECK(!world.has<proto::ForgetRequest>());
+  world.answer<proto::FindLocksRequest>(resolved ? proto::FindLocksReply{} : proto::FindLocksReply{{"e"}, "e"}, "e");
+  while (world.has<proto::ResolveRequest>()) world.answer<proto::ResolveRequest>(proto::Done{});
+  CHECK(!world.has<proto::FindLocksRequest>());
+  CHECK(world.has<proto::ForgetRequest>() == resolved);
+}
