@@ -34,7 +34,8 @@ class Loop {
   bool stopped() const;
 
   /// Runs `task` on the loop's thread, after all that is ready by now: also the place to finish a turn's work in one piece.
-  /// Tasks run in order. One that a task posts may run before I/O that has become ready meanwhile, for a fraction of a millisecond. Any thread.
+  /// Tasks run in order. One that a task posts may run before I/O that has become ready meanwhile, for a fraction of a millisecond;
+  /// so may one that an I/O handler posts, while messages come one at a time. Any thread.
   void post(Task task);
 
   /// Runs `task` on each of these signals (SIGTERM, SIGHUP, ...), until the loop ends.
