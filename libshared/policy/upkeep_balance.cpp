@@ -148,8 +148,9 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
   const Place to = gap.to->store.place;
   const std::string why = compare_text(kind.name, gap, kind.of_node(*gap.from), kind.of_node(*gap.to));
   const double mean = kind.of_node(*gap.from) / static_cast<double>(std::max<uint64_t>(gap.from->leaders, 1));
-  if (RangeView* range = choose(round, pool, round.memory.leads, gap, kind.of_range, mean,
-                                [&](const RangeView& one) { return one.led_by() == from && !one.together && votes_on(one, to.node); })) {
+  if (RangeView* range = choose(round, pool, round.memory.leads, gap, kind.of_range, mean, [&](const RangeView& one) {
+        return one.led_by() == from && !one.together && votes_on(one, to.node);
+      })) {
     const auto heir = std::ranges::find(range->range.replicas, to.node, &proto::ReplicaInfo::node);
     round.act(Job::balance, *range, why, LeadAction{heir->id, to.node});
     return true;

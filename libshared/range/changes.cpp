@@ -101,8 +101,8 @@ class ChangesPage {
 
 }  // namespace
 
-Result<mvcc::Page> scan_changes(std::unique_ptr<env::Cursor> versions, mvcc::RecentWrites* recent, const env::KeySpan& span, Timestamp since,
-                                Timestamp at, const mvcc::ScanBounds& bounds) {
+Result<mvcc::Page> scan_changes(std::unique_ptr<env::Cursor> versions, mvcc::RecentWrites* recent, const env::KeySpan& span,
+                                Timestamp since, Timestamp at, const mvcc::ScanBounds& bounds) {
   if (env::is_empty(span)) return mvcc::Page{};
   // A page takes at least one key, whatever the client asks for.
   const mvcc::ScanBounds least{bounds.rows_max, std::max<uint64_t>(bounds.bytes_max, 1), bounds.versions_max};

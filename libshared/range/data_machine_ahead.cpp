@@ -133,7 +133,8 @@ Verdict DataMachine::evaluate_ahead(const proto::AheadRequest& request) const {
 
 /// A leader that has never heard of promises would write below them (E3).
 uint32_t DataMachine::level_wanted() const {
-  return std::max({record().ahead_ms > 0 ? level_of_promises : 0, record().tentatives.all().empty() ? 0 : replica::level_of_tentatives,
+  return std::max({record().ahead_ms > 0 ? level_of_promises : 0,
+                   record().tentatives.all().empty() ? 0 : replica::level_of_tentatives,
                    replica::level_wanted(host_.descriptor().span)});
 }
 

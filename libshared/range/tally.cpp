@@ -34,7 +34,8 @@ void Tally::end(const proto::RangeRequestBody& request, const Verdict& verdict) 
       request);
   if (rows > 0) load->touched(rows, host_.now());
   const auto* prepare = std::get_if<proto::PrepareRequest>(&request);
-  if (prepare != nullptr && !prepare->large && prepare->record == proto::RecordKind::none) load->joined(prepare->anchor, host_.now());
+  if (prepare != nullptr && !prepare->large && prepare->record == proto::RecordKind::none)
+    load->joined(prepare->anchor, host_.now());
   if (sampled_) sample(request);
 }
 

@@ -66,7 +66,8 @@ TEST_CASE("U16: a range tells the anchors of the transactions that it takes part
   group.run(std::chrono::seconds{1});
   for (int i = 0; i < 40; ++i) {
     const Timestamp ts = group.next_timestamp();
-    const proto::PrepareRequest prepare{{ts, ts}, key(i % 2), ts, {{env::WriteKind::put, key(20 + i), "new"}}, {}, proto::RecordKind::none, {}};
+    const proto::PrepareRequest prepare{
+        {ts, ts}, key(i % 2), ts, {{env::WriteKind::put, key(20 + i), "new"}}, {}, proto::RecordKind::none, {}};
     group.ask<proto::PrepareReply>(group.leader_of(right), right, prepare);
   }
   const auto reply = group.leader_of(right).core->figures({{}, true}, group.now);
