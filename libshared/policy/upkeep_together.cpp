@@ -16,7 +16,7 @@ namespace {
 constexpr uint64_t joint_min = 600;       // prepares in a minute; fewer are not worth an election
 constexpr double joint_share_min = 0.02;  // of a range's requests, that tie it to one other
 // Of the core time that one range may have, for the node that leads them all.
-constexpr double gather_core_max = 0.6;
+constexpr double gather_core_max = 0.8;
 constexpr double keep_core_max = 1.0;
 
 using Group = std::vector<RangeView*>;

@@ -72,7 +72,7 @@ TEST_CASE("U16: leaders stay apart if few transactions write both, or one node w
   rarely.run(30);
   CHECK(rarely.leaders_of_three() == 3);
 
-  JointCluster busy{400};
+  JointCluster busy{500};
   busy.run(30);
   CHECK(busy.leaders_of_three() == 3);
 }
