@@ -13,6 +13,8 @@ WARNINGS := -Wall -Wextra -Wshadow -Werror -Wno-array-bounds -Wno-restrict -Wno-
 # The same objects make programs and a shared library; with these options they are no slower for it.
 SHAREABLE := -fPIC -fno-semantic-interposition -fvisibility=hidden
 ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(WARNINGS) $(CXXFLAGS)
+# Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
+ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
 # gcc takes less time without passes that gain this code next to nothing, and if it collects garbage only once a compiler has used its share
 # of a quarter of the memory.
 ifeq ($(findstring clang,$(CXX)),)

@@ -2,6 +2,7 @@
 //
 // Members are told by position: append new ones at the end, never reorder or reuse. A reader takes a
 // shorter array (an older writer: the rest keep their defaults) and skips what a newer one added.
+// A BytesView is written as Bytes are, and refers to the input when it is read.
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
 
@@ -31,7 +32,7 @@ void unpack(Unpacker& u, T& value);
 
 namespace detail {
 
-constexpr uint32_t reserved_items_max = 1024;  // an item of one byte may stand for a large struct
+constexpr size_t reserved_bytes_max = 1 << 20;  // an item of one byte may stand for a large struct
 
 template <class>
 inline constexpr bool is_id = false;
@@ -81,7 +82,7 @@ void pack(Packer& p, const T& value) {
     p.u64(value);
   } else if constexpr (std::floating_point<T>) {
     p.f64(value);
-  } else if constexpr (std::same_as<T, std::string>) {
+  } else if constexpr (std::same_as<T, Bytes> || std::same_as<T, BytesView>) {
     p.bin(value);
   } else if constexpr (detail::is_id<T> || std::same_as<T, Timestamp>) {
     p.u64(value.value);
@@ -129,7 +130,7 @@ void unpack(Unpacker& u, T& value) {
     if (value != raw) u.fail();
   } else if constexpr (std::floating_point<T>) {
     value = u.f64();
-  } else if constexpr (std::same_as<T, std::string>) {
+  } else if constexpr (std::same_as<T, Bytes> || std::same_as<T, BytesView>) {
     value = u.bin();
   } else if constexpr (detail::is_id<T> || std::same_as<T, Timestamp>) {
     value.value = u.u64();
@@ -143,7 +144,7 @@ void unpack(Unpacker& u, T& value) {
   } else if constexpr (detail::is_vector<T>) {
     const uint32_t items = u.array();
     value.clear();
-    value.reserve(std::min(items, detail::reserved_items_max));
+    value.reserve(std::min<size_t>(items, detail::reserved_bytes_max / sizeof(typename T::value_type)));
     for (uint32_t i = 0; i < items && u.ok(); ++i) unpack(u, value.emplace_back());
     u.leave();
   } else if constexpr (detail::is_pair<T>) {

@@ -19,6 +19,14 @@ struct PackValue {
   void operator()(BlobView blob) const { packer.bin(blob.bytes); }
 };
 
+/// Of a packed cell, or a little more.
+size_t usual_size(const ValueView& cell) {
+  if (const auto* integer = std::get_if<int64_t>(&cell)) return *integer >> 32 != 0 ? 9 : *integer > 127 ? 5 : 1;
+  if (const auto* text = std::get_if<std::string_view>(&cell)) return text->size() + 5;
+  if (const auto* blob = std::get_if<BlobView>(&cell)) return blob->bytes.size() + 5;
+  return is_null(cell) ? 1 : 9;
+}
+
 /// Rows hold no other items than these.
 [[gnu::always_inline]] inline Item take_cell(ItemReader& reader) {
   using Type = Unpacker::Type;
@@ -33,7 +41,10 @@ struct PackValue {
 std::unexpected<Error> damaged_cells() { return fail(Code::bad_data, "a stored row is damaged"); }
 
 Bytes encode_row(uint64_t version, std::span<const ValueView> cells) {
+  size_t bytes = 2;
+  for (const ValueView& cell : cells) bytes += usual_size(cell);
   Bytes row;
+  if (bytes > row.capacity()) row.reserve(bytes);
   append_row(row, version, cells);
   return row;
 }

@@ -1,10 +1,10 @@
 // The state of a store as the cores see it: four ordered tables, written by applying entries.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -22,10 +22,11 @@ constexpr size_t table_key_bytes_max = (128 << 10) + 10;
 /// What a key of table `data` ends in: the inverted timestamp. But for it, no key there is a prefix of another.
 constexpr size_t version_bytes = 8;
 
+/// Refers to the bytes of its WriteBatch, or to those that it was decoded from.
 struct StateOp {
   Table table;
-  Bytes key;
-  std::optional<Bytes> value;  // nullopt: erase
+  BytesView key;
+  std::optional<BytesView> value;  // nullopt: erase
 
   bool operator==(const StateOp&) const = default;
   static constexpr auto fields() { return FieldList<&StateOp::table, &StateOp::key, &StateOp::value>{}; }
@@ -41,14 +42,42 @@ struct TableSpan {
   static constexpr auto fields() { return FieldList<&TableSpan::table, &TableSpan::start, &TableSpan::end>{}; }
 };
 
-/// Writes that become visible together, in order.
-struct WriteBatch {
-  std::vector<StateOp> ops;
+/// Writes that become visible together, in order. It copies keys and values into a few blocks: a load would otherwise spend a seventh of its
+/// time in the allocator.
+class WriteBatch {
+ public:
+  WriteBatch() = default;
+  WriteBatch(WriteBatch&&) = default;
+  WriteBatch& operator=(WriteBatch&&) = default;
 
-  void put(Table table, Bytes key, Bytes value) {
-    ops.push_back({table, std::move(key), std::move(value)});
+  void put(Table table, BytesView key, BytesView value) { ops_.push_back({table, keep(key), keep(value)}); }
+  void erase(Table table, BytesView key) { ops_.push_back({table, keep(key), std::nullopt}); }
+  /// Of another batch.
+  void append(const std::vector<StateOp>& ops) {
+    for (const StateOp& op : ops) op.value ? put(op.table, op.key, *op.value) : erase(op.table, op.key);
   }
-  void erase(Table table, Bytes key) { ops.push_back({table, std::move(key), std::nullopt}); }
+  /// So many more are about to come.
+  void expect(size_t ops) { ops_.reserve(ops_.size() + ops); }
+  const std::vector<StateOp>& ops() const { return ops_; }
+
+ private:
+  static constexpr size_t block_bytes_min = 512;
+  static constexpr size_t block_bytes_max = 64 << 10;
+
+  BytesView keep(BytesView bytes) {
+    if (blocks_.empty() || blocks_.back().capacity() - blocks_.back().size() < bytes.size()) add_block(bytes.size());
+    Bytes& block = blocks_.back();
+    const char* const at = block.data() + block.size();
+    block.append(bytes);
+    return {at, bytes.size()};
+  }
+  [[gnu::noinline]] void add_block(size_t bytes) {
+    const size_t usual = blocks_.empty() ? block_bytes_min : std::min(2 * blocks_.back().capacity(), block_bytes_max);
+    blocks_.emplace_back().reserve(std::max(bytes, usual));
+  }
+
+  std::vector<StateOp> ops_;
+  std::vector<Bytes> blocks_;  // none grows beyond its capacity, so its bytes never move
 };
 
 /// Walks one table in key order, over overlay generations and snapshot as one (A3): newest wins,

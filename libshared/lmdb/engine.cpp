@@ -182,7 +182,7 @@ void DiskEngine::apply(const env::WriteBatch& batch) {
     commits_seen_ = commits;
   }
   const View older{reader_, nullptr, flushing_.get()};
-  for (const auto& op : batch.ops) {
+  for (const auto& op : batch.ops()) {
     // Most locks come and go within a memtable. Their deletions would fill it.
     const bool forgotten = !op.value && current_->holds(op.table, op.key) && !older.get(op.table, op.key);
     forgotten ? current_->forget(op.table, op.key) : current_->write(op.table, op.key, op.value);

@@ -60,7 +60,7 @@ void Memtable::forget(env::Table table, BytesView key) {
   if (at != entries.end() && at->key() == key) after_last_[static_cast<size_t>(table)] = entries.erase(at);
 }
 
-void Memtable::write(env::Table table, BytesView key, const std::optional<Bytes>& value) {
+void Memtable::write(env::Table table, BytesView key, std::optional<BytesView> value) {
   DDB_ASSERT(!key.empty());
   DDB_ASSERT(key.size() <= env::table_key_bytes_max);
   Entries& entries = tables_[static_cast<size_t>(table)];
@@ -86,7 +86,7 @@ void Memtable::write(env::Table table, BytesView key, const std::optional<Bytes>
 }
 
 /// What is overwritten by something longer stays in the arena, unused, until the memtable goes.
-void Memtable::set(Entry::Body& body, const std::optional<Bytes>& value) {
+void Memtable::set(Entry::Body& body, std::optional<BytesView> value) {
   if (!value) {
     body.value = nullptr;
     return;
@@ -97,7 +97,7 @@ void Memtable::set(Entry::Body& body, const std::optional<Bytes>& value) {
     body.value = allocate(size);
     body.value_capacity = size;
   }
-  std::memcpy(body.value, value->data(), size);
+  value->copy(body.value, size);
   body.value_size = size;
 }
 

@@ -66,7 +66,7 @@ class Memtable {
   Memtable(const Memtable&) = delete;
   Memtable& operator=(const Memtable&) = delete;
 
-  void write(env::Table table, BytesView key, const std::optional<Bytes>& value);
+  void write(env::Table table, BytesView key, std::optional<BytesView> value);
   /// The key is gone, and nothing older has it: no deletion is needed to hide that.
   void forget(env::Table table, BytesView key);
   const Entries& table(env::Table table) const { return tables_[static_cast<size_t>(table)]; }
@@ -82,7 +82,7 @@ class Memtable {
  private:
   char* allocate(size_t bytes);  // aligned for whatever lies here
   Entries::iterator place_of(env::Table table, const Probe& probe);  // its lower bound
-  void set(Entry::Body& body, const std::optional<Bytes>& value);
+  void set(Entry::Body& body, std::optional<BytesView> value);
 
   std::vector<std::unique_ptr<char[]>> blocks_;  // the arena
   char* free_ = nullptr;                         // what is left of one of them

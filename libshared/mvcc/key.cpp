@@ -23,6 +23,25 @@ void append_run(Bytes& out, size_t zeros, bool ends) {
   out.push_back(static_cast<char>(ends ? code_ends(zeros) : code_goes_on(zeros)));
 }
 
+void append_key(Bytes& out, BytesView user_key) {
+  for (;;) {
+    const size_t zero = user_key.find('\0');
+    out.append(user_key.substr(0, zero));
+    if (zero == BytesView::npos) break;
+    user_key.remove_prefix(zero);
+    const size_t zeros = std::min(user_key.find_first_not_of('\0'), user_key.size());
+    user_key.remove_prefix(zeros);
+    append_run(out, zeros, user_key.empty());
+    if (user_key.empty()) return;
+  }
+  append_run(out, 0, true);
+}
+
+void append_timestamp(Bytes& out, Timestamp ts) {
+  const uint64_t inverted = std::endian::native == std::endian::little ? std::byteswap(~ts.value) : ~ts.value;
+  out.append(reinterpret_cast<const char*>(&inverted), sizeof inverted);
+}
+
 struct Run {
   enum Kind { bad, ends, goes_on } kind = bad;
   size_t zeros = 0;
@@ -52,17 +71,7 @@ std::unexpected<Error> damaged(BytesView encoded) {
 Bytes encode_key(BytesView user_key) {
   Bytes out;
   out.reserve(user_key.size() + 2);
-  for (;;) {
-    const size_t zero = user_key.find('\0');
-    out.append(user_key.substr(0, zero));
-    if (zero == BytesView::npos) break;
-    user_key.remove_prefix(zero);
-    const size_t zeros = std::min(user_key.find_first_not_of('\0'), user_key.size());
-    user_key.remove_prefix(zeros);
-    append_run(out, zeros, user_key.empty());
-    if (user_key.empty()) return out;
-  }
-  append_run(out, 0, true);
+  append_key(out, user_key);
   return out;
 }
 
@@ -113,9 +122,14 @@ Bytes version_key(BytesView encoded, Timestamp ts) {
   Bytes out;
   out.reserve(encoded.size() + timestamp_bytes);
   out.append(encoded);
-  const uint64_t inverted = std::endian::native == std::endian::little ? std::byteswap(~ts.value) : ~ts.value;
-  out.append(reinterpret_cast<const char*>(&inverted), sizeof inverted);
+  append_timestamp(out, ts);
   return out;
+}
+
+void version_key_into(Bytes& stored, BytesView user_key, Timestamp ts) {
+  stored.clear();
+  append_key(stored, user_key);
+  append_timestamp(stored, ts);
 }
 
 const Bytes& above_all_keys() {

@@ -35,6 +35,8 @@ Result<void> check_key(BytesView user_key);
 
 /// Newer versions of a key come first.
 Bytes version_key(BytesView encoded, Timestamp ts);
+/// The same of a user key, in place of `stored`.
+void version_key_into(Bytes& stored, BytesView user_key, Timestamp ts);
 
 struct VersionKey {
   BytesView encoded;  // of the user key; refers to what was split

@@ -24,7 +24,8 @@ constexpr size_t record_bytes = 16;
 
 template <class Int>
 void put_le(Bytes& out, Int value) {
-  for (size_t i = 0; i < sizeof value; ++i) out.push_back(static_cast<char>(value >> (8 * i)));
+  if constexpr (std::endian::native != std::endian::little) value = std::byteswap(value);
+  out.append(reinterpret_cast<const char*>(&value), sizeof value);
 }
 
 template <class Int>
@@ -74,6 +75,12 @@ bool is_tentative(BytesView value) { return !value.empty() && (value.front() & t
 
 Bytes encode_version(BytesView stored_key, const Version& version) {
   Bytes out;
+  encode_version_into(out, stored_key, version);
+  return out;
+}
+
+void encode_version_into(Bytes& out, BytesView stored_key, const Version& version) {
+  out.clear();
   out.reserve(1 + (version.record ? record_bytes : 0) + version.row.size() + crc_bytes);
   out.push_back(static_cast<char>((version.tombstone ? tombstone_bit : 0) | (version.record ? record_bit : 0) |
                                   (version.tentative ? tentative_bit : 0) | (version.replaces ? replaces_bit : 0)));
@@ -83,7 +90,6 @@ Bytes encode_version(BytesView stored_key, const Version& version) {
   }
   out.append(version.row);
   put_le(out, checksum(stored_key, out));
-  return out;
 }
 
 /// In place: a scan would wait longer for a copy of the result than for the checksum.

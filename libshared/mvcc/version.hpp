@@ -36,6 +36,8 @@ bool is_tentative(BytesView value);
 
 /// The value for `stored_key` (see version_key). Its CRC32C covers both (H1). `ts` is in the key alone.
 Bytes encode_version(BytesView stored_key, const Version& version);
+/// The same in place of `out`, whose memory a commit uses for row after row.
+void encode_version_into(Bytes& out, BytesView stored_key, const Version& version);
 
 /// Refers to `value`. bad_data, naming the user key: the checksum does not fit; never to be served.
 Result<Version> decode_version(BytesView stored_key, BytesView value);

@@ -67,7 +67,7 @@ void Machine::apply(LogIndex index, Term, BytesView command, std::optional<uint6
   const Outcome outcome = std::visit([&](const auto& it) { return run(it, writes); }, *decoded);
   record_.hash = chain_hash(record_.hash, writes);
   put_row(writes, Table::range, Bytes{record_key}, record_);
-  std::ranges::move(writes.ops, std::back_inserter(out.ops));
+  out.append(writes.ops());
 
   if (!host_.leads()) return;
   if (!outcome.events.empty()) {

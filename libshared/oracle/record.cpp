@@ -53,9 +53,9 @@ std::optional<BytesView> unseal(BytesView key, BytesView sealed) {
 }
 
 uint64_t chain_hash(uint64_t hash, const env::WriteBatch& batch) {
-  for (const auto& op : batch.ops) {
+  for (const auto& op : batch.ops()) {
     hash = mix(hash, op.key);
-    hash = mix(hash, op.value ? BytesView{*op.value} : BytesView{});
+    hash = mix(hash, op.value.value_or(BytesView{}));
   }
   return hash;
 }

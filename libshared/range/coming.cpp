@@ -11,7 +11,7 @@ replica::Coming DataMachine::coming(BytesView command) const {
   const auto decoded = codec::decode<DataCommand>(command);
   if (!decoded) return out;
   const auto note = [&](const auto& writes) {
-    for (const auto& write : writes) out.keys.push_back(write.key);
+    for (const auto& write : writes) out.keys.emplace_back(write.key);
   };
   std::visit(Overloaded{[&](const CommitCommand& commit) { note(commit.writes); },
                         [&](const PrepareCommand& prepare) { note(prepare.writes); },

@@ -1,4 +1,6 @@
 // What a range writes into its Raft log. On disk: append fields and alternatives only.
+//
+// Written keys and rows are not copied: they refer to the request that a command was made of, or to the entry that it was decoded from.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +17,8 @@
 namespace ddb::range {
 
 struct VersionWrite {
-  Bytes key;
-  std::optional<Bytes> row;  // nullopt: a tombstone
+  BytesView key;
+  std::optional<BytesView> row;  // nullopt: a tombstone
 
   static constexpr auto fields() { return FieldList<&VersionWrite::key, &VersionWrite::row>{}; }
 };
@@ -43,9 +45,9 @@ struct ThresholdCommand {
 /// Locks of one attempt, and at the anchor its record (P6).
 struct PrepareCommand {
   struct Write {
-    Bytes key;
-    std::optional<Bytes> row;  // nullopt: a tombstone
-    int8_t rows = 0;           // live rows more, once it commits
+    BytesView key;
+    std::optional<BytesView> row;  // nullopt: a tombstone
+    int8_t rows = 0;               // live rows more, once it commits
 
     static constexpr auto fields() { return FieldList<&Write::key, &Write::row, &Write::rows>{}; }
   };

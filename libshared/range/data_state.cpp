@@ -107,11 +107,12 @@ void DataState::forget_absent(const proto::RangeDescriptor& descriptor, env::Wri
 
 void DataState::write(const CommitCommand& command, env::WriteBatch& out) {
   count_rows(command.rows);
-  out.ops.reserve(out.ops.size() + command.writes.size() + 1);  // and the range's record
+  out.expect(command.writes.size() + 1);  // and the range's record
   std::optional<mvcc::Writer> record = mvcc::Writer{command.attempt.id, command.attempt.c0};
+  env::KeyValue room;
   for (const VersionWrite& write : command.writes) {
-    const BytesView row = write.row ? BytesView{*write.row} : BytesView{};
-    put_version(write.key, {.ts = command.commit_ts, .tombstone = !write.row, .record = std::exchange(record, std::nullopt), .row = row}, out);
+    const BytesView row = write.row.value_or(BytesView{});
+    put_version(write.key, {.ts = command.commit_ts, .tombstone = !write.row, .record = std::exchange(record, std::nullopt), .row = row}, room, out);
   }
 }
 
@@ -120,10 +121,11 @@ void DataState::count_rows(int64_t more) {
   record_.rows += static_cast<uint64_t>(more);
 }
 
-void DataState::put_version(BytesView key, const mvcc::Version& version, env::WriteBatch& out) {
-  Bytes stored = mvcc::version_key(mvcc::encode_key(key), version.ts);
-  Bytes value = mvcc::encode_version(stored, version);
-  put(std::move(stored), std::move(value), out);
+/// `room`: any bytes, whose memory is used again.
+void DataState::put_version(BytesView key, const mvcc::Version& version, env::KeyValue& room, env::WriteBatch& out) {
+  mvcc::version_key_into(room.key, key, version.ts);
+  mvcc::encode_version_into(room.value, room.key, version);
+  put(room.key, room.value, out);
 }
 
 void DataState::write_locks(const PrepareCommand& command, env::WriteBatch& out) {
@@ -131,16 +133,16 @@ void DataState::write_locks(const PrepareCommand& command, env::WriteBatch& out)
   for (const PrepareCommand::Write& write : command.writes) {
     lock.row = write.row;
     lock.rows = write.rows;
-    Bytes key = mvcc::encode_key(write.key);
-    Bytes value = mvcc::encode_lock(key, lock, level_);
+    const Bytes key = mvcc::encode_key(write.key);
+    const Bytes value = mvcc::encode_lock(key, lock, level_);
     record_.locks += 1;
     record_.hash += replica::row_hash(key, value);
-    out.put(env::Table::lock, std::move(key), std::move(value));
+    out.put(env::Table::lock, key, value);
   }
 }
 
 void DataState::write(const PrepareCommand& command, env::State& state, env::WriteBatch& out) {
-  out.ops.reserve(out.ops.size() + command.writes.size() + 2);  // and both records
+  out.expect(command.writes.size() + 2);  // and both records
   const bool tentative = command.tentative && record_.tentatives.admits({command.attempt.id, command.attempt.c0});
   tentative ? write_tentative(command, out) : write_locks(command, out);
   if (command.record == proto::RecordKind::none) return;
@@ -182,7 +184,7 @@ void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> 
   const Bytes end = mvcc::encode_key(Bytes{sorted.back()} + '\0');
   mvcc::Ascending locks{state, env::Table::lock, sorted.size(), end};
   mvcc::Ascending versions{state, env::Table::data, sorted.size(), end};
-  out.ops.reserve(out.ops.size() + 2 * sorted.size() + 1);  // and the range's record
+  out.expect(2 * sorted.size() + 1);  // and the range's record
   for (const BytesView user_key : sorted) {
     const Bytes key = mvcc::encode_key(user_key);
     const auto value = locks.get(key);
@@ -191,12 +193,11 @@ void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> 
     if (!lock || (DDB_KEEPS("V1") && lock->attempt != mvcc::Writer{attempt.id, attempt.c0})) continue;
     erase(env::Table::lock, record_.locks, key, *value, out);
     if (!commit_ts) continue;
-    Bytes stored = mvcc::version_key(key, *commit_ts);
+    const Bytes stored = mvcc::version_key(key, *commit_ts);
     // A prepare that was sent again and came late locks what was resolved before: the version is there, and counts once (H1).
     if (versions.get(stored)) continue;
     count_rows(lock->rows);
-    Bytes version = mvcc::encode_version(stored, mvcc::version_of(*lock, *commit_ts));
-    put(std::move(stored), std::move(version), out);
+    put(stored, mvcc::encode_version(stored, mvcc::version_of(*lock, *commit_ts)), out);
   }
 }
 
@@ -218,10 +219,10 @@ void DataState::put_record(const Bytes& key, std::optional<BytesView> old, const
     record_.records -= 1;
     record_.hash -= replica::row_hash(key, *old);
   }
-  Bytes value = encode_record(key, record, level_);
+  const Bytes value = encode_record(key, record, level_);
   record_.records += 1;
   record_.hash += replica::row_hash(key, value);
-  out.put(env::Table::txn, key, std::move(value));
+  out.put(env::Table::txn, key, value);
 }
 
 void DataState::erase(env::Table table, uint64_t& count, const Bytes& key, BytesView value, env::WriteBatch& out) {
@@ -309,11 +310,11 @@ void DataState::write(const VerdictCommand& command) {
   }
 }
 
-void DataState::put(Bytes key, Bytes value, env::WriteBatch& out) {
+void DataState::put(BytesView key, BytesView value, env::WriteBatch& out) {
   record_.versions += 1;
   record_.bytes += key.size() + value.size();
   record_.hash += replica::row_hash(key, value);
-  out.put(env::Table::data, std::move(key), std::move(value));
+  out.put(env::Table::data, key, value);
 }
 
 void DataState::erase(const env::KeyValue& row, env::WriteBatch& out) {

@@ -44,13 +44,13 @@ class DataState {
   void decide_tentative(const proto::Attempt& decided, std::optional<Timestamp> commit_ts, env::State& state, env::WriteBatch& out);
   std::optional<Bytes> discard(const mvcc::Tentative& entry, env::State& state, env::WriteBatch& out);
   void count_rows(int64_t more);
-  void put_version(BytesView key, const mvcc::Version& version, env::WriteBatch& out);
+  void put_version(BytesView key, const mvcc::Version& version, env::KeyValue& room, env::WriteBatch& out);
   void put_record(const Bytes& key, std::optional<BytesView> old, const TransactionRecord& record, env::WriteBatch& out);
   void write(const SplitCommand& command, const proto::RangeDescriptor& before, env::State& state, env::WriteBatch& out);
   void write(LogIndex index, const CheckCommand& command);
   void write(const AbsorbCommand& command, env::State& state, env::WriteBatch& out);
   void write(const VerdictCommand& command);
-  void put(Bytes key, Bytes value, env::WriteBatch& out);
+  void put(BytesView key, BytesView value, env::WriteBatch& out);
   void erase(const env::KeyValue& row, env::WriteBatch& out);
   void erase(env::Table table, uint64_t& count, const Bytes& key, BytesView value, env::WriteBatch& out);
 

@@ -21,16 +21,18 @@ void DataState::write_tentative(const PrepareCommand& command, env::WriteBatch& 
   const mvcc::Writer attempt{command.attempt.id, command.attempt.c0};
   const mvcc::Tentative* entry = record_.tentatives.of(attempt);
   if (entry != nullptr && entry->state != mvcc::Tentative::State::pending) return;  // it has been aborted since the evaluation
+  env::KeyValue room;
   for (const PrepareCommand::Write& write : command.writes) {
     const bool replaces = write.rows < (write.row ? 1 : 0);
-    const BytesView row = write.row ? BytesView{*write.row} : BytesView{};
+    const BytesView row = write.row.value_or(BytesView{});
     put_version(write.key,
                 {.ts = attempt.c0, .tombstone = !write.row, .record = {}, .row = row, .tentative = true, .replaces = replaces},
-                out);
+                room, out);
     count_rows(write.rows);
   }
   record_.tentatives.add({attempt, mvcc::Tentative::State::pending, command.min_commit_ts,
-                          mvcc::stored_span({command.writes.front().key, command.writes.back().key + '\0'}), command.anchor});
+                          mvcc::stored_span({Bytes{command.writes.front().key}, Bytes{command.writes.back().key} + '\0'}),
+                          command.anchor});
 }
 
 void DataState::decide_tentative(const proto::Attempt& decided, std::optional<Timestamp> commit_ts, env::State& state,

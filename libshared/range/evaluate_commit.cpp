@@ -177,8 +177,8 @@ Checked<> check_age(const CommitContext& context, Timestamp read_ts, const Bytes
   return std::unexpected(conflict("the versions that the transaction read are no longer kept", key));
 }
 
-std::optional<Bytes> row_of(const env::Write& write) {
-  return write.kind == env::WriteKind::erase ? std::nullopt : std::optional{write.value};
+std::optional<BytesView> row_of(const env::Write& write) {
+  return write.kind == env::WriteKind::erase ? std::nullopt : std::optional<BytesView>{write.value};
 }
 
 /// P6: the answer to a repeated prepare; nullopt: it holds no lock on these keys yet.

@@ -19,12 +19,12 @@ Growth::Rows Growth::count(const CommandBody& command, Instant now) {
   look(now);
   const Bytes& edge = !edge_.empty() ? edge_ : !mark_.empty() ? mark_ : highest_;
   Rows rows;
-  const Bytes* highest = &highest_;
+  BytesView highest = highest_;
   const auto add = [&](const auto& write, uint64_t more) {
     if (!write.row || more == 0) return;
     rows.all += more;
     rows.in_order += !edge.empty() && write.key > edge ? more : 0;
-    if (write.key > *highest) highest = &write.key;
+    highest = std::max(highest, write.key);
   };
   if (commit != nullptr) {
     for (const VersionWrite& write : commit->writes) add(write, 1);
@@ -33,7 +33,7 @@ Growth::Rows Growth::count(const CommandBody& command, Instant now) {
   } else {
     for (const PrepareCommand::Write& write : prepare->writes) add(write, write.rows > 0 ? 1 : 0);
   }
-  if (highest != &highest_) highest_ = *highest;
+  if (highest > highest_) highest_ = highest;
   return rows;
 }
 

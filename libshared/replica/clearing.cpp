@@ -22,10 +22,10 @@ size_t clear_rows(env::State& state, std::vector<env::TableSpan>& spans, size_t 
   bool on = cursor->seek(span.start);
   for (; on && bytes < bytes_max; on = cursor->next()) {
     bytes += cursor->key().size();
-    gone.erase(span.table, Bytes{cursor->key()});
+    gone.erase(span.table, cursor->key());
   }
   if (on && bytes >= bytes_max) {
-    span.start = gone.ops.back().key;  // erased: the next step finds what follows
+    span.start = gone.ops().back().key;  // erased: the next step finds what follows
   } else {
     spans.pop_back();
   }

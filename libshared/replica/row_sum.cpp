@@ -8,10 +8,10 @@
 namespace ddb::replica {
 
 void RowSum::add(const env::WriteBatch& rows) {
-  for (const env::StateOp& row : rows.ops) {
+  for (const env::StateOp& row : rows.ops()) {
     DDB_ASSERT(row.value.has_value());
     if (row.table == env::Table::range) {
-      records[row.key] = *row.value;
+      records[Bytes{row.key}] = *row.value;
       continue;
     }
     hash += row_hash(row.key, *row.value);

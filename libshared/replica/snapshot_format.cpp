@@ -29,7 +29,7 @@ std::unexpected<Error> damaged(uint64_t id, uint64_t offset) {
 }  // namespace
 
 Result<void> check_rows(const env::WriteBatch& rows, std::optional<BytesView> (*unseal)(BytesView key, BytesView sealed)) {
-  for (const env::StateOp& row : rows.ops) {
+  for (const env::StateOp& row : rows.ops()) {
     if (row.table == env::Table::range || unseal(row.key, *row.value) || !DDB_KEEPS("H1.copy")) continue;
     return fail(Code::bad_data, "the row under stored key " + to_hex(row.key) + " is damaged");
   }
@@ -37,7 +37,7 @@ Result<void> check_rows(const env::WriteBatch& rows, std::optional<BytesView> (*
 }
 
 Bytes encode_snapshot_piece(const env::WriteBatch& rows) {
-  const Bytes payload = codec::encode(rows.ops);
+  const Bytes payload = codec::encode(rows.ops());
   Bytes out;
   out.reserve(header_bytes + payload.size());
   put_u32(out, static_cast<uint32_t>(payload.size()));
@@ -55,9 +55,11 @@ Result<SnapshotPiece> read_snapshot_piece(env::SnapshotFiles& files, uint64_t id
   if (!payload) return std::unexpected(payload.error());
   if (payload->size() != size || codec::crc32c(*payload) != get_u32(BytesView{*header}.substr(4)))
     return damaged(id, offset);
-  auto rows = codec::decode<std::vector<env::StateOp>>(*payload);
+  const auto rows = codec::decode<std::vector<env::StateOp>>(*payload);
   if (!rows) return damaged(id, offset);
-  return SnapshotPiece{{std::move(*rows)}, offset + header_bytes + size};
+  SnapshotPiece piece{.rows = {}, .end = offset + header_bytes + size};
+  piece.rows.append(*rows);
+  return piece;
 }
 
 }  // namespace ddb::replica

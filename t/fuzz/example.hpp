@@ -27,6 +27,8 @@ void fill(T& value, Random& random, int deep) {
     value = static_cast<T>(random.one_in(8) ? random.next() : random.below(4));
   } else if constexpr (std::same_as<T, std::string>) {
     value.assign(random.below(5), static_cast<char>('a' + random.below(26)));
+  } else if constexpr (std::same_as<T, BytesView>) {
+    value = BytesView{"abcdefgh"}.substr(random.below(9));
   } else if constexpr (codec::detail::is_id<T> || std::same_as<T, Timestamp>) {
     value.value = random.below(1000);
   } else if constexpr (codec::detail::is_optional<T>) {

@@ -28,7 +28,7 @@ class State final : public ddb::env::State {
   }
   void apply(const ddb::env::WriteBatch& batch) override {
     rows_.apply(batch);
-    since_.ops.insert(since_.ops.end(), batch.ops.begin(), batch.ops.end());
+    since_.append(batch.ops());
   }
   /// A2: the generations switch.
   ddb::env::WriteBatch take_since() { return std::exchange(since_, {}); }

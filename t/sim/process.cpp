@@ -454,7 +454,7 @@ void Process::make(uint64_t id, ddb::Bytes record_key, std::vector<ddb::env::Tab
     const auto& rows = disk_.state[span.table];
     for (auto row = rows.lower_bound(span.start); row != rows.end() && (span.end.empty() || row->first < span.end); ++row) {
       piece.put(span.table, row->first, row->second);
-      if (piece.ops.size() < 50) continue;
+      if (piece.ops().size() < 50) continue;
       data += ddb::replica::encode_snapshot_piece(std::exchange(piece, {}));
     }
   }

@@ -235,14 +235,14 @@ TEST_CASE("I1: a snapshot is the last flush, in chunks, and nothing later; the r
   env::WriteBatch rows;
   int chunks = 0;
   for (; !spans.empty(); ++chunks) {
-    const size_t had = rows.ops.size();
+    const size_t had = rows.ops().size();
     REQUIRE((*snapshot)->read(spans, 100, rows));
-    CHECK(rows.ops.size() - had <= 7);
+    CHECK(rows.ops().size() - had <= 7);
   }
   CHECK(chunks > 5);
-  REQUIRE(rows.ops.size() == 51);
-  for (int i = 0; i < 50; ++i) CHECK(rows.ops[static_cast<size_t>(i)] == env::StateOp{env::Table::data, key_of(i + 10), Bytes(10, 'a')});
-  CHECK(rows.ops[50] == env::StateOp{env::Table::lock, key_of(5), "lock"});
+  REQUIRE(rows.ops().size() == 51);
+  for (int i = 0; i < 50; ++i) CHECK(rows.ops()[static_cast<size_t>(i)] == env::StateOp{env::Table::data, key_of(i + 10), Bytes(10, 'a')});
+  CHECK(rows.ops()[50] == env::StateOp{env::Table::lock, key_of(5), "lock"});
 }
 
 TEST_CASE("flush in flight when a snapshot is installed: no older row comes back") {

@@ -167,7 +167,7 @@ TEST_CASE("a store with long keys says so, and is read at rest and after a start
   while (!spans.empty()) {
     env::WriteBatch chunk;
     REQUIRE((*snapshot)->read(spans, 5000, chunk));
-    for (auto& op : chunk.ops) CHECK(sent.emplace(std::move(op.key), *std::move(op.value)).second);
+    for (const auto& op : chunk.ops()) CHECK(sent.emplace(op.key, *op.value).second);
   }
   CHECK(sent == rows);
 }

@@ -49,7 +49,7 @@ TEST_CASE("A2: a flush that was cut short is read whole, as the next start compl
       REQUIRE(store);
       const auto write = [&](int from, int step, const std::optional<Bytes>& value) {
         env::WriteBatch batch;
-        for (int i = from; i < 48; i += step) batch.ops.push_back({env::Table::data, "row " + std::to_string(100 + i), value});
+        for (int i = from; i < 48; i += step) batch.append({{env::Table::data, "row " + std::to_string(100 + i), value}});
         batch.put(env::Table::range, "r", "record");
         (*store)->state().apply(batch);
       };

@@ -43,7 +43,7 @@ size_t count_rows(lmdb::Snapshot& snapshot) {
   env::WriteBatch rows;
   while (!spans.empty())
     if (!snapshot.read(spans, 1000, rows)) std::abort();
-  return rows.ops.size();
+  return rows.ops().size();
 }
 
 }  // namespace

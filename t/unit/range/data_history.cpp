@@ -220,7 +220,7 @@ class History {
         if (at > ts) break;
         for (const auto& write : commit.writes) {
           if (!env::contains(span, write.key)) continue;
-          rows.erase(write.key);
+          rows.erase(Bytes{write.key});
           if (write.row) rows.emplace(write.key, *write.row);
         }
       }

@@ -18,8 +18,8 @@ struct Half {
     rows.apply(out);
     return done;
   }
-  bool put(Bytes key, uint64_t ts) {
-    return apply(CommitCommand{{Timestamp{ts}, Timestamp{ts}}, Timestamp{ts}, {{std::move(key), "row"}}, 1});
+  bool put(BytesView key, uint64_t ts) {
+    return apply(CommitCommand{{Timestamp{ts}, Timestamp{ts}}, Timestamp{ts}, {{key, "row"}}, 1});
   }
 
   ddb::test::MemoryState& rows;

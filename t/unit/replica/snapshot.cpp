@@ -35,7 +35,7 @@ Bytes file_of(int rows) {
   env::WriteBatch piece;
   for (int i = 0; i < rows; ++i) {
     piece.put(env::Table::data, row_of(i), "new" + std::to_string(i));
-    if (piece.ops.size() == 10) file += encode_snapshot_piece(std::exchange(piece, {}));
+    if (piece.ops().size() == 10) file += encode_snapshot_piece(std::exchange(piece, {}));
   }
   return file + encode_snapshot_piece(piece);
 }
@@ -49,10 +49,10 @@ TEST_CASE("a piece comes back whole; any byte flipped is noticed") {
   files.data[1] = file_of(15);
   const auto first = read_snapshot_piece(files, 1, 0);
   REQUIRE(first);
-  CHECK(first->rows.ops.size() == 10);
+  CHECK(first->rows.ops().size() == 10);
   const auto second = read_snapshot_piece(files, 1, first->end);
   REQUIRE(second);
-  CHECK(second->rows.ops.size() == 5);
+  CHECK(second->rows.ops().size() == 5);
   CHECK(second->end == files.data[1].size());
   for (size_t i = 0; i < first->end; ++i) {
     Files bad = files;

@@ -23,12 +23,12 @@ class MemoryState final : public env::State {
     return std::make_unique<RowCursor>((*this)[table], end);
   }
   void apply(const env::WriteBatch& batch) override {
-    for (const env::StateOp& op : batch.ops) {
+    for (const env::StateOp& op : batch.ops()) {
       DDB_ASSERT(op.key.size() <= env::table_key_bytes_max);
       if (op.value) {
-        (*this)[op.table].insert_or_assign(op.key, *op.value);
+        (*this)[op.table].insert_or_assign(Bytes{op.key}, *op.value);
       } else {
-        (*this)[op.table].erase(op.key);
+        (*this)[op.table].erase(Bytes{op.key});
       }
     }
   }
