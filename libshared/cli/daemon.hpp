@@ -73,8 +73,8 @@ inline server::Events events_in(Log& log, std::function<void(const Error&)> fail
 /// A server that needs nothing but a loop.
 class Daemon {
  public:
-  /// `log`: file; empty: stderr.
-  explicit Daemon(std::string log) : path_{std::move(log)} {}
+  /// `log`: file; empty: stderr. `spin`: as net::Loop::set_spin().
+  Daemon(std::string log, Duration spin) : path_{std::move(log)}, spin_{spin} {}
 
   /// `Server` as server::NodeServer is. Returns when it has stopped or failed. One that finds its data damaged and can mend them goes on
   /// after that, in the same process.
@@ -100,6 +100,7 @@ class Daemon {
   template <class Server, class Options>
   Result<void> live(const Options& options, const std::string& farewell) {
     net::Loop loop;
+    loop.set_spin(spin_);
     std::optional<Error> failed;
     const auto fail_with = [&](const Error& error) {
       failed = error;
@@ -121,6 +122,7 @@ class Daemon {
   }
 
   const std::string path_;
+  const Duration spin_;
   Log log_;
 };
 

@@ -1,8 +1,10 @@
 #include "net/loop.hpp"
 
+#include <sched.h>
 #include <time.h>
 
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -11,6 +13,8 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <vector>
+
+#include "net/spinning.hpp"
 
 namespace ddb::net {
 
@@ -31,7 +35,8 @@ struct Loop::Impl {
   asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};  // one thread does I/O; any may post
   asio::executor_work_guard<asio::io_context::executor_type> work = asio::make_work_guard(io);
   std::vector<std::unique_ptr<asio::signal_set>> signals;
-  Duration spin{};
+  Spinning spinning;
+  Duration spun{};
 
   std::mutex mutex;  // for the next two
   std::vector<Task> posted;
@@ -98,13 +103,27 @@ struct Loop::Impl {
   }
 
   void run_event() {
-    if (spin > Duration::zero()) {
-      const Instant until = now() + spin;
-      do {
-        if (io.poll_one() > 0 || io.stopped()) return;
-      } while (now() < until);
-    }
+    if (!spinning.is_on()) return void(io.run_one());
+    if (io.poll_one() > 0) return;
+    const Instant since = now();
+    if (const auto came = spin(since)) return spinning.waited(*came - since);
     io.run_one();
+    spinning.waited(now() - since);  // with the event's own time: after a long one, waking counts for little
+  }
+
+  /// When the event came that it has run; nullopt: none has. Whoever else wants the processor gets it between two polls.
+  std::optional<Instant> spin(Instant since) {
+    constexpr Duration poll_max = std::chrono::microseconds{3};  // more of a round was somebody else's time
+    const Instant until = since + spinning.patience(since);
+    for (Instant last = since; last < until && !io.stopped();) {
+      ::sched_yield();
+      const Instant time = now();
+      spun += std::min(time - last, poll_max);
+      spinning.yielded(time - last, time);
+      last = time;
+      if (io.poll_one() > 0) return time;
+    }
+    return std::nullopt;
   }
 };
 
@@ -127,7 +146,8 @@ void Loop::run_until(const std::function<bool()>& done) {
 
 void Loop::stop() { impl_->io.stop(); }
 bool Loop::stopped() const { return impl_->io.stopped(); }
-void Loop::set_spin(Duration spin) { impl_->spin = spin; }
+void Loop::set_spin(Duration spin) { impl_->spinning = Spinning{spin}; }
+Duration Loop::spun() const { return impl_->spun; }
 asio::io_context& Loop::io() { return impl_->io; }
 
 void Loop::post(Task task) { impl_->post(std::move(task)); }

@@ -41,8 +41,10 @@ class Loop {
   /// Runs `task` on each of these signals (SIGTERM, SIGHUP, ...), until the loop ends.
   void on_signal(std::initializer_list<int> signals, std::function<void(int)> task);
 
-  /// While set, an otherwise idle loop polls for this long before it sleeps: burns a core for latency. Zero: never.
+  /// An idle loop polls for this long before it sleeps, as long as that pays (spinning.hpp). Zero, as at first: never.
   void set_spin(Duration spin);
+  /// About the processor time that has gone into polling so far.
+  Duration spun() const;
 
   boost::asio::io_context& io();  // for what this header does not offer
 

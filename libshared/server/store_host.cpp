@@ -70,11 +70,11 @@ Result<void> append(wal::Log& log, const proto::LogBatch& batch, Patience patien
   }
 }
 
-/// What this thread has computed since it began.
-Duration computed() {
+/// What the loop's thread, which is this one, has computed since it began.
+Duration computed(const net::Loop& loop) {
   timespec t{};
   ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-  return std::chrono::seconds{t.tv_sec} + std::chrono::microseconds{t.tv_nsec / 1000};
+  return std::chrono::seconds{t.tv_sec} + std::chrono::microseconds{t.tv_nsec / 1000} - loop.spun();
 }
 
 }  // namespace
@@ -124,7 +124,7 @@ Result<void> StoreHost::recover(replica::MachineFactory factory) {
   const auto space = store_->maintain();
   if (!space && space.error().code != Code::store_full) return std::unexpected(space.error());
   maintained(space);
-  computed_ = computed();
+  computed_ = computed(loop_);
   tick();
   return {};
 }
@@ -220,7 +220,7 @@ void StoreHost::note_needs(Instant now) {
 void StoreHost::tell_work(Instant now) {
   if (now < next_work_) return;
   next_work_ = now + work_interval;
-  const Duration until_now = computed();
+  const Duration until_now = std::max(computed(loop_), computed_);
   core_->worked(until_now - std::exchange(computed_, until_now), now);
 }
 

@@ -16,6 +16,7 @@ int main(int argc, char** argv) {
       .option("--advertise", serve.server.advertise, "HOST:PORT at which others reach this node; default: the one it listens on")
       .option("--locality", serve.server.locality, "location of the node, such as region=eu,zone=a")
       .option("--metrics", serve.server.metrics.listen, "HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
+      .option("--spin", serve.spin, "while requests follow each other closely, poll this long before sleeping; 0: never")
       .option("--log", serve.log, "log file, reopened on SIGHUP; default: stderr")
       .flag("--insecure", serve.server.insecure, "allow addresses that are not loopback, to listen on and to connect to, without TLS")
       .action([&](cli::Context& context) { return node::serve(context, serve); });

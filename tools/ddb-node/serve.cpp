@@ -11,7 +11,7 @@ Result<void> serve(cli::Context& context, const ServeOptions& options) {
   server.oracles = *std::move(oracles);
   server.metrics.program = context.tool_name();
   server.metrics.version = cli::version;
-  cli::Daemon daemon{options.log};
+  cli::Daemon daemon{options.log, options.spin};
   return daemon.run<server::NodeServer>(server, "stopping: handing over leaderships");
 }
 

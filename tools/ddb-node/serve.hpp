@@ -4,6 +4,7 @@
 #include <string>
 
 #include "cli/tool.hpp"
+#include "net/spinning.hpp"
 #include "server/node_server.hpp"
 
 namespace ddb::node {
@@ -11,6 +12,7 @@ namespace ddb::node {
 struct ServeOptions {
   server::NodeServerOptions server;  // oracles are the context's
   std::string log;                   // file; empty: stderr
+  Duration spin = net::default_spin;
 };
 
 Result<void> serve(cli::Context& context, const ServeOptions& options);

@@ -23,6 +23,7 @@ int main(int argc, char** argv) {
       .option("--locality", serve.server.locality, "location of the member, such as region=eu,zone=a")
       .option("--replicas", serve.server.replicas, "number of replicas of a new range, set when the oracle is founded").between(1, 9)
       .option("--metrics", serve.server.metrics.listen, "HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
+      .option("--spin", serve.spin, "while requests follow each other closely, poll this long before sleeping; 0: never")
       .option("--log", serve.log, "log file, reopened on SIGHUP; default: stderr")
       .flag("--insecure", serve.server.insecure, "allow addresses that are not loopback, to listen on and to connect to, without TLS")
       .action([&](cli::Context&) { return oracle::serve(serve); });

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "cli/tool.hpp"
+#include "net/spinning.hpp"
 #include "server/oracle_server.hpp"
 
 namespace ddb::oracle {
@@ -11,6 +12,7 @@ namespace ddb::oracle {
 struct ServeOptions {
   server::OracleServerOptions server;
   std::string log;  // file; empty: stderr
+  Duration spin = net::default_spin;
 };
 
 Result<void> serve(const ServeOptions& options);

@@ -121,6 +121,7 @@ int main(int argc, char** argv) {
       .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
       .option("--slow", serve.slow, "for servers: log statements that take at least this long, such as 200ms; default: none")
       .option("--drain", serve.drain, "for servers: how long open transactions may go on after SIGTERM")
+      .option("--spin", serve.spin, "for servers: while requests follow each other closely, poll this long before sleeping; 0: never")
       .option("--node", serve.node.directory, "for servers: also run a node, with this data directory, in the same process")
       .option("--node-listen", serve.node.listen, "for --node: as ddb-node serve --listen")
       .option("--node-advertise", serve.node.advertise, "for --node: as ddb-node serve --advertise")

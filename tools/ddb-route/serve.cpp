@@ -91,6 +91,7 @@ class Daemon {
 
  private:
   Result<void> open_and_serve() {
+    loop_.set_spin(options_.spin);
     const auto opened = gateway_.run([this] { return open_patiently(); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();

@@ -7,6 +7,7 @@
 #include "server/cluster.hpp"
 #include "server/node_server.hpp"
 #include "net/address.hpp"
+#include "net/spinning.hpp"
 
 namespace ddb::route {
 
@@ -22,6 +23,7 @@ struct ServeOptions {
   net::Address metrics;  // without a host: not served
   Duration slow{};       // statements that take so long are logged; zero: none
   Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
+  Duration spin = net::default_spin;
   server::NodeServerOptions node;  // of one in this process; without a directory: none. Its oracles are the cluster's
 };
 

@@ -83,6 +83,22 @@ TEST_CASE("spinning changes nothing but latency") {
   CHECK(fired == 1);
 }
 
+TEST_CASE("a loop that polls runs timers and posted tasks, and stops") {
+  Loop loop;
+  loop.set_spin(std::chrono::seconds{5});
+  int fired = 0;
+  Timer timer{loop};
+  std::jthread other;
+  std::function<void()> again = [&] {
+    if (++fired < 50) return timer.after(std::chrono::microseconds{200}, again);
+    other = std::jthread{[&] { loop.post([&] { loop.stop(); }); }};
+  };
+  again();
+  loop.run();
+  CHECK(fired == 50);
+  CHECK(loop.spun() > Duration::zero());
+}
+
 TEST_CASE("tasks that keep posting tasks let timers and other threads have their turn") {
   Loop loop;
   std::function<void()> again = [&] { loop.post(again); };
