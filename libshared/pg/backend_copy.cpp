@@ -134,7 +134,7 @@ SqlResult<void> Backend::copy_rows() {
     auto row = copy.reader.next();
     if (!row) return at_line(row.error());
     if (!*row) return {};
-    CopyRow& fields = **row;
+    const CopyRow fields = **row;
     const size_t width = copy.columns.size();
     if (fields.size() < width) {
       return at_line({{Code::failed, "missing data for column \"" + copy.columns[fields.size()] + "\"", {}, {}}, "22P04", {}});

@@ -136,7 +136,9 @@ Backend::Tag Backend::create_as(const CreateAsCommand& command, std::span<const 
   if (tag && !command.insertion.empty()) {
     const auto insertion = make_statement(command.insertion);
     NoRows none;
+    session_->fill_new_table(!block_);
     const auto filled = insertion ? execute_sql(**insertion, parameters, none) : std::unexpected(insertion.error());
+    session_->fill_new_table(false);
     tag = filled ? Tag{fmt::format("SELECT {}", filled->changes)} : std::unexpected(filled.error());
   }
   if (!tag) return tag.error().position.reset(), tag;

@@ -55,6 +55,9 @@ void CopyReader::feed(std::string_view bytes) {
 
 /// Without its newline. In CSV a newline within quotes ends no line; in text an escaped one does not either.
 std::optional<std::string_view> CopyReader::take_line() {
+  const std::string_view unseen = std::string_view{buffer_}.substr(scanned_);
+  const std::string_view likely = unseen.substr(0, unseen.find('\n'));
+  if (!quoted_ && !likely.contains(options_.csv ? options_.quote : '\\')) scanned_ += likely.size();
   for (; scanned_ < buffer_.size(); ++scanned_) {
     const char c = buffer_[scanned_];
     if (options_.csv && c == options_.quote) quoted_ = !quoted_;  // an escaped quote opens and closes
@@ -90,19 +93,19 @@ SqlResult<std::optional<CopyRow>> CopyReader::binary_row() {
   }
   const uint32_t width = in.number(2);
   ended_ = in.good() && width == UINT16_MAX;
-  std::vector<std::optional<std::string_view>> fields;
   for (uint32_t i = 0; i < width && in.good() && !ended_; ++i) {
     const uint32_t size = in.number();
-    fields.push_back(size == UINT32_MAX ? std::nullopt : std::optional{in.take(size)});
+    fields_.push_back(size == UINT32_MAX ? std::nullopt : std::optional{in.take(size)});
   }
   if (!in.good() && finished_ && begin_ < buffer_.size()) return bad_row("unexpected EOF in COPY data");
   if (!in.good() || ended_) return std::nullopt;
   scanned_ = begin_ = buffer_.size() - in.rest().size();
   ++line_;
-  return CopyRow(fields.begin(), fields.end());
+  return fields_;
 }
 
 SqlResult<std::optional<CopyRow>> CopyReader::next() {
+  fields_.clear();
   if (options_.binary) {
     auto row = ended_ ? SqlResult<std::optional<CopyRow>>{std::nullopt} : binary_row();
     if (row && !*row && !ended_ && buffer_.size() - begin_ > row_bytes_max) return refuse("54000", "a row of COPY is longer than 64 MB");
@@ -123,57 +126,60 @@ SqlResult<std::optional<CopyRow>> CopyReader::next() {
       continue;
     }
     if (line_ == 1 && options_.header) continue;
-    auto row = options_.csv ? csv_row(*line) : text_row(*line);
-    if (!row) return std::unexpected(row.error());
-    return *std::move(row);
+    unescaped_.clear();
+    unescaped_.reserve(line->size());
+    if (!options_.csv) cut_text(*line);
+    else if (auto cut = cut_csv(*line); !cut) return std::unexpected(cut.error());
+    return fields_;
   }
 }
 
-SqlResult<CopyRow> CopyReader::text_row(std::string_view line) const {
-  CopyRow row;
-  row.reserve(static_cast<size_t>(std::ranges::count(line, options_.delimiter)) + 1);
+void CopyReader::cut_text(std::string_view line) {
   for (size_t begin = 0;;) {
     size_t end = begin;
-    while (end < line.size() && line[end] != options_.delimiter) end += line[end] == '\\' ? 2 : 1;
+    bool escapes = false;
+    for (; end < line.size() && line[end] != options_.delimiter; ++end)
+      if (line[end] == '\\') escapes = true, ++end;
     end = std::min(end, line.size());
     const std::string_view raw = line.substr(begin, end - begin);
-    auto& field = row.emplace_back();
-    if (raw != options_.null && raw.find('\\') == raw.npos) {
-      field.emplace(raw);
-    } else if (raw != options_.null) {
-      field.emplace();
+    if (raw == options_.null) {
+      fields_.emplace_back();
+    } else if (!escapes) {
+      fields_.emplace_back(raw);
+    } else {
+      const size_t from = unescaped_.size();
       for (size_t i = 0; i < raw.size(); ++i) {
         const bool escape = raw[i] == '\\' && i + 1 < raw.size();
-        *field += escape ? escaped(raw, ++i) : raw[i];
+        unescaped_ += escape ? escaped(raw, ++i) : raw[i];
       }
+      fields_.emplace_back(std::string_view{unescaped_}.substr(from));
     }
-    if (end == line.size()) return row;
+    if (end == line.size()) return;
     begin = end + 1;
   }
 }
 
-SqlResult<CopyRow> CopyReader::csv_row(std::string_view line) const {
-  CopyRow row;
+SqlResult<void> CopyReader::cut_csv(std::string_view line) {
   for (size_t at = 0;; ++at) {
-    std::string field;
+    const size_t from = unescaped_.size();
     bool was_quoted = false;
     bool inside = false;
     for (; at < line.size() && (inside || line[at] != options_.delimiter); ++at) {
       const bool escapes = inside && line[at] == options_.escape && at + 1 < line.size() &&
                            (line[at + 1] == options_.quote || line[at + 1] == options_.escape);
       if (escapes) {
-        field += line[++at];
+        unescaped_ += line[++at];
       } else if (line[at] == options_.quote) {
         inside = !inside;
         was_quoted = true;
       } else {
-        field += line[at];
+        unescaped_ += line[at];
       }
     }
     if (inside) return bad_row("unterminated CSV quoted field");
-    if (!was_quoted && field == options_.null) row.emplace_back();
-    else row.emplace_back(std::move(field));
-    if (at >= line.size()) return row;
+    const std::string_view field = std::string_view{unescaped_}.substr(from);
+    fields_.push_back(!was_quoted && field == options_.null ? std::nullopt : std::optional{field});
+    if (at >= line.size()) return {};
   }
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,7 @@ namespace ddb::pg {
 constexpr std::string_view copy_signature{"PGCOPY\n\377\r\n\0", 11};
 
 /// The fields of one row; nullopt: NULL.
-using CopyRow = std::vector<std::optional<std::string>>;
+using CopyRow = std::span<const std::optional<std::string_view>>;
 
 /// Cuts rows out of a stream of untrusted bytes. Memory: what was fed and not taken; a row has at most row_bytes_max.
 class CopyReader {
@@ -25,18 +26,20 @@ class CopyReader {
   void feed(std::string_view bytes);
   /// The last line may lack its newline.
   void finish() { finished_ = true; }
-  /// nullopt: more bytes are needed, or none are left. 22P04: no row; 54000: too long.
+  /// Valid until the next call, or feed(). nullopt: more bytes are needed, or none are left. 22P04: no row; 54000: too long.
   SqlResult<std::optional<CopyRow>> next();
   size_t line() const { return line_; }  // of the last row, from 1; in binary its number
 
  private:
   std::optional<std::string_view> take_line();
   SqlResult<std::optional<CopyRow>> binary_row();
-  SqlResult<CopyRow> text_row(std::string_view line) const;
-  SqlResult<CopyRow> csv_row(std::string_view line) const;
+  void cut_text(std::string_view line);
+  SqlResult<void> cut_csv(std::string_view line);
 
   const CopyCommand& options_;
   std::string buffer_;
+  std::vector<std::optional<std::string_view>> fields_;  // of the last row: in buffer_, or in unescaped_
+  std::string unescaped_;                                // has room for the whole line, so it does not move
   size_t begin_ = 0;    // of the line in hand
   size_t scanned_ = 0;  // no line ends before this
   bool quoted_ = false; // there, in CSV

@@ -3,32 +3,12 @@
 
 #include <sqlite3.h>
 
-#include <algorithm>
-#include <cmath>
-
 #include "sql/parse/sql_error.hpp"
+#include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-/// SQLite leaves the two ends of the range as they are.
-bool is_whole_number(double real) { return std::trunc(real) == real && real > -0x1p63 && real < 0x1p63; }
-
-/// True: the affinity does not convert the value. False: it may.
-bool stays_under(Affinity affinity, const ValueView& value) {
-  if (affinity == Affinity::blob) return true;
-  if (std::holds_alternative<int64_t>(value)) return affinity == Affinity::integer || affinity == Affinity::numeric;
-  if (const auto* real = std::get_if<double>(&value))
-    return affinity == Affinity::real ? *real != 0 || !std::signbit(*real)
-                                      : affinity != Affinity::text && !is_whole_number(*real);
-  const auto* text = std::get_if<std::string_view>(&value);
-  if (text == nullptr || affinity == Affinity::text) return true;
-  // Dates and UUIDs have a dash behind a digit, which no number has.
-  const size_t dash = text->find('-', 1);
-  return (dash != text->npos && is_digit((*text)[dash - 1])) ||
-         text->find_first_not_of("0123456789+-.eE \t\n\v\f\r") != text->npos;
-}
 
 /// As a column of this affinity stores it. SQLite converts between texts and numbers, in place.
 Value stored_under(Affinity affinity, sqlite3_value* given) {
@@ -76,13 +56,6 @@ Result<std::span<const ValueView>> ByKey::selected(BytesView key, BytesView valu
     values_.push_back(*cell);
   }
   return values_;
-}
-
-bool ByKey::is_plain(const Row& row) const {
-  return std::ranges::equal(table_.columns, row.values, [](const Column& column, const Value& value) {
-    const ValueView view = codec::to_view(value);
-    return codec::is_null(view) ? !column.not_null : stays_under(column.affinity, view);
-  });
 }
 
 bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {

@@ -22,9 +22,9 @@
 
 #include "sql/parse/answer.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/read/stored_columns.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/stored_columns.hpp"
 
 namespace ddb::sql {
 
@@ -42,8 +42,6 @@ class ByKey {
   /// The result of a SELECT, of a stored row. Valid until the next call, as long as `key` and `value` are. bad_data names the table.
   Result<std::span<const ValueView>> selected(BytesView key, BytesView value);
 
-  /// BK2: a stage would hold this stored row as it is.
-  bool is_plain(const Row& row) const;
   /// Evaluates the expressions, and applies the columns' affinities. `row`: as it was, or all NULL. False: SQLite has the error.
   bool assign(std::span<const ValueView> parameters, Row& row) const;
   /// Errors: of NOT NULL, as SQLite's.

@@ -7,26 +7,9 @@
 #include "sql/by_key.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/token_cursor.hpp"
+#include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
-
-namespace {
-
-/// BK2: the stage does nothing to a row but apply affinities and NOT NULL.
-bool has_plain_stage(const Table& table, const Schema& schema) {
-  const auto generated = [](const Column& column) { return column.generated != Generated::no; };
-  const auto computed = [](const Index& index) { return index.unique && index.has_expressions(); };
-  if (table.strict || !table.other.empty() || schema.beyond != nullptr || (table.has_rowid() && rowid_name(table).empty()) ||
-      std::ranges::any_of(table.columns, generated) || std::ranges::any_of(table.indexes, computed) ||
-      !schema.triggers_of(table.name).empty())
-    return false;
-  return std::ranges::none_of(tokenize(table.sql), [&](const Token& token) {
-    const std::string_view word = std::string_view{table.sql}.substr(token.offset, token.size);
-    return equal_nocase(word, "CHECK") || equal_nocase(word, "CONFLICT");
-  });
-}
-
-}  // namespace
 
 /// Each function is false if the statement has no form of by_key.hpp.
 class ByKey::Parser : TokenCursor {
@@ -237,7 +220,7 @@ std::unique_ptr<ByKey> ByKey::of(const ParsedStatement& s, const Schema& schema,
   const bool plain = head.with.empty() && head.on_conflict == OnConflict::none && head.from.empty() && head.order_limit.empty() &&
                      head.indexed_clause.empty();
   const Table* const table = one_row && plain ? schema.find_table(head.table) : nullptr;
-  if (table == nullptr || table->text || !has_plain_stage(*table, schema)) return nullptr;
+  if (table == nullptr || !has_plain_stage(*table, schema)) return nullptr;
   auto plan = std::make_unique<ByKey>(*table);
   return Parser{s, head.alias.empty() ? head.table : head.alias, *plan}.change(db) ? std::move(plan) : nullptr;
 }

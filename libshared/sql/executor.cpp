@@ -779,10 +779,14 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
   const ResetGuard guard{source};
   bind_run(source, bound, 0);
   int64_t changed = 0;
+  Bound piece{.plan = *std::move(into), .values = {}, .runs = 0, .owned = {}};
+  const int columns = source.columns();
   for (int rc = SQLITE_ROW; rc == SQLITE_ROW;) {
-    Bound piece{.plan = *into, .values = {}, .runs = 0, .owned = {}};
+    piece.runs = 0;
+    piece.values.clear();
+    piece.owned.clear();
     while (piece.runs < piece_rows && (rc = source.step()) == SQLITE_ROW) {
-      for (int i = 0; i < source.columns(); ++i) piece.owned.push_back(codec::to_owned(source.column(i)));
+      for (int i = 0; i < columns; ++i) piece.owned.push_back(codec::to_owned(source.column(i)));
       ++piece.runs;
     }
     if (rc != SQLITE_ROW && rc != SQLITE_DONE) {
@@ -791,7 +795,7 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
     }
     if (piece.runs == 0) break;
     for (const Value& value : piece.owned) piece.values.push_back(codec::to_view(value));
-    const auto inserted = on_stage(piece, rows);
+    const auto inserted = change_rows(piece, rows);
     if (!inserted) kept_rows_ += changed;
     if (!inserted) return inserted;
     changed += *inserted;
@@ -803,12 +807,16 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
   return changed;
 }
 
-/// What an UPDATE or DELETE will change, or the next piece of it.
+/// The next piece of an UPDATE or DELETE. Rows that need no stage to be deleted count in `changed` at once.
+SqlResult<void> Executor::load_noted(const Plan& plan, int64_t& changed) {
+  const auto erased = stages_.page_noted(piece_rows, plan.plain_erase);
+  if (!erased) return std::unexpected(in_words(erased.error()));
+  changed += static_cast<int64_t>(*erased);
+  return take_turns(*erased);
+}
+
+/// What an UPDATE or DELETE will change, or the first piece of it.
 SqlResult<void> Executor::load(const Bound& bound) {
-  if (stages_.has_noted()) {
-    const auto paged = stages_.page_noted(piece_rows);
-    return paged ? SqlResult<void>{} : std::unexpected(in_words(paged.error()));
-  }
   const Plan& plan = *bound.plan;
   const env::LockMode mode = plan.lock_mode();
   bind_run(plan.load, bound, 0);
@@ -828,7 +836,7 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
     const bool deletes = follows && plan.kind == StatementKind::erase;
     stages_.set_pass(Stages::Pass::paging);
     stages_.expect_deletes(deletes);
-    const auto loaded = load(bound);
+    const auto loaded = stages_.has_noted() ? load_noted(plan, changed) : load(bound);
     stages_.expect_deletes(false);
     if (!loaded) return loaded;
     if (auto fetched = deletes ? fetch_children() : SqlResult<void>{}; !fetched) return fetched;

@@ -277,6 +277,7 @@ class Executor {
   SqlResult<int64_t> on_stage(const Bound& bound, std::vector<std::vector<Value>>& rows);
   SqlResult<int64_t> row_by_row(const Bound& bound, std::vector<std::vector<Value>>& rows);
   SqlResult<void> load(const Bound& bound);
+  SqlResult<void> load_noted(const Plan& plan, int64_t& changed);
   SqlResult<void> passes(const Bound& bound, bool follows, std::vector<std::vector<Value>>& rows, int64_t& changed);
   SqlResult<void> finish_change(WriteBuffer::Mark mark, bool check_unique);
   SqlResult<void> step_to_end(const Query& query, std::vector<std::vector<Value>>* rows);
@@ -293,9 +294,11 @@ class Executor {
 
   // executor_by_key.cpp. Results are numbers of rows.
   SqlResult<uint64_t> query_by_key(ByKey& plan, const Bytes& key, RowSink& sink);
-  /// By key, or else on_stage().
+  /// By key, as a plain insert, or else on_stage().
   SqlResult<int64_t> change_rows(const Bound& bound, std::vector<std::vector<Value>>& rows);
   SqlResult<int64_t> write_by_key(const Bound& bound, const Stages::Found* before, std::vector<std::vector<Value>>& rows);
+  SqlResult<int64_t> insert_plain(const PlainInsert& plan, std::span<const ValueView> values);
+  SqlResult<void> take_turns(size_t rows);
   SqlResult<void> give_rowid(const Table& table, Row& row);
   SqlResult<std::optional<Bytes>> unless_interrupted(Result<std::optional<Bytes>> read) const;
 
@@ -355,6 +358,7 @@ class Executor {
   bool transaction_lost_ = false;
   bool kept_changes_ = false;
   int64_t kept_rows_ = 0;  // how many; of any failed statement, those it had changed itself
+  size_t rows_in_turn_ = 0;  // see take_turns()
   std::optional<int64_t> total_before_;  // SQLite's total_changes(), while a statement changes rows
   std::atomic<bool> idle_ = false;  // a query waits, and is not to hear of an interrupt()
   std::optional<Waiting> waiting_;

@@ -14,6 +14,7 @@
 #include "sql/read/long_conditions.hpp"
 #include "sql/write/new_values.hpp"
 #include "sql/write/pieces.hpp"
+#include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -280,8 +281,10 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
     plan.load = *std::move(load);
     plan.in_pieces = goes_in_pieces(s, head, table, *schema_);
+    plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
   }
   take_rows_apart(s, head, table, plan);
+  plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
   return keep(said, std::move(plan));
 }

@@ -17,6 +17,7 @@
 #include "sql/read/totals_query.hpp"
 #include "sql/row/query.hpp"
 #include "sql/session.hpp"
+#include "sql/write/plain_insert.hpp"
 #include "sql/write/stage.hpp"
 #include "sql/write/temporary.hpp"
 
@@ -30,11 +31,13 @@ struct Plan {
   std::vector<ColumnInfo> columns;      // of its rows; empty: it returns none
   Query main;
   std::unique_ptr<ByKey> by_key;        // the same without read tables and stages, of a statement about one row
+  std::optional<PlainInsert> plain_insert;  // the same without the stage, of many rows
   std::unique_ptr<TotalsQuery> totals;  // the same by totals that the ranges add up, where they can
   std::unique_ptr<FirstQuery> first;    // of a SELECT whose ranges can leave out all but its first rows
   Query load;                           // UPDATE, DELETE on a table: pages its rows in
   uint64_t table = 0;                   // that a change is of; zero: a view, or a temporary one
   bool in_pieces = false;               // its rows need not be in the stage all at once
+  bool plain_erase = false;             // DELETE in pieces: only the first one needs the stage
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
   bool claims = false;                  // conflicting rows are looked up first

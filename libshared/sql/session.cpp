@@ -295,6 +295,7 @@ void Session::check_unique(UniqueCheck when) {
 void Session::check_unique_at_commit() {
   if (impl_->open) impl_->options.unique_check = UniqueCheck::at_commit;
 }
+void Session::fill_new_table(bool on) { impl_->executor.fills_new_table = on; }
 bool Session::isolation(env::Isolation level) {
   const bool begun = impl_->open && impl_->executor.in_transaction() && impl_->executor.transaction().begun();
   if (begun) return level == impl_->isolation;

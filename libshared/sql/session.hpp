@@ -126,6 +126,8 @@ class Session {
   virtual void check_unique(UniqueCheck when);
   /// UniqueCheck::at_commit for the rest of the open transaction. Foreign keys wait for the commit, too.
   void check_unique_at_commit();
+  /// While on: the transaction has made the table that an INSERT writes to, and does not keep it if that fails. So its rows need not wait for its end.
+  void fill_new_table(bool on);
   /// Of the open transaction, if it has not read yet, and of those to come. False: it has read, at another level, and keeps that.
   bool isolation(env::Isolation level);
   /// From the next transaction on: the client was written for this migration; empty: it does not say. While it is open, that decides

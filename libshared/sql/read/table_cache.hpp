@@ -13,7 +13,7 @@
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/key_ranges.hpp"
-#include "sql/read/stored_columns.hpp"
+#include "sql/row/stored_columns.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/row_decoder.hpp"
 

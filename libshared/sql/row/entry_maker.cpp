@@ -5,6 +5,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/selection.hpp"
+#include "sql/row/stored_columns.hpp"
 
 namespace ddb::sql {
 
@@ -56,11 +57,40 @@ Result<std::vector<IndexEntry>> EntryMaker::entries(const env::KeyValue& stored)
 }
 
 Result<void> EntryMaker::add(const std::vector<env::KeyValue>& rows, Sorter& to) {
+  const Index& index = table_.indexes.front();
+  if (!select_.empty() && index.tokens == Tokens::none && index.has_entries()) return add_stored(rows, to);
   for (const env::KeyValue& stored : rows) {
     const auto made = entries(stored);
     if (!made) return std::unexpected(made.error());
     for (const IndexEntry& entry : *made)
       if (auto added = to.add(entry.key, entry.value); !added) return added;
+  }
+  return {};
+}
+
+/// Of an index whose columns are all stored: nothing is allocated for a row, and no other column is decoded.
+Result<void> EntryMaker::add_stored(const std::vector<env::KeyValue>& rows, Sorter& to) {
+  const Index& index = table_.indexes.front();
+  const size_t prefix = row_prefix(table_).size();
+  StoredColumns stored{table_};
+  std::vector<ValueView> values(index.columns.size());
+  std::vector<ValueView> cells(table_.columns.size());
+  IndexEntry entry;
+  for (const auto& [key, value] : rows) {
+    bool whole = stored.open(key, value).has_value();
+    const auto read = [&](uint32_t column, ValueView& into) {
+      const auto found = whole ? stored.value(column) : ValueView{};
+      whole = whole && found;
+      if (whole) into = *found;
+    };
+    for (size_t i = 0; i < values.size(); ++i) read(index.columns[i].column, values[i]);
+    // A rowid is exact in every key, so its value does not matter.
+    for (const KeyColumn& part : table_.key_columns())
+      if (table_.clustering != Clustering::rowid) read(part.column, cells[table_.position(part.column)]);
+    if (!whole) return fail(Code::bad_data, "a row of table " + table_.name + " is damaged");
+    if (auto made = make_entry(table_, index, values, {.rowid = 0, .values = cells}, BytesView{key}.substr(prefix), entry); !made)
+      return made;
+    if (auto added = to.add(entry.key, entry.value); !added) return added;
   }
   return {};
 }

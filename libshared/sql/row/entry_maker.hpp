@@ -26,6 +26,7 @@ class EntryMaker {
 
  private:
   EntryMaker(const Table& table, const Index& index);
+  Result<void> add_stored(const std::vector<env::KeyValue>& rows, Sorter& to);
 
   const Table table_;  // with this index alone: what others compute might fail, or want other columns
   const Bytes select_;

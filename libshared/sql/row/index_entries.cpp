@@ -68,29 +68,32 @@ Result<Bytes> row_key_of_entry(const Table& table, const Index& index, BytesView
   return row_prefix(table) + entry->row_parts;
 }
 
-namespace {
-
-/// `values`: of the index's columns.
-Result<IndexEntry> make_entry(const Table& table, const Index& index, std::span<const ValueView> values, const RowView& row,
-                              BytesView row_parts) {
-  IndexEntry entry{.index = &index, .key = index_prefix(table, index), .value = {}, .unique = false};
+Result<void> make_entry(const Table& table, const Index& index, std::span<const ValueView> values, const RowView& row, BytesView row_parts,
+                        IndexEntry& entry) {
+  entry.index = &index;
+  entry.key.clear();
+  entry.value.clear();
+  codec::append_key_prefix(entry.key, table.id, index.id);
   const bool has_null = append_parts(entry.key, index.columns, values);
   entry.unique = index.unique && !has_null;
   if (!entry.unique) entry.key.append(row_parts);
-  if (auto fits = codec::check_key_length(entry.key, "index " + index.name); !fits) return std::unexpected(fits.error());
+  if (entry.key.size() > env::user_key_bytes_max) return codec::check_key_length(entry.key, "index " + index.name);
 
-  std::vector<ValueView> cells{entry.unique ? ValueView{BlobView{row_parts}} : ValueView{}};
+  std::vector<ValueView> cells;  // without the NULLs at their end
+  if (entry.unique) cells.emplace_back(BlobView{row_parts});
+  size_t next = 1;
   const auto add_inexact = [&](const KeyColumn& column, const ValueView& value) {
-    cells.push_back(key_yields(value, column, affinity_of(table, column)) ? ValueView{} : value);
+    if (!key_yields(value, column, affinity_of(table, column))) {
+      cells.resize(next);
+      cells.push_back(value);
+    }
+    ++next;
   };
   for (size_t i = 0; i < index.columns.size(); ++i) add_inexact(index.columns[i], values[i]);
   for (const auto& column : table.key_columns()) add_inexact(column, column_value(table, row, column.column));
-  while (!cells.empty() && is_null(cells.back())) cells.pop_back();
-  if (!cells.empty()) entry.value = codec::encode_row(0, cells);
-  return entry;
+  if (!cells.empty()) codec::append_row(entry.value, 0, cells);
+  return {};
 }
-
-}  // namespace
 
 struct RowWriter::Impl {
   const Table& table;
@@ -133,12 +136,14 @@ struct RowWriter::Impl {
     if (table.indexes.empty()) return found;
     const auto computed = evaluate(row);
     if (!computed) return std::unexpected(computed.error());
+    found.reserve(table.indexes.size());
     auto expression = computed->begin();
+    std::vector<ValueView> values;
     for (const auto& index : table.indexes) {
       if (!index.has_entries()) continue;
       bool holds = true;
       if (!index.where.empty()) holds = is_true(*expression++);
-      std::vector<ValueView> values;
+      values.clear();
       for (const auto& column : index.columns) {
         const bool computes = column.column == expression_column;
         values.push_back(computes ? to_view(*expression++) : column_value(table, row, column.column));
@@ -149,9 +154,8 @@ struct RowWriter::Impl {
         if (!added) return std::unexpected(added.error());
         continue;
       }
-      auto entry = make_entry(table, index, values, row, key.substr(prefix.size()));
-      if (!entry) return std::unexpected(entry.error());
-      found.push_back(std::move(*entry));
+      const auto made = make_entry(table, index, values, row, key.substr(prefix.size()), found.emplace_back());
+      if (!made) return std::unexpected(made.error());
     }
     return found;
   }

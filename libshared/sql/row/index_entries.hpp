@@ -29,6 +29,11 @@ struct IndexEntry {
   bool unique = false;  // nobody else may hold this key
 };
 
+/// The entry of an ordinary index, in place of `entry`. `values`: of the index's columns. `row`: only its key columns are read. `row_parts`: its
+/// key without the prefix. too_long names the index.
+Result<void> make_entry(const Table& table, const Index& index, std::span<const ValueView> values, const RowView& row, BytesView row_parts,
+                        IndexEntry& entry);
+
 /// What an entry says.
 struct EntryReader {
   std::vector<Value> index_values;  // in order of Index::columns

@@ -127,7 +127,8 @@ Result<Bytes> row_key_of(const Table& table, std::span<const ValueView> values) 
 }
 
 Bytes row_value(const Table& table, const RowView& row, BytesView previous) {
-  std::vector<ValueView> cells(table.next_column_id);
+  thread_local std::vector<ValueView> cells;  // for its memory
+  cells.assign(table.next_column_id, {});
   if (table.clustering == Clustering::primary_key) cells[rowid_column] = row.rowid;
   for (size_t i = 0; i < table.columns.size(); ++i) cells[table.columns[i].id] = row.values[i];
   for (const auto& key : table.key_columns()) {

@@ -9,6 +9,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/write/plain_stage.hpp"
 #include "sql/write/text_writer.hpp"
 
 namespace ddb::sql {
@@ -23,6 +24,8 @@ struct Stages::Stage {
   std::optional<int64_t> drawn;     // the rowid drawn last
   std::optional<int64_t> brought;   // the highest one that a row brought, not told to row_ids_ yet
   std::optional<int64_t> sole = {};  // that the row which is written has drawn: see begin_row()
+  Bytes* run = nullptr;              // in drawn_: the last key of the run that was added to last; null: none in this statement
+  int64_t run_end = 0;               // its rowid
   /// Columns have all names of the rowid: no text can say it, and SQLite numbers the stage's rows itself. Theirs by those, of this run.
   bool unnamed = false;
   std::unordered_map<int64_t, int64_t> rowids = {};
@@ -169,7 +172,7 @@ struct Stages::Hooks {
     if (key_bytes == nullptr || row_bytes == nullptr) return;  // an outer join's empty row
     if (self(context).rows_left_ == 0) {
       self(context).noted_stage_ = at;
-      return self(context).note(key_bytes->bytes);
+      return self(context).noted_.add(key_bytes->bytes, row_bytes->bytes);
     }
     if (self(context).rows_left_ != SIZE_MAX) --self(context).rows_left_;
     if (self(context).found_lock_ != env::LockMode::none) self(context).found_.emplace_back(key_bytes->bytes);
@@ -408,44 +411,51 @@ Result<void> Stages::create_claims(Stage& stage) {
   return {};
 }
 
-/// Not as rows: there may be many more of them than fit.
-void Stages::note(BytesView key) {
-  const auto size = static_cast<uint32_t>(key.size());
-  noted_.append(reinterpret_cast<const char*>(&size), sizeof size);
-  noted_.append(key);
+Result<size_t> Stages::page_noted(size_t rows, bool erases) {
+  std::vector<env::KeyValue> piece = noted_.take(rows);
+  std::vector<Bytes> keys;
+  if (found_lock_ != env::LockMode::none) {
+    std::ranges::transform(piece, std::back_inserter(keys), &env::KeyValue::key);
+    if (auto locked = reader_->lock(std::exchange(keys, {}), found_lock_); !locked) return std::unexpected(locked.error());
+  }
+  for (const env::KeyValue& row : piece)
+    if (row.value.empty()) keys.push_back(row.key);
+  auto values = reader_->get(keys);
+  if (!values) return std::unexpected(values.error());
+  size_t erased = 0;
+  for (auto read = values->begin(); auto& [key, value] : piece) {
+    if (value.empty()) value = std::move(*read++).value_or(Bytes{});
+    if (value.empty()) continue;
+    const auto gone = erases ? erase_if_plain(*noted_stage_, key, value) : false;
+    if (!gone) return std::unexpected(gone.error());
+    erased += *gone ? 1 : 0;
+    if (auto paged = *gone ? Result<void>{} : page_in(*noted_stage_, key, value); !paged) return std::unexpected(paged.error());
+  }
+  return erased;
 }
 
-Result<void> Stages::page_noted(size_t rows) {
-  std::vector<Bytes> keys;
-  while (has_noted() && keys.size() < rows) {
-    uint32_t size = 0;
-    noted_.copy(reinterpret_cast<char*>(&size), sizeof size, noted_at_);
-    keys.push_back(noted_.substr(noted_at_ + sizeof size, size));
-    noted_at_ += sizeof size + size;
-  }
-  if (found_lock_ != env::LockMode::none)
-    if (auto locked = reader_->lock(keys, found_lock_); !locked) return locked;
-  const auto values = reader_->get(keys);
-  if (!values) return std::unexpected(values.error());
-  for (size_t i = 0; i < keys.size(); ++i) {
-    if (!(*values)[i]) continue;
-    if (auto paged = page_in(*noted_stage_, keys[i], *(*values)[i]); !paged) return paged;
-  }
-  return {};
+Result<bool> Stages::erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value) {
+  const auto row = decode_stored(*stage.table, key, value);
+  if (!row) return std::unexpected(row.error());
+  if (!is_plain(*stage.table, *row)) return false;
+  const Found found{.key = key, .value = value, .row = *row};
+  const auto erased = change_row(stage.table->id, &found, nullptr, foreign_keys_on_);
+  return erased ? Result<bool>{true} : std::unexpected(erased.error());
 }
 
 Result<void> Stages::lock_now() { return reader_->lock(std::exchange(found_, {}), found_lock_); }
 
 void Stages::forget_noted() {
   rows_left_ = SIZE_MAX;
-  noted_ = {};
-  noted_at_ = 0;
+  std::exchange(noted_, NotedRows{});  // an assignment would keep the memory
 }
 
 void Stages::begin_statement() {
   if (watcher_ != nullptr) watcher_->statement_begins();
   found_.clear();
   absent_.clear();
+  if (!drawn_.empty())
+    for (const auto& [id, stage] : stages_) stage->run = nullptr;
   drawn_.clear();
   paged_rows_ = 0;
   error_.reset();
@@ -686,12 +696,38 @@ Result<void> Stages::change_row(uint64_t table, const Found* before, const Row* 
   const auto was = view(before != nullptr ? &before->row : nullptr, old_values_);
   const auto is = view(after, new_values_);
   foreign_keys_on_ = foreign_keys;
-  if (before != nullptr) paged_.emplace(before->key, before->value);
+  const bool updates = before != nullptr && after != nullptr;
+  if (updates) paged_.emplace(before->key, before->value);
   auto written = write_change(stage, was ? &*was : nullptr, is ? &*is : nullptr);
-  if (before != nullptr) paged_.erase(before->key);
+  if (updates) paged_.erase(before->key);
   if (is) note_rowid(stage, was ? &*was : nullptr, *is);
   if (written) --paged_rows_;
   return written;
+}
+
+Result<void> Stages::insert_row(uint64_t table, const RowView& row, bool foreign_keys) {
+  Stage& stage = *stages_.at(table);
+  foreign_keys_on_ = foreign_keys;
+  auto written = write_change(stage, nullptr, &row);
+  note_rowid(stage, nullptr, row);
+  if (auto clash = buffer_->take_clash(); clash && written) return fail(Code::exists, "the key exists", {}, *std::move(clash));
+  if (written) --paged_rows_;
+  return written;
+}
+
+/// Rowids that follow each other have no other key of the table between them, so a load leaves a few runs here, and not a key for each row.
+void Stages::note_drawn(Stage& stage, const RowView& row) {
+  auto key = row_key(*stage.table, row);
+  if (!key) return;
+  const bool follows = stage.run != nullptr && stage.run_end == row.rowid - 1;
+  if (!follows) stage.run = &drawn_[*key];
+  *stage.run = *std::move(key);
+  stage.run_end = row.rowid;
+}
+
+bool Stages::drawn(BytesView key) const {
+  const auto next = drawn_.upper_bound(key);
+  return next != drawn_.begin() && key <= std::prev(next)->second;
 }
 
 /// Of a row that was written. No `before`: it is new.
@@ -705,7 +741,7 @@ void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& afte
   if (stage.drawn != new_rowid) {
     stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
   } else if (table.clustering == Clustering::rowid) {
-    if (auto key = row_key(table, after)) drawn_.insert(drawn_.end(), *std::move(key));
+    note_drawn(stage, after);
     stage.drawn.reset();  // who brings the same one later is no longer next to certain of it
   }
 }

@@ -31,6 +31,7 @@
 #include "sql/catalog/sequence.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/write_buffer.hpp"
+#include "sql/write/noted_rows.hpp"
 #include "sql/write/row_watcher.hpp"
 #include "sql/write/temporary_keys.hpp"
 
@@ -93,8 +94,9 @@ class Stages {
   /// Of the rows that a load finds from now on, so many are paged in, and the others noted.
   void page_at_most(size_t rows) { rows_left_ = rows; }
   /// Some were. They are those of one table.
-  bool has_noted() const { return noted_at_ < noted_.size(); }
-  Result<void> page_noted(size_t rows);
+  bool has_noted() const { return !noted_.empty(); }
+  /// Pages the next of them in. `erases`: but deletes those at once that a plain stage would keep as they are, and says how many.
+  Result<size_t> page_noted(size_t rows, bool erases);
   void forget_noted();
   /// After the dry pass: pages in the rows that hold a claimed key, with at most two requests.
   Result<void> resolve_claims();
@@ -111,6 +113,8 @@ class Stages {
   /// In place of a run, on a table that is prepared: writes one row that needs no stage (by_key.hpp). No `before`: it is inserted; no
   /// `after`: deleted.
   Result<void> change_row(uint64_t table, const Found* before, const Row* after, bool foreign_keys);
+  /// The same of one new row of many. exists: the transaction has written one of its unique keys before.
+  Result<void> insert_row(uint64_t table, const RowView& row, bool foreign_keys);
   /// For the next row that this inserts.
   Result<int64_t> draw_rowid(uint64_t table);
   /// Ids of tables that rows of were changed since the last call.
@@ -129,7 +133,7 @@ class Stages {
   /// The snapshot was asked for the key during this statement and has none.
   bool known_absent(BytesView key) const { return absent_.contains(key); }
   /// The key is that of a rowid which the statement has drawn: next to certainly nobody has it, and the commit finds out.
-  bool drawn(BytesView key) const { return drawn_.contains(key); }
+  bool drawn(BytesView key) const;
 
  private:
   struct Stage;
@@ -144,7 +148,8 @@ class Stages {
   Result<void> create_claims(Stage& stage);
   Result<void> create_actions(const Table& table, std::vector<std::string>& writes);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
-  void note(BytesView key);
+  Result<bool> erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value);
+  void note_drawn(Stage& stage, const RowView& row);
   Result<int64_t> draw_rowid(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
   Result<std::vector<std::optional<Bytes>>> get_claimed(std::span<const Bytes> keys, env::LockMode absent);
@@ -193,14 +198,13 @@ class Stages {
   std::vector<Bytes> found_;                           // to be locked
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
-  Bytes noted_;                                        // keys, each behind its length in four bytes
-  size_t noted_at_ = 0;                                // the next one
+  NotedRows noted_;
   std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (OtherSide)
   std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one
   std::set<Bytes, std::less<>> looked_up_;             // claimed keys that need no second look in this run
   std::set<Bytes, std::less<>> absent_;                // those of the statement that the snapshot does not hold
-  std::set<Bytes, std::less<>> drawn_;                 // keys that the statement has drawn
+  std::map<Bytes, Bytes, std::less<>> drawn_;          // keys that the statement has drawn: of each run of rowids, the last by the first
   int64_t paged_rows_ = 0;
   std::vector<std::pair<Stage*, IndexEntry>> claimed_;  // in the dry pass
   std::set<uint64_t> written_;

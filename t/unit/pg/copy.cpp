@@ -19,7 +19,7 @@ std::string rows_of(const CopyCommand& command, std::string_view stream, size_t 
       const auto row = reader.next();
       if (!row) return out += row.error().sqlstate, false;
       if (!*row) return true;
-      for (size_t i = 0; i < (*row)->size(); ++i) out += (i == 0 ? "" : "|") + (**row)[i].value_or("NULL");
+      for (size_t i = 0; i < (*row)->size(); ++i) out.append(i == 0 ? "" : "|").append((**row)[i].value_or("NULL"));
       out += ';';
     }
   };

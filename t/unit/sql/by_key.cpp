@@ -198,7 +198,11 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
                            "UPDATE t SET v = max(v, 'B') WHERE a = 1 AND b = 1",
                            "UPDATE t SET v = counted(), v = 7 WHERE a = 1 AND b = 1",
                            "UPDATE t SET b = 2 WHERE a = 1 AND b = 1",
-                           "INSERT INTO t (a, b) VALUES (5, 5), (6, 6)",
+                           "INSERT INTO t (a, b) VALUES (5, 5), (6, 3 + 3)",
+                           "INSERT INTO t (a, b) VALUES (7, 7), (8, 8) RETURNING a",
+                           "INSERT INTO t (a, b, a) VALUES (9, 9, 1), (10, 10, 1)",
+                           "INSERT INTO t (rowid, a, b) VALUES (70, 11, 11), (71, 12, 12)",
+                           "INSERT INTO checked VALUES (1, 1), (2, 0)",
                            "INSERT INTO checked VALUES (1, 0)",
                            "INSERT INTO exact VALUES (1, 'a')",
                            "INSERT INTO made (k, v) VALUES (1, 1)",
@@ -239,4 +243,81 @@ TEST_CASE_FIXTURE(BothPaths, "by key, errors of the store, conflicts and interru
     short_path.fault = long_path.fault = nullptr;
     CHECK(same(text));
   }
+}
+
+TEST_CASE_FIXTURE(BothPaths, "BK2: a plain insert stores every kind of value as the stage does, or leaves it to the stage") {
+  KeyValues values = values_of_all_kinds();
+  values.emplace_back(std::nan(""));
+  for (const std::string type : {"int", "real", "numeric", "text", "blob", "int NOT NULL", "INTEGER PRIMARY KEY"}) {
+    setup("DROP TABLE IF EXISTS t; CREATE TABLE t (v " + type + ", other); CREATE INDEX tv ON t (v);");
+    int short_ones = 0;
+    for (const codec::Value& value : values) short_ones += same("INSERT INTO t (v) VALUES (?), (?)", {value, value}) ? 1 : 0;
+    CHECK(short_ones > 0);
+    CHECK(short_ones < std::ssize(values));
+  }
+}
+
+TEST_CASE_FIXTURE(BothPaths, "BK1: random plain inserts, with duplicates, drawn rowids and foreign keys") {
+  setup(
+      "CREATE TABLE p (id INTEGER PRIMARY KEY, u int UNIQUE, d DEFAULT 7); CREATE TABLE c (k int PRIMARY KEY, p REFERENCES p);"
+      "CREATE TABLE w (k int PRIMARY KEY, v NOT NULL) WITHOUT ROWID; CREATE TABLE bare (a, b);");
+  const std::vector<std::string> statements{
+      "INSERT INTO p VALUES (?, ?, ?), (?, ?, ?)",         "INSERT INTO p (d, u) VALUES (?, ?), (?, ?), (?, ?)",
+      "INSERT INTO c VALUES (?1, ?2), (?3, ?4), (?5, ?6)", "INSERT INTO w (v, k) VALUES (?, ?), (?, ?), (?, ?)",
+      "INSERT INTO bare VALUES (?, ?), (?, ?), (?, ?)",
+  };
+  std::mt19937 random{11};
+  const auto value = [&] { return random() % 9 == 0 ? codec::Value{} : codec::Value{static_cast<int64_t>(random() % 12)}; };
+  std::vector<int> short_ones(statements.size());
+  for (int step = 0; step < 500; ++step) {
+    if (step % 10 == 0) setup("DELETE FROM c; DELETE FROM p; DELETE FROM w;");
+    const size_t which = random() % statements.size();
+    short_ones[which] += same(statements[which], {value(), value(), value(), value(), value(), value()}) ? 1 : 0;
+  }
+  CHECK(std::ranges::count(short_ones, 0) == 0);
+  CHECK(!same("INSERT INTO p (u) VALUES (100), (101)"));
+  CHECK(!same("INSERT INTO bare VALUES (?2, ?1), (?1, ?2)", {int64_t{1}, int64_t{2}}));
+}
+
+TEST_CASE_FIXTURE(BothPaths, "a plain insert that meets a row of its own transaction changes nothing") {
+  setup("CREATE TABLE t (k int PRIMARY KEY, v); BEGIN; INSERT INTO t VALUES (2, 'old');");
+  CHECK(
+      short_path.run("INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, 'c')", {}).starts_with("23505 UNIQUE constraint failed: t.k"));
+  CHECK(short_path.run("SELECT group_concat(v) FROM t", {}).contains("3:old,"));
+}
+
+TEST_CASE("a long plain insert lets other sessions run, and hears an interrupt") {
+  Database database;
+  int turns = 0;
+  std::unique_ptr<sql::Session> session;
+  session = database.session({.yield = [&] { ++turns == 2 ? session->interrupt() : void(); }});
+  REQUIRE(script(*session, "CREATE TABLE t (v);") == "");
+  std::string text = "INSERT INTO t VALUES (0)";
+  for (int i = 0; i < 5000; ++i) text += ", (1)";
+  const auto done = session->execute(text);
+  REQUIRE(!done);
+  CHECK(done.error().sqlstate == "57014");
+  CHECK(turns == 2);
+}
+
+TEST_CASE_FIXTURE(BothPaths, "BK1: a DELETE of many rows needs the stage for its first piece alone") {
+  setup(
+      "CREATE TABLE t (k int PRIMARY KEY, v text UNIQUE, r real); CREATE INDEX tr ON t (r); CREATE TABLE c (t REFERENCES t);"
+      "INSERT INTO t SELECT value, 'v' || value, value % 7 FROM generate_series(1, 9000); INSERT INTO c VALUES (8999);");
+  const auto counts = [](Observed& side, const std::string& text) {
+    Rows rows;
+    const auto done = side.session->execute(text, {}, rows);
+    return (done ? std::to_string(done->changes) : done.error().error.message) + " " +
+           std::to_string(side.session->total_changes());
+  };
+  const auto erase = [&](const std::string& text) {
+    const std::string result = counts(short_path, text);
+    CHECK(result == counts(long_path, text + " RETURNING k"));
+    return result;
+  };
+  CHECK(erase("DELETE FROM t").starts_with("FOREIGN KEY"));
+  setup("BEGIN; UPDATE t SET v = 'own' WHERE k = 8000;");
+  CHECK(erase("DELETE FROM t WHERE k % 10 <> 9").starts_with("8100 "));
+  setup("COMMIT;");
+  CHECK((short_path.database.kv.all() == long_path.database.kv.all()));
 }

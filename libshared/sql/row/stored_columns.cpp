@@ -1,4 +1,4 @@
-#include "sql/read/stored_columns.hpp"
+#include "sql/row/stored_columns.hpp"
 
 #include <algorithm>
 #include <utility>
