@@ -82,7 +82,7 @@ struct Postponed {
 
 /// Point reads, then at most one scan page, all at read_ts. Of one key also without a timestamp: as it is now.
 ///
-/// With `update_id`, the id of a transaction, it locks the keys first, and reads at a fresh timestamp where one of them has changed since
+/// With `update_id`, the id of a transaction, it locks the keys first, and reads at a later timestamp where one of them has changed since
 /// read_ts (K6). One key is waited for, or refused with GiveWay; of several, the reply names those that others have locked.
 struct ReadRequest {
   Timestamp read_ts;  // zero: now
@@ -103,13 +103,14 @@ struct ReadRequest {
   uint64_t session = 0;   // as env::TxnOptions's
   std::optional<env::LockMode> absent_lock{};  // of keys without a committed row; nullopt: as `lock`
   std::vector<Postponed> postponed{};  // an ascending scan without keys passes their locks, where they commit above read_ts
+  std::vector<Bytes> earlier{};  // with update_id: all keys that the transaction has read before, if they are few. Of any range
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&ReadRequest::read_ts, &ReadRequest::keys, &ReadRequest::scan, &ReadRequest::reverse, &ReadRequest::rows_max,
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
-                     &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed>{};
+                     &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier>{};
   }
 };
 
@@ -121,11 +122,12 @@ struct ReadReply {
   Timestamp read_ts{};
   bool ahead = false;  // any replica can be read at a fresh timestamp by now (E1)
   std::vector<Bytes> busy{};  // of the keys that were to be locked: others have
+  bool validated = false;     // the request's earlier keys are at `read_ts` as they were at its own (K16)
 
   bool operator==(const ReadReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
-                     &ReadReply::busy>{};
+                     &ReadReply::busy, &ReadReply::validated>{};
   }
 };
 

@@ -40,9 +40,12 @@ struct Reading {
 
 const std::vector<Bytes> no_keys;
 
-std::optional<Reading> reading_of(const proto::RangeRequestBody& body) {
+/// `moved`: it validates the earlier reads, too (K16).
+std::optional<Reading> reading_of(const proto::RangeRequestBody& body, bool moved) {
   if (const auto* read = std::get_if<proto::ReadRequest>(&body)) {
-    return Reading{&read->keys, read->scan ? std::vector{*read->scan} : std::vector<env::KeySpan>{}, read->read_ts};
+    Reading reading{&read->keys, read->scan ? std::vector{*read->scan} : std::vector<env::KeySpan>{}, read->read_ts};
+    if (moved) std::ranges::transform(read->earlier, std::back_inserter(reading.spans), env::point_span);
+    return reading;
   }
   if (const auto* query = std::get_if<proto::QueryLocksRequest>(&body)) return Reading{&query->keys, {}, query->attempt.c0};
   if (const auto* validate = std::get_if<proto::ValidateRequest>(&body)) {
@@ -216,12 +219,14 @@ void DataMachine::replicas_changed(uint64_t cookie) {
 
 void DataMachine::remember_writes(const DataCommand& command) {
   const auto resolved = [&](const std::vector<Bytes>& keys, std::optional<Timestamp> commit_ts) {
+    if (commit_ts) last_commit_ = std::max(last_commit_, *commit_ts);
     for (const Bytes& key : keys) {
       if (commit_ts) recent_.note(key, *commit_ts);
       unlocked_.push_back(key);
     }
   };
   std::visit(Overloaded{[&](const CommitCommand& c) {
+                          last_commit_ = std::max(last_commit_, c.commit_ts);
                           for (const VersionWrite& write : c.writes) recent_.note(write.key, c.commit_ts);
                         },
                         [&](const DecideCommand& c) { resolved(c.keys, c.commit_ts); },
@@ -361,9 +366,8 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
   if (!timestamps_.joined.empty() && timestamps_.cookie == 0) ask_timestamp();
   if (const auto task = tasks_.find(cookie); task != tasks_.end()) {
     task->second.fresh = ts;
-    if (auto* read = std::get_if<proto::ReadRequest>(&task->second.request.body)) {
-      read->read_ts = ts;  // K6: a read there like any other, from its latches on (R1)
-      latch(cookie, task->second);
+    if (std::holds_alternative<proto::ReadRequest>(task->second.request.body)) {
+      move_read(cookie, task->second, ts);
     } else {
       ready_.push_back(cookie);
     }
@@ -398,9 +402,9 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
 void DataMachine::latch(TaskId id, Task& task) {
   if (awaits_rows(id, task)) return;
   bool granted = false;
-  if (const auto reading = reading_of(task.request.body)) {
+  if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
     granted = !DDB_KEEPS("R1") || latches_.wait(id, *reading->keys, reading->spans);
-    if (!granted) raise_floor(task.request.body);
+    if (!granted) raise_floor(task);
   } else {
     task.latched = true;
     granted = latches_.acquire(id, want_of(task.request.body));
@@ -409,11 +413,11 @@ void DataMachine::latch(TaskId id, Task& task) {
 }
 
 /// So that nobody who gets a latch while the read waits commits at or below it.
-void DataMachine::raise_floor(const proto::RangeRequestBody& body) {
-  const auto reading = reading_of(body);
+void DataMachine::raise_floor(const Task& task) {
+  const auto reading = reading_of(task.request.body, static_cast<bool>(task.moved_from));
   if (!reading || !DDB_KEEPS("R3")) return;
   for (const Bytes& key : *reading->keys) reading->ts ? floor_.raise(key, reading->ts) : floor_.raise_to_now(key);
-  for (const env::KeySpan& span : reading->spans) floor_.raise(span, reading->ts);
+  for (const env::KeySpan& span : reading->spans) env::is_point(span) ? floor_.raise(span.start, reading->ts) : floor_.raise(span, reading->ts);
 }
 
 void DataMachine::applied() {
@@ -450,7 +454,7 @@ void DataMachine::proceed(TaskId id) {
 
 /// A read holds nothing meanwhile: nobody may commit below it on the strength of a lease that comes back.
 void DataMachine::await_lease(TaskId id) {
-  raise_floor(tasks_.at(id).request.body);
+  raise_floor(tasks_.at(id));
   leases_.joined.push_back(id);
   if (leases_.cookie == 0) ask_lease();
 }
@@ -499,6 +503,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
       read->ahead = ahead_open_;
       read->busy = task.busy;
+      if (task.moved_from) tell_move(task, *read);
     }
     const auto* error = std::get_if<Error>(reply);
     auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long
@@ -508,7 +513,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return answer(id, task, std::move(*reply));
   }
   if (DDB_KEEPS("P8.lease")) task.confirmed = false;  // what comes next takes its time
-  if (std::holds_alternative<NeedsTimestamp>(verdict)) return want_timestamp(id);
+  if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : want_timestamp(id);
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = host_.no_room()) return refuse_full(id, task, *std::move(full));

@@ -141,6 +141,7 @@ class DataMachine : public replica::Machine {
     bool confirmed = false;  // by a quorum, for the next step
     bool proposed = false;
     Timestamp fresh;         // taken for it from the oracle (P8, K6)
+    Timestamp moved_from;    // of a read that locks: the read_ts that it came with; zero: it still has that (K6)
     std::optional<proto::RangeReply> answer;  // ready, but not yet leased
   };
   using Tasks = std::map<TaskId, Task>;
@@ -187,7 +188,10 @@ class DataMachine : public replica::Machine {
   void want_timestamp(TaskId cookie);
   void admit_known(const std::vector<TaskId>& waiting, bool asked);
   bool awaits_rows(TaskId id, Task& task);
-  void pass_rows(RowLocks::Changes changes);
+  void pass_rows(RowLocks::Changes changes, bool committed = false);
+  void move_read(TaskId id, Task& task, Timestamp to);
+  bool catches_up(TaskId id, Task& task);
+  void tell_move(const Task& task, proto::ReadReply& reply);
   env::LockMode mode_wanted(const proto::ReadRequest& read, const Bytes& key);
   bool fit_rows(const Task& task);
   void inherit();
@@ -197,7 +201,7 @@ class DataMachine : public replica::Machine {
   std::optional<proto::GiveWay> held_up(const proto::RangeRequestBody& request, const Bytes* existing = nullptr) const;
   std::optional<proto::RangeReply> about_rows(const proto::RangeRequestBody& request);
   void latch(TaskId id, Task& task);
-  void raise_floor(const proto::RangeRequestBody& body);
+  void raise_floor(const Task& task);
   void run();
   void proceed(TaskId id);
   void await_lease(TaskId id);
@@ -271,6 +275,7 @@ class DataMachine : public replica::Machine {
   mvcc::TimestampCache record_floor_;
   mvcc::RecentWrites recent_;
   bool floor_known_ = false;  // L2
+  Timestamp last_commit_;     // the highest timestamp of those that this leader has applied (K6)
   Timestamp heard_;           // the highest timestamp from the oracle
   bool heard_lately_ = false; // somebody needed it since the last tick
   Round timestamps_;

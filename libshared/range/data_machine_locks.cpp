@@ -1,7 +1,10 @@
 // Row locks (K5 to K12), as far as requests have to do with them.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/rule.hpp"
+#include "env/span.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/level.hpp"
 #include "range/data_machine.hpp"
@@ -92,11 +95,43 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   return false;
 }
 
-/// K6: whoever has waited reads at a fresh timestamp.
-void DataMachine::pass_rows(RowLocks::Changes changes) {
+/// K6: a read there like any other, from its latches on (R1).
+void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
+  auto& read = std::get<proto::ReadRequest>(task.request.body);
+  if (read.update_id && !task.moved_from) task.moved_from = read.read_ts;
+  read.read_ts = to;
+  latch(id, task);
+}
+
+/// K6: whatever has changed here is to be seen at the last commit's timestamp, for which nobody has to ask. False: the oracle is needed,
+/// because that is not high enough, or was not the last time.
+bool DataMachine::catches_up(TaskId id, Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !read->update_id || task.moved_from || last_commit_ <= read->read_ts) return false;
+  move_read(id, task, last_commit_);
+  return true;
+}
+
+/// K16. Where they are not as they were, the coordinator asks itself, and hears why.
+void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
+  const auto& read = std::get<proto::ReadRequest>(task.request.body);
+  reply.read_ts = read.read_ts;
+  const auto is_here = [&](const Bytes& key) { return env::contains(host_.descriptor().span, key); };
+  if (read.earlier.empty() || !floor_known_ || (!std::ranges::all_of(read.earlier, is_here) && DDB_KEEPS("K16.here"))) return;
+  proto::ValidateRequest validate{
+      .attempt = {read.update_id, read.read_ts}, .read_ts = task.moved_from, .at = read.read_ts, .read_spans = {}};
+  std::ranges::transform(read.earlier, std::back_inserter(validate.read_spans), env::point_span);
+  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
+  reply.validated = !DDB_KEEPS("K16") || std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
+}
+
+/// K6: whoever has waited sees all that the holder has written. `committed`: that was one entry here; otherwise it takes a fresh timestamp.
+void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
   for (const TaskId id : changes.granted) {
-    tasks_.at(id).has_rows = true;
-    want_timestamp(id);
+    Task& task = tasks_.at(id);
+    task.has_rows = true;
+    if (!committed || task.moved_from) want_timestamp(id);
+    else if (!catches_up(id, task)) latch(id, task);
   }
   for (const TaskId id : changes.told) {
     const Task& task = tasks_.at(id);
@@ -115,7 +150,8 @@ void DataMachine::unlock_written(const proto::RangeRequestBody& request, const p
   const auto* verdict = std::get_if<proto::SettleReply>(&reply);
   const bool written = std::holds_alternative<proto::CommitReply>(reply) || std::holds_alternative<proto::PrepareReply>(reply) ||
                        (verdict != nullptr && verdict->commit_ts);
-  pass_rows(written ? row_locks_.leave(attempt.id, host_.now()) : row_locks_.leave_courtesy(attempt.id, host_.now()));
+  pass_rows(written ? row_locks_.leave(attempt.id, host_.now()) : row_locks_.leave_courtesy(attempt.id, host_.now()),
+            std::holds_alternative<proto::CommitReply>(reply));
 }
 
 /// K8. `existing`: it inserts this key, which has a row; that only waits for a transaction that may delete the row.

@@ -22,7 +22,7 @@ struct ReadLimits {
 /// too_long, bad_data.
 ///
 /// K6, a read that locks rows: any lock of another's is in the way, since it would be one at commit; and where the key has
-/// changed since read_ts, it wants to be at a `fresh` timestamp (zero: not yet; else read_ts is that). So does a read without a
+/// changed since read_ts, it wants a later timestamp, unless read_ts is a `fresh` one (zero: it is not). So does a read without a
 /// timestamp that meets a lock.
 ///
 /// `passed` gets the keys that a scan which selects comes by; null: nobody wants them. `recent`: spares a scan for changes the

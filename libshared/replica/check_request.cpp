@@ -30,6 +30,9 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
   for (const Bytes& key : request.keys) {
     if (auto ok = mvcc::check_key(key); !ok) return ok;
   }
+  for (const Bytes& key : request.earlier) {
+    if (auto ok = mvcc::check_key(key); !ok) return ok;
+  }
   const bool one_key = request.keys.size() == 1 && !request.scan;
   const bool may_lock = one_key || (request.lock != env::LockMode::none && !request.waits && !request.keys.empty() && !request.scan);
   if (request.update_id && !may_lock) return usage("a read that waits for a lock is of one key");

@@ -18,6 +18,9 @@ namespace {
 
 constexpr uint32_t refreshes_max = 8;  // K2: then the conflict is heard of
 constexpr size_t there_max = 4'096;    // beyond, rows that others refer to are to be unchanged
+// K16: each request for a lock carries them, and most do not need them.
+constexpr size_t earlier_keys_max = 8;
+constexpr size_t earlier_key_bytes_max = 128;
 
 using proto::RangeReply;
 using proto::RangeRequestBody;
@@ -187,6 +190,7 @@ void Coordinator::send_read(ReadId id) {
     read.request.lock = read.lock;
     read.request.number = ++lock_requests_;
     read.request.session = options_.session;
+    read.request.earlier = few_keys_read();
   }
   read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key)) && !locks && read_ts_;  // it has passed, or E1
   if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
@@ -256,6 +260,7 @@ void Coordinator::take_read(ReadId id, proto::ReadReply reply) {
 void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
   moving_ = true;
   const Timestamp at = reply.read_ts;
+  const bool validated = reply.validated && reads_.at(id).request.earlier == few_keys_read();  // K16: another read may have come between
   const auto passed = [this, id, at, reply = std::move(reply)] {
     moving_ = false;
     if (phase_ != Phase::open) return;
@@ -269,7 +274,18 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
     if (reads_.contains(id)) finish_read(id, std::unexpected(std::move(error)));
     send_waiting_reads();
   };
-  validate_reads(read_ts_, at, passed, failed);
+  validated ? passed() : validate_reads(read_ts_, at, passed, failed);
+}
+
+/// K16: all that was read, if that is a few single keys; else none.
+std::vector<Bytes> Coordinator::few_keys_read() {
+  std::vector<Bytes> keys;
+  if (!spans_.has_at_most(earlier_keys_max)) return keys;
+  for (const env::KeySpan& span : spans_.spans()) {
+    if (!env::is_point(span) || span.start.size() > earlier_key_bytes_max) return {};
+    keys.push_back(span.start);
+  }
+  return keys;
 }
 
 /// K2: every span.

@@ -180,6 +180,7 @@ class Coordinator {
   void read_answered(ReadId id, proto::RangeReply reply);
   void take_read(ReadId id, proto::ReadReply reply);
   void move_reads(ReadId id, proto::ReadReply reply);
+  std::vector<Bytes> few_keys_read();
   void finish_read(ReadId id, Result<proto::ReadReply> reply);
   void note_spans(const Read& read, const proto::ReadReply& reply);
   bool is_long(const proto::ReadRequest& request, const proto::ReadReply& reply) const;

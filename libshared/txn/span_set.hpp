@@ -19,6 +19,8 @@ class SpanSet {
 
   void add(env::KeySpan span);
   bool empty() const { return spans_.empty(); }
+  /// Before those that overlap are joined: it costs nothing.
+  bool has_at_most(size_t spans) const { return spans_.size() <= spans; }
   bool covers(BytesView key) const;
   /// Sorted by start; disjoint and not adjacent.
   const std::vector<env::KeySpan>& spans();

@@ -4,8 +4,8 @@
 #include "unit/range/data_group.hpp"
 
 using namespace ddb;
-using replica::ConnectionId;
 using range::test::DataGroup;
+using replica::ConnectionId;
 
 namespace {
 
@@ -41,34 +41,62 @@ TEST_CASE("K6: who comes second waits, and reads what the first has written: no 
     reads.push_back(group.send(update(ids.back(), "k")));
   }
   group.settle();
+  Timestamp committed;
   for (size_t i = 0; i < ids.size(); ++i) {
     for (size_t later = i + 1; later < ids.size(); ++later) CHECK_FALSE(group.answered(reads[later]));
     const auto read = group.answer<proto::ReadReply>(reads[i]);
     CHECK(read.values[0] == std::to_string(i + 1));
     CHECK((read.read_ts > ids[i]) == (i > 0));
-    group.ask<proto::CommitReply>(increment(group, ids[i], read));
+    CHECK(read.read_ts == committed);  // nobody has asked the oracle for it
+    committed = group.ask<proto::CommitReply>(increment(group, ids[i], read)).commit_ts;
   }
   CHECK(group.value("k") == "5");
 }
 
-TEST_CASE("K6: what has changed since read_ts is read at a fresh timestamp, under R1 as ever") {
+TEST_CASE("K6: what has changed since read_ts is read at the last commit, under R1 as ever") {
   DataGroup group;
   const Timestamp id = group.next_timestamp();
-  group.commit_now({DataGroup::put("k", "new")});
+  const Timestamp last = group.commit_now({DataGroup::put("k", "new")});
   const auto txn = group.txn({DataGroup::put("k", "newer")});
   group.value("q");  // by then the leader has heard of all these timestamps
-  const uint64_t read = group.send(update(id, "k"));
-  CHECK(group.host().wanted.size() == 1);
-  // Meanwhile somebody without a slot is about to commit below the fresh timestamp.
-  const uint64_t other = group.send(txn);
-  CHECK(group.host().proposals.size() == 1);
-  group.give();
-  CHECK_FALSE(group.answered(read));  // the latch
-  group.settle();
-  group.answer<proto::CommitReply>(other);
-  const auto reply = group.answer<proto::ReadReply>(read);
-  CHECK(reply.values[0] == "newer");
-  CHECK(reply.read_ts > id);
+  SUBCASE("once") {
+    const auto reply = group.answer<proto::ReadReply>(group.send(update(id, "k")));
+    CHECK(reply.values[0] == "new");
+    CHECK(reply.read_ts == last);
+  }
+  SUBCASE("while a commit has the latch") {
+    const uint64_t other = group.send(txn);
+    const uint64_t read = group.send(update(id, "k"));
+    CHECK_FALSE(group.answered(read));
+    group.settle();
+    const auto reply = group.answer<proto::ReadReply>(read);
+    CHECK(reply.values[0] == "newer");
+    CHECK(reply.read_ts == group.answer<proto::CommitReply>(other).commit_ts);
+  }
+}
+
+TEST_CASE("K16: a read that moves validates the earlier keys that its request names") {
+  DataGroup group;
+  const Timestamp id = group.next_timestamp();
+  const auto writer = group.txn({DataGroup::put("a", "below")});
+  const Timestamp last = group.commit_now({DataGroup::put("k", "new")});
+  proto::ReadRequest request = update(id, "k");
+  request.earlier = {"a", "b"};
+  SUBCASE("unchanged: nobody commits below it any more") {
+    CHECK(group.ask<proto::ReadReply>(request).validated);
+    CHECK(group.ask<proto::CommitReply>(writer).commit_ts > last);
+  }
+  SUBCASE("changed") {
+    CHECK(group.ask<proto::CommitReply>(writer).commit_ts < last);
+    CHECK_FALSE(group.ask<proto::ReadReply>(request).validated);
+  }
+  SUBCASE("about to change, under a latch") {
+    const uint64_t commit = group.send(writer);
+    const uint64_t read = group.send(request);
+    group.settle();
+    CHECK(group.answer<proto::CommitReply>(commit).commit_ts < last);
+    CHECK_FALSE(group.answer<proto::ReadReply>(read).validated);
+  }
 }
 
 TEST_CASE("K5: a mere read waits for no lock") {
@@ -83,7 +111,8 @@ TEST_CASE("K6: an undecided lock is in the way, wherever it may commit") {
   DataGroup group;
   const Timestamp id = group.next_timestamp();
   const auto txn = group.txn({DataGroup::put("k", "v")});  // C0 above the reader's read_ts
-  group.ask<proto::PrepareReply>(proto::PrepareRequest{txn.attempt, "z", txn.read_ts, txn.writes, {}, proto::RecordKind::none, {}});
+  group.ask<proto::PrepareReply>(
+      proto::PrepareRequest{txn.attempt, "z", txn.read_ts, txn.writes, {}, proto::RecordKind::none, {}});
   const uint64_t read = group.send(update(id, "k"));
   group.settle();
   CHECK_FALSE(group.answered(read));
@@ -151,7 +180,8 @@ TEST_CASE("K10: a program of an earlier release has its locks for a moment, or u
   SUBCASE("time") { pass(group, std::chrono::milliseconds{500}); }
   SUBCASE("failure") {
     group.commit_now({DataGroup::put("k", "x")});
-    group.ask<Error>(proto::CommitRequest{{old.update_id, group.next_timestamp()}, old.update_id, {DataGroup::put("k", "y")}, {}});
+    group.ask<Error>(
+        proto::CommitRequest{{old.update_id, group.next_timestamp()}, old.update_id, {DataGroup::put("k", "y")}, {}});
     group.settle();
   }
   group.answer<proto::ReadReply>(waiting);
@@ -228,7 +258,8 @@ TEST_CASE("P12: a row that others refer to may change, but not go") {
   }
   SUBCASE("about to be changed") {
     const auto other = group.txn({DataGroup::put("parent", "2")});
-    group.ask<proto::PrepareReply>(proto::PrepareRequest{other.attempt, "z", other.read_ts, other.writes, {}, proto::RecordKind::none, {}});
+    group.ask<proto::PrepareReply>(
+        proto::PrepareRequest{other.attempt, "z", other.read_ts, other.writes, {}, proto::RecordKind::none, {}});
     group.ask<proto::CommitReply>(child);
   }
   SUBCASE("gone") {
@@ -241,7 +272,8 @@ TEST_CASE("P12: a row that others refer to may change, but not go") {
 TEST_CASE("K10: a connection that breaks frees what it held and waits for") {
   DataGroup group;
   const auto send = [&](uint64_t connection, Timestamp id) {
-    group.machine().request({ConnectionId{connection}, ++group.last_request}, codec::encode(proto::RangeRequest{group.epoch(), update(id, "k")}));
+    group.machine().request({ConnectionId{connection}, ++group.last_request},
+                            codec::encode(proto::RangeRequest{group.epoch(), update(id, "k")}));
     group.settle();
     return group.last_request;
   };
@@ -371,7 +403,8 @@ TEST_CASE("K6: a row that comes or goes during the wait decides the lock") {
   group.ask<proto::ReadReply>(locking(deleter, env::LockMode::update, env::LockMode::none));
   const uint64_t waiting = group.send(insert(group.next_timestamp()));
   group.settle();
-  group.ask<proto::CommitReply>(proto::CommitRequest{{deleter, group.next_timestamp()}, deleter, {{env::WriteKind::erase, "k", ""}}, {}});
+  group.ask<proto::CommitReply>(
+      proto::CommitRequest{{deleter, group.next_timestamp()}, deleter, {{env::WriteKind::erase, "k", ""}}, {}});
   CHECK_FALSE(group.answer<proto::ReadReply>(waiting).values[0]);
   const auto locks = listed(group);
   REQUIRE(locks.size() == 1);

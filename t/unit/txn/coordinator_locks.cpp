@@ -156,6 +156,27 @@ TEST_CASE("K11: who is told for whom it waits says so where it has locks, asks a
   CHECK(world.coordinator.has_locks());
 }
 
+TEST_CASE("K16: the leader's word for the earlier keys saves a request, unless more was read since") {
+  World world;
+  world.read("a", 10);
+  world.coordinator.read_for_update("k");
+  CHECK(world.sent_as<ReadRequest>().earlier == std::vector<Bytes>{"a"});
+  const Send update = world.last;
+  ReadReply moved = values({"new"});
+  moved.read_ts = Timestamp{30};
+  moved.validated = true;
+  SUBCASE("nothing was") {
+    world.reply(moved);
+    CHECK(world.read_done()->values[0] == "new");
+    CHECK(world.coordinator.read_ts() == Timestamp{30});
+  }
+  SUBCASE("something was") {
+    world.read("b", 10);
+    world.coordinator.reply(update.token, moved);
+    CHECK(world.sent_as<proto::ValidateRequest>().read_spans == std::vector{span_of("a"), span_of("b")});
+  }
+}
+
 TEST_CASE("K6: a key that others have locked counts as read only once it is the transaction's own") {
   World world;
   world.coordinator.lock({"a", "b"}, env::LockMode::update, false);
