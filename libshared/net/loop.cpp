@@ -119,8 +119,7 @@ struct Loop::Impl {
       ::sched_yield();
       const Instant time = now();
       spun += std::min(time - last, poll_max);
-      spinning.yielded(time - last, time);
-      last = time;
+      if (!spinning.yielded(time - std::exchange(last, time), time)) break;
       if (io.poll_one() > 0) return time;
     }
     return std::nullopt;

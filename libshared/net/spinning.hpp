@@ -26,17 +26,20 @@ class Spinning {
   /// The next event has come after `time`, whether the loop has polled or slept.
   void waited(Duration time) { short_share_ += ((time <= most_ ? 1.0 : 0.0) - short_share_) / remembered_waits; }
 
-  /// Between two polls, others have had the processor for `time`. If that is long, polling pauses, because the scheduler would have
-  /// preferred a sleeper that wakes. The pause doubles while this keeps happening.
-  void yielded(Duration time, Instant now) {
-    if (time < long_yield) return;
-    pause_ = now - resumes_ < calm ? std::clamp(2 * pause_, pause_min, pause_max) : pause_min;
-    resumes_ = now + pause_;
+  /// Between two polls, others have had the processor for `time`. False: they had work to do, and this loop should get out of their way.
+  /// If it was long, polling pauses, because the scheduler would have preferred a sleeper that wakes. The pause doubles while this keeps happening.
+  bool yielded(Duration time, Instant now) {
+    if (time >= long_yield) {
+      pause_ = now - resumes_ < calm ? std::clamp(2 * pause_, pause_min, pause_max) : pause_min;
+      resumes_ = now + pause_;
+    }
+    return time < busy_yield;
   }
 
  private:
   static constexpr double short_share_min = 0.6;
   static constexpr double remembered_waits = 16;
+  static constexpr Duration busy_yield = std::chrono::microseconds{30};
   static constexpr Duration long_yield = std::chrono::milliseconds{1};
   static constexpr Duration pause_min = std::chrono::milliseconds{5};
   static constexpr Duration pause_max = std::chrono::seconds{1};

@@ -41,7 +41,8 @@ TEST_CASE("beside a program that keeps the processor, a loop tries to poll about
   CHECK(tries <= 70);
 
   now += std::chrono::seconds{2};
-  spinning.yielded(std::chrono::microseconds{50}, now);
+  CHECK(spinning.yielded(std::chrono::microseconds{2}, now));
+  CHECK(!spinning.yielded(std::chrono::microseconds{50}, now));
   CHECK(spinning.patience(now) == spin_most);
   spinning.yielded(slice, now);  // a single one costs little
   CHECK(spinning.patience(now) == Duration::zero());
