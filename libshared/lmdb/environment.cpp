@@ -184,6 +184,10 @@ Result<void> WriteTxn::put(size_t table, BytesView key, BytesView value) {
   before.seek(key);
   if (before.damaged() != 0) return damaged_page(before.damaged());
   count(before);
+  return put_next(table, key, value);
+}
+
+Result<void> WriteTxn::put_next(size_t table, BytesView key, BytesView value) {
   bytes_ += key.size() + value.size();
   MDB_val k = to_val(key);
   MDB_val v = to_val(value);

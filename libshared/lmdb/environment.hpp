@@ -90,6 +90,10 @@ class WriteTxn {
 
   Result<void> put(size_t table, BytesView key, BytesView value);
   Result<void> erase(size_t table, BytesView key);  // a missing key writes nothing
+  /// Where the last put() or erase() of a key that is not long has looked: at the first key at or above it, of those before the transaction.
+  const PageCursor& old_place(size_t table) const { return before_[table]; }
+  /// put() of a key that is not long, and has the same old place as one that was put before: those pages need no second check.
+  Result<void> put_next(size_t table, BytesView key, BytesView value);
   size_t pages() const;  // that it writes so far, about
 
   /// What is there by now, key and value; valid until the next write.

@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "lmdb/flush_image.hpp"
+#include "lmdb/ordered_writer.hpp"
 
 namespace ddb::lmdb {
 
@@ -10,8 +11,8 @@ namespace {
 constexpr std::array row_tables{env::Table::data, env::Table::lock, env::Table::txn};
 constexpr uint64_t write_bytes_max = 1 << 20;  // more than LMDB writes at once
 
-Result<void> write(WriteTxn& txn, size_t table, const Memtable::Entry& entry) {
-  return entry.erased() ? txn.erase(table, entry.key()) : txn.put(table, entry.key(), entry.value());
+Result<void> write(OrderedWriter& writer, const Memtable::Entry& entry) {
+  return writer.write(entry.key(), entry.erased() ? std::nullopt : std::optional{entry.value()});
 }
 
 }  // namespace
@@ -127,12 +128,13 @@ Result<void> FlushJob::write_slice(WriteTxn& txn) {
 Result<void> FlushJob::write_table(WriteTxn& txn, size_t& ops) {
   const env::Table table = row_tables[place_.table];
   const auto end = memtable_->table(table).end();
+  OrderedWriter writer{txn, context_.env.table(table)};
   for (; place_.at != end && !is_full(txn, ops); ++place_.at, ++ops) {
-    auto done = write(txn, context_.env.table(table), *place_.at);
+    auto done = write(writer, *place_.at);
     if (!done) return done;
   }
   if (place_.at == end) place_ = start_of(place_.table + 1);
-  return {};
+  return writer.finish();
 }
 
 void FlushJob::note_format(StoreRecord& record) const {
@@ -158,11 +160,12 @@ Result<void> FlushJob::finish_slice(WriteTxn& txn, bool last) {
 }
 
 Result<void> FlushJob::write_records(WriteTxn& txn) {
+  OrderedWriter writer{txn, context_.env.table(env::Table::range)};
   for (const Memtable::Entry& entry : memtable_->table(env::Table::range)) {
-    auto done = write(txn, context_.env.table(env::Table::range), entry);
+    auto done = write(writer, entry);
     if (!done) return done;
   }
-  return {};
+  return writer.finish();
 }
 
 /// LMDB calls a write that was cut short an I/O error; want of space is what cuts writes short.

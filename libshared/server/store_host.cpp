@@ -2,6 +2,7 @@
 
 #include <jemalloc/jemalloc.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <chrono>
 
@@ -30,6 +31,12 @@ void give_memory_back() {
   if (::mallctl == nullptr) return;
   const std::string all = "arena." + std::to_string(MALLCTL_ARENAS_ALL) + ".purge";
   ::mallctl(all.c_str(), nullptr, nullptr, nullptr, 0);
+}
+
+/// The calling thread gets a quarter of a processor that another one wants too: clients wait for the others, but seldom for a flush.
+void give_way() {
+  constexpr int niceness = 5;
+  (void)!::nice(niceness);  // of the thread, on Linux
 }
 
 /// What was left undone because the disk was full is tried again until it fits (W4), or nobody waits any more; `full` is told meanwhile.
@@ -94,6 +101,7 @@ StoreHost::StoreHost(net::Loop& loop, std::unique_ptr<lmdb::Engine> store, const
       tick_timer_{loop},
       synced_{store_->log().next_batch().prev()},
       next_flush_{net::Loop::now() + options.flush_interval} {
+  flusher_.start(give_way);
   if (events_.story) story_.emplace(events_.story, options.core.has_oracle);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <map>
 #include <numeric>
 
 #include "lmdb/environment.hpp"
@@ -452,4 +453,28 @@ TEST_CASE("a directory that cannot be made is an error that says so") {
   REQUIRE_FALSE(store);
   CHECK(store.error().code == Code::cannot_create);
   CHECK(store.error().message.find("/proc/nothing/here") != std::string::npos);
+}
+
+TEST_CASE("a load in front of other rows fills its pages, and leaves those rows as they are") {
+  for (const uint32_t slice_ops : {0, 3000}) {
+    const Scratch scratch;
+    const auto store = must_open(scratch.path(), small(slice_ops));
+    std::map<Bytes, Bytes> model;
+    const auto write = [&](const Bytes& key, const Bytes& value) { put(*store, env::Table::data, key, model[key] = value); };
+    for (const char* key : {"a first", "z changed", "z erased", "z kept"}) write(key, "old");
+    REQUIRE(flush(*store));
+    constexpr size_t rows = 30'000;
+    constexpr size_t row_bytes = 60;  // in a page
+    for (size_t i = 0; i < rows; ++i) write("m" + std::to_string(100'000'000 + i), Bytes(40, 'x'));
+    write("z changed", "new");
+    erase(*store, "z erased");
+    model.erase("z erased");
+    REQUIRE(flush(*store));
+
+    std::map<Bytes, Bytes> stored;
+    const auto cursor = store->state().cursor(env::Table::data);
+    for (bool on = cursor->seek("a"); on; on = cursor->next()) stored.emplace(cursor->key(), cursor->value());
+    CHECK((stored == model));
+    CHECK(std::filesystem::file_size(scratch.path() + "/state/data.mdb") < rows * row_bytes * 3 / 2);
+  }
 }
