@@ -34,7 +34,7 @@ class Reader::PageWriter {
         selector_{selector},
         passed_{passed},
         gathers_{selector != nullptr && selector->gathers()},
-        reads_keys_{selector == nullptr || selector->reads_keys() || (passed != nullptr && passed->keeps_keys())} {}
+        reads_keys_{selector == nullptr || selector->reads_keys()} {}
 
   bool ended() const {
     const size_t rows = gathers_ ? selector_->gathered() : page_.rows.size();
@@ -44,9 +44,10 @@ class Reader::PageWriter {
 
   /// The scan has come to the next key. False: that is damaged.
   bool meet(BytesView encoded) {
-    if (reads_keys_ && !decode_key_into(key_, encoded)) return false;
+    const bool is_drawn = passed_ != nullptr && passed_->counts();
+    if ((reads_keys_ || is_drawn) && !decode_key_into(key_, encoded)) return false;
     ++seen_;
-    if (passed_ != nullptr) passed_->note(key_);
+    if (is_drawn) passed_->draw(key_);
     return true;
   }
 
@@ -61,7 +62,9 @@ class Reader::PageWriter {
     if (!reads_keys_ && !decode_key_into(key_, encoded)) return damaged_key(encoded);
     return give(**wanted);
   }
-  Page take(std::optional<env::KeySpan> rest = {}) {
+  /// `last`: the encoded key that was met last.
+  Page take(BytesView last, std::optional<env::KeySpan> rest = {}) {
+    if (seen_ > 0 && passed_ != nullptr && passed_->keeps_keys() && decode_key_into(key_, last)) passed_->reach(key_);
     if (gathers_) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
     return std::move(page_);
@@ -131,7 +134,7 @@ Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestam
     if (page.ended()) {
       auto key = decode_key(found->encoded);
       if (!key) return std::unexpected(key.error());
-      return page.take(env::KeySpan{*std::move(key), span.end});
+      return page.take(encoded, env::KeySpan{*std::move(key), span.end});
     }
 
     if (encoded.size() != found->encoded.size()) encoded.resize(found->encoded.size());
@@ -144,13 +147,14 @@ Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestam
     if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
     valid = skip_key(encoded);
   }
-  return page.take();
+  return page.take(encoded);
 }
 
 /// Comes to each key at its oldest version.
 Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timestamp ts) {
   const env::KeySpan stored = stored_span(span);
   bool valid = cursor_->seek_before(stored.end.empty() ? above_all_keys() : stored.end);
+  Bytes encoded;
   while (valid && cursor_->key() >= stored.start) {
     const auto found = split_version_key(cursor_->key());
     if (!found) return damaged_key({});
@@ -158,17 +162,17 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
       auto key = decode_key(found->encoded);
       if (!key) return std::unexpected(key.error());
       key->push_back('\0');  // just above this key
-      return page.take(env::KeySpan{span.start, std::move(*key)});
+      return page.take(encoded, env::KeySpan{span.start, std::move(*key)});
     }
 
-    const Bytes encoded{found->encoded};
+    encoded = found->encoded;
     if (!page.meet(encoded)) return damaged_key(encoded);
     if (found->ts <= ts && cursor_->seek_version(version_key(encoded, ts))) {
       if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
     }
     valid = cursor_->seek_before(encoded);
   }
-  return page.take();
+  return page.take(encoded);
 }
 
 Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestamp ts) {

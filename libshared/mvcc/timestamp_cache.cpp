@@ -1,8 +1,10 @@
 #include "mvcc/timestamp_cache.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
+#include "base/below.hpp"
 #include "codec/crc.hpp"
 
 namespace ddb::mvcc {
@@ -97,16 +99,24 @@ void TimestampCache::forget_older_half() {
   merge_equal_steps({}, {});
 }
 
-Timestamp TimestampCache::at(BytesView key, Timestamp fresh) const {
-  Timestamp floor = all_;
-  if (!buckets_.empty()) {
-    const Bucket& bucket = buckets_[place_of(key, buckets_.size())];
+Timestamp TimestampCache::at(BytesView key, Timestamp fresh) const { return Lookups{*this, fresh}.at(key); }
+
+Timestamp TimestampCache::Lookups::at(BytesView key) {
+  Timestamp floor = cache_.all_;
+  if (!cache_.buckets_.empty()) {
+    const Bucket& bucket = cache_.buckets_[place_of(key, cache_.buckets_.size())];
     raise_to(floor, bucket.floor);
-    if (bucket.open != 0) raise_to(floor, fresh ? fresh.prev() : unknown);
+    if (bucket.open != 0) raise_to(floor, fresh_ ? fresh_.prev() : unknown);
   }
-  const auto next = steps_.upper_bound(key);
-  if (next != steps_.begin()) raise_to(floor, std::prev(next)->second);
-  return floor;
+  if (!step_ || is_below(key, step_->start) || (!step_->end.empty() && !is_below(key, step_->end))) step_ = step_of(key);
+  return std::max(floor, step_->floor);
+}
+
+TimestampCache::Lookups::Step TimestampCache::Lookups::step_of(BytesView key) const {
+  const auto next = cache_.steps_.upper_bound(key);
+  Step step{.start = {}, .end = next == cache_.steps_.end() ? BytesView{} : next->first, .floor = {}};
+  if (next != cache_.steps_.begin()) std::tie(step.start, step.floor) = *std::prev(next);
+  return step;
 }
 
 void TimestampCache::clear() { *this = {}; }

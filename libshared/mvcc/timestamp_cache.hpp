@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -30,6 +31,25 @@ class TimestampCache {
   /// `fresh`: was asked for since the key can be read no more; zero: nothing was, and an open key's floor is `unknown`.
   Timestamp at(BytesView key, Timestamp fresh = {}) const;
   void clear();
+
+  /// at() of many keys, which mostly lie on the step of the one before. The cache must not change meanwhile.
+  class Lookups {
+   public:
+    Lookups(const TimestampCache& cache, Timestamp fresh) : cache_{cache}, fresh_{fresh} {}
+    Timestamp at(BytesView key);
+
+   private:
+    struct Step {
+      BytesView start;
+      BytesView end;  // empty: none
+      Timestamp floor;
+    };
+    Step step_of(BytesView key) const;
+
+    const TimestampCache& cache_;
+    Timestamp fresh_;
+    std::optional<Step> step_;
+  };
 
   /// A timestamp is being asked for: settle() takes this number, and what the answer was.
   uint64_t ask() { return ++questions_; }

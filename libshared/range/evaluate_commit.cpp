@@ -81,8 +81,8 @@ mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env
 }
 
 /// P3 and P5 for one key. `is_new`: it has no version.
-Checked<Written> check_key(const CommitContext& context, mvcc::Reader& reader, mvcc::LockReader& locks, const env::Write& write, Timestamp read_ts,
-                           bool is_new) {
+Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::TimestampCache::Lookups& floors, const env::Write& write,
+                           Timestamp read_ts, bool is_new) {
   const auto lock = locks.at(write.key);
   if (!lock) return std::unexpected(lock.error());
   if (DDB_KEEPS("P3.lock") && *lock) return std::unexpected(locked_by(**lock, {write.key}));
@@ -90,7 +90,7 @@ Checked<Written> check_key(const CommitContext& context, mvcc::Reader& reader, m
   if (!newest) return std::unexpected(newest.error());
   if (DDB_KEEPS("P3") && newest->ts > read_ts) return std::unexpected(conflict_at(write.key, newest->ts));
   const int live_after = write.kind == env::WriteKind::erase ? 0 : 1;
-  const Timestamp floor = DDB_KEEPS("P5") ? context.floor.at(write.key, context.fresh) : Timestamp{};
+  const Timestamp floor = DDB_KEEPS("P5") ? floors.at(write.key) : Timestamp{};
   return Written{.min_commit_ts = std::max(newest->ts.next(), floor.next()),
                  .newest = newest->ts,
                  .rows = static_cast<int8_t>(live_after - (newest->live ? 1 : 0)),
@@ -104,8 +104,9 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   const Bytes* exists = nullptr;
   const bool are_new = are_on_new_ground(context.state, env::Table::data, writes);
   auto locks = locks_among(context, writes);
+  mvcc::TimestampCache::Lookups floors{context.floor, context.fresh};
   for (const env::Write& write : writes) {
-    const auto written = check_key(context, reader, locks, write, read_ts, are_new);
+    const auto written = check_key(reader, locks, floors, write, read_ts, are_new);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);

@@ -55,6 +55,11 @@ TEST_CASE("spans are kept exactly until the bound") {
     const uint64_t probe = random.below(330);
     REQUIRE(floor.at(numbered(probe)) == model[probe]);
   }
+  mvcc::TimestampCache::Lookups lookups{floor, {}};
+  for (uint64_t i = 0; i < 1000; ++i) {
+    const uint64_t probe = i < 330 ? i : random.below(330);
+    REQUIRE(lookups.at(numbered(probe)) == model[probe]);
+  }
 }
 
 TEST_CASE("over its bounds the floor answers higher than the truth, never lower") {

@@ -201,3 +201,19 @@ TEST_CASE("a leader deposed before its split is applied answers in doubt; the ne
     CHECK(group.value("a") == "a");
   }
 }
+
+TEST_CASE("K16: a read that moves does not vouch for a key that has gone to the other half") {
+  DataGroup group;
+  fill(group);
+  group.send(at("k"));
+  group.settle();
+  const Timestamp id = group.next_timestamp();
+  group.commit_now({DataGroup::put("a", "new")});
+  proto::ReadRequest request = DataGroup::get(id, {"a"});
+  request.update_id = id;
+  request.lock = env::LockMode::no_key_update;
+  request.earlier = {"b", "x"};
+  const auto reply = group.ask<proto::ReadReply>(request);
+  CHECK(reply.read_ts > id);
+  CHECK_FALSE(reply.validated);
+}
