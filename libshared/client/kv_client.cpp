@@ -54,7 +54,9 @@ class FiberTxn : public env::KvTxn {
   }
 
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
-    return await<env::ScanPage>(scheduler_, [&](Done<env::ScanPage> done) { txn().scan(request, std::move(done)); });
+    auto page = await<env::ScanPage>(scheduler_, [&](Done<env::ScanPage> done) { txn().scan(request, std::move(done)); });
+    if (page && page->rest && request.ahead > 0) let_requests_leave();
+    return page;
   }
 
   void validate_reads(bool on) override { txn().validate_reads(on); }
@@ -89,6 +91,13 @@ class FiberTxn : public env::KvTxn {
   };
 
   Instant deadline_from_now() const { return net::Loop::now() + cluster_.options().timeout; }
+
+  /// The loop sends them, and would not get to it before the caller has worked through its page.
+  void let_requests_leave() {
+    const auto parking = std::make_shared<Scheduler::Parking>();
+    cluster_.loop().post([parking] { parking->wake(); });
+    (void)scheduler_.park(parking);
+  }
 
   Txn& txn() {
     if (txn_) return *txn_;
