@@ -95,6 +95,7 @@ class IndexFiller {
 
   Result<std::vector<env::KeyValue>> next_batch() {
     std::vector<env::KeyValue> batch;
+    batch.reserve(std::min<size_t>(size_t{rows_per_txn_} * batch_growth, batch_bytes / sizeof(env::KeyValue)));
     for (size_t bytes = 0; batch.size() < size_t{rows_per_txn_} * batch_growth && bytes < batch_bytes;) {
       const auto pair = sorted_.next();
       if (!pair) return std::unexpected(pair.error());
@@ -144,6 +145,7 @@ class IndexFiller {
     if (std::ranges::adjacent_find(batch, {}, &env::KeyValue::key) != batch.end())
       return fail(Code::conflict, "two rows have one key");
     std::vector<env::Write> missing;
+    missing.reserve(batch.size());
     auto next = batch.begin();
     const auto miss_until = [&](const auto& end) {
       for (; next != end; ++next) missing.push_back({env::WriteKind::insert, next->key, next->value});

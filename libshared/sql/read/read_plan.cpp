@@ -29,6 +29,7 @@ constexpr double share_of_partial = 1.0 / 16;  // of the rows in an index WHERE 
 constexpr double cost_of_request = 10;
 constexpr double cost_of_lookup = 3;    // of a row through an index
 constexpr double cost_of_entry = 0.7;   // of a row that its index entry tells all about
+constexpr double cost_of_scatter = 0.4;  // more for that, so that the rows themselves are preferred, and the order of tables stays
 constexpr double cost_of_sort = 2;      // per row, when ORDER BY is left to SQLite
 constexpr double cost_of_sort_limited = 10;  // the same when a LIMIT would have stopped early
 
@@ -280,7 +281,18 @@ class PathPlanner {
     if (plan_.narrowing) rows_ = std::min(rows_, rows_of_tokens);
     double per_row = plan_.narrowing ? 1 + cost_of_lookup : 1;
     if (plan_.path.kind == KeyPath::Kind::index) per_row = covers() ? cost_of_entry : 1 + cost_of_lookup;
+    if (!seeks() && scatters_lookups()) per_row += cost_of_scatter;
     cost_ = cost_of_request + rows_ * per_row;
+  }
+
+  /// The table is joined by its key, as the outer one, and this path has another order: the inner table cannot be read along (join_window.hpp).
+  bool scatters_lookups() const {
+    const auto is_joined = [&](uint32_t id) {
+      return std::ranges::any_of(std::span{info_->aConstraint, static_cast<size_t>(info_->nConstraint)}, [&](const auto& constraint) {
+        return constraint.usable == 0 && constraint.op == SQLITE_INDEX_CONSTRAINT_EQ && column_id(table_, constraint.iColumn) == id;
+      });
+    };
+    return plan_.path.kind == KeyPath::Kind::index && is_joined(table_.key_columns().front().column) && !is_joined(parts().front().column);
   }
 
   /// BI3: nothing but =, and on columns with numeric affinity: TEXT '5' and '5.0' may both equal 5.

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <boost/sort/pdqsort/pdqsort.hpp>
 #include <cerrno>
 #include <cstring>
 #include <iterator>
@@ -10,6 +11,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/below.hpp"
 #include "sql/row/nameless_file.hpp"
 #include "sql/row/temporary_files.hpp"
 
@@ -77,9 +79,10 @@ class Sorter::Run {
     const size_t bytes = sizeof sizes + sizes.key + sizes.value;
     if (const auto there = fetch(bytes); !there || !*there) return there;
     taken_ = bytes;
+    pair_ = pair_at(block_.data() + at_);
     return true;
   }
-  Pair pair() const { return pair_at(block_.data() + at_); }
+  const Pair& pair() const { return pair_; }
 
  private:
   Run(int file, int level) : file_{file}, level_{level} {}
@@ -123,6 +126,7 @@ class Sorter::Run {
   off_t read_ = 0;    // of the next read
   size_t at_ = 0;     // the pair, in the block
   size_t taken_ = 0;  // its bytes
+  Pair pair_;
 };
 
 /// Several runs as one.
@@ -138,7 +142,9 @@ class Sorter::Merge {
 
  private:
   /// The lowest key is at the top of the heap.
-  static bool is_later(const std::unique_ptr<Run>& a, const std::unique_ptr<Run>& b) { return a->pair().key > b->pair().key; }
+  static bool is_later(const std::unique_ptr<Run>& a, const std::unique_ptr<Run>& b) {
+    return is_below(b->pair().key, a->pair().key);
+  }
 
   Result<void> begin() {
     begun_ = true;
@@ -150,13 +156,17 @@ class Sorter::Merge {
   }
   Result<void> advance() {
     if (runs_.empty()) return {};
-    std::ranges::pop_heap(runs_, is_later);
-    const auto more = runs_.back()->next();
+    const auto more = runs_.front()->next();
     if (!more) return std::unexpected(more.error());
-    if (*more) {
-      std::ranges::push_heap(runs_, is_later);
-    } else {
+    if (!*more) {
+      std::swap(runs_.front(), runs_.back());
       runs_.pop_back();
+    }
+    // The top sinks to its place: half the comparisons of pop_heap() and push_heap().
+    for (size_t at = 0, child = 1; child < runs_.size(); at = child, child = 2 * at + 1) {
+      if (child + 1 < runs_.size() && is_later(runs_[child], runs_[child + 1])) ++child;
+      if (!is_later(runs_[at], runs_[child])) break;
+      std::swap(runs_[at], runs_[child]);
     }
     return {};
   }
@@ -189,9 +199,13 @@ void Sorter::sort_buffer() {
     for (size_t i = 0; i < sizeof head; ++i) head = head << 8 | (i < rest.size() ? static_cast<uint8_t>(rest[i]) : 0);
     heads.emplace_back(head, place);
   }
-  std::ranges::sort(heads, [&](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : key_at(a.second) < key_at(b.second);
-  });
+  boost::sort::pdqsort_branchless(heads.begin(), heads.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  for (auto first = heads.begin(); first != heads.end();) {
+    const auto last = std::find_if(first, heads.end(), [&](const auto& other) { return other.first != first->first; });
+    if (last - first > 1)
+      std::sort(first, last, [&](const auto& a, const auto& b) { return key_at(a.second) < key_at(b.second); });
+    first = last;
+  }
   std::ranges::transform(heads, places_.begin(), &std::pair<uint64_t, uint32_t>::second);
 }
 

@@ -98,3 +98,13 @@ TEST_CASE("a long join by a column changes from multi-gets to a scan, unless its
   CHECK(cost("t.id").left == 1);
   CHECK(cost("t.far").scans == 3 + 1);
 }
+
+TEST_CASE("a table that is joined by its key is read in that order, though an index has the columns") {
+  Database database;
+  const auto session = *sql::Session::open(database.kv, *database.catalog, {});
+  REQUIRE(script(*session,
+                 "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT, rest); CREATE INDEX tn ON t(n);"
+                 "CREATE TABLE u(id INTEGER PRIMARY KEY, n INT);") == "");
+  CHECK(!run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.n + u.n) FROM t CROSS JOIN u ON u.id = t.id").contains("tn("));
+  CHECK(run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.id + u.n) FROM t CROSS JOIN u ON u.id = t.n").contains("tn("));
+}
