@@ -104,7 +104,7 @@ TEST_CASE("a table that is joined by its key is read in that order, though an in
   const auto session = *sql::Session::open(database.kv, *database.catalog, {});
   REQUIRE(script(*session,
                  "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT, rest); CREATE INDEX tn ON t(n);"
-                 "CREATE TABLE u(id INTEGER PRIMARY KEY, n INT);") == "");
-  CHECK(!run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.n + u.n) FROM t CROSS JOIN u ON u.id = t.id").contains("tn("));
-  CHECK(run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.id + u.n) FROM t CROSS JOIN u ON u.id = t.n").contains("tn("));
+                 "CREATE TABLE u(id INTEGER PRIMARY KEY, n INT, rest); CREATE INDEX un ON u(n);") == "");
+  CHECK(!run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.n + u.n) FROM t JOIN u ON u.id = t.id").contains("n()"));
+  CHECK(run(*session, "EXPLAIN QUERY PLAN SELECT sum(t.id + u.n) FROM t JOIN u ON u.id = t.n").contains("n()"));
 }
