@@ -11,6 +11,7 @@
 #include <map>
 #include <numeric>
 
+#include "env/random.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/record.hpp"
 #include "unit/lmdb/scratch.hpp"
@@ -476,5 +477,30 @@ TEST_CASE("a load in front of other rows fills its pages, and leaves those rows 
     for (bool on = cursor->seek("a"); on; on = cursor->next()) stored.emplace(cursor->key(), cursor->value());
     CHECK((stored == model));
     CHECK(std::filesystem::file_size(scratch.path() + "/state/data.mdb") < rows * row_bytes * 3 / 2);
+  }
+}
+
+TEST_CASE("flushes of random runs between, over and among older rows store what a model has") {
+  for (uint64_t seed = 1; seed <= 6; ++seed) {
+    Random random{seed};
+    const Scratch scratch;
+    const auto store = must_open(scratch.path(), small(seed % 2 == 0 ? 0 : 700));
+    std::map<Bytes, Bytes> model;
+    const auto change = [&](uint64_t number) {
+      const Bytes key = std::to_string(100'000 + number) + Bytes(random.one_in(200) ? 600 : 0, 'k');
+      if (random.one_in(12)) return model.erase(key), erase(*store, key);
+      const size_t bytes = random.one_in(100) ? 3000 + random.below(9000) : random.below(60);
+      put(*store, env::Table::data, key, model[key] = Bytes(bytes, static_cast<char>('a' + random.below(26))));
+    };
+    for (int round = 0; round < 12; ++round) {
+      for (int single = 0; single < 60; ++single) change(random.below(20'000));
+      for (int run = 0; run < 3; ++run)
+        for (uint64_t number = random.below(20'000), end = number + random.below(900); number < end; ++number) change(number);
+      REQUIRE(flush(*store));
+      std::map<Bytes, Bytes> stored;
+      const auto cursor = store->state().cursor(env::Table::data);
+      for (bool on = cursor->seek("0"); on; on = cursor->next()) stored.emplace(cursor->key(), cursor->value());
+      REQUIRE_MESSAGE((stored == model), "seed ", seed, ", round ", round);
+    }
   }
 }
