@@ -1,4 +1,4 @@
-// Row locks (K5 to K12), as far as requests have to do with them.
+// Row locks (K5 to K12, K16), as far as requests have to do with them.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -95,7 +95,7 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   return false;
 }
 
-/// K6: a read there like any other, from its latches on (R1).
+/// K6: the read starts again at the later timestamp, and waits for latches like any other (R1).
 void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
   auto& read = std::get<proto::ReadRequest>(task.request.body);
   if (read.update_id && !task.moved_from) task.moved_from = read.read_ts;
@@ -103,8 +103,8 @@ void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
   latch(id, task);
 }
 
-/// K6: whatever has changed here is to be seen at the last commit's timestamp, for which nobody has to ask. False: the oracle is needed,
-/// because that is not high enough, or was not the last time.
+/// K6: moves the read to the last commit of this range, which needs no request to the oracle. False: that is not above its read_ts, or it has
+/// moved before.
 bool DataMachine::catches_up(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (read == nullptr || !read->update_id || task.moved_from || last_commit_ <= read->read_ts) return false;
@@ -112,7 +112,7 @@ bool DataMachine::catches_up(TaskId id, Task& task) {
   return true;
 }
 
-/// K16. Where they are not as they were, the coordinator asks itself, and hears why.
+/// Reports the new read_ts, and validates the earlier keys there (K16). If that fails, the coordinator repeats it and gets the reason.
 void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
   const auto& read = std::get<proto::ReadRequest>(task.request.body);
   reply.read_ts = read.read_ts;

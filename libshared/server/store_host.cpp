@@ -33,7 +33,7 @@ void give_memory_back() {
   ::mallctl(all.c_str(), nullptr, nullptr, nullptr, 0);
 }
 
-/// The calling thread gets a quarter of a processor that another one wants too: clients wait for the others, but seldom for a flush.
+/// Lowers the priority of the calling thread, because clients seldom wait for a flush. It still gets a quarter of a contended processor.
 void give_way() {
   constexpr int niceness = 5;
   (void)!::nice(niceness);  // of the thread, on Linux

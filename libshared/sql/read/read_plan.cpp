@@ -29,7 +29,7 @@ constexpr double share_of_partial = 1.0 / 16;  // of the rows in an index WHERE 
 constexpr double cost_of_request = 10;
 constexpr double cost_of_lookup = 3;    // of a row through an index
 constexpr double cost_of_entry = 0.7;   // of a row that its index entry tells all about
-constexpr double cost_of_scatter = 0.4;  // more for that, so that the rows themselves are preferred, and the order of tables stays
+constexpr double cost_of_scatter = 0.4;  // added to that if scatters_lookups(): just enough to prefer the rows themselves
 constexpr double cost_of_sort = 2;      // per row, when ORDER BY is left to SQLite
 constexpr double cost_of_sort_limited = 10;  // the same when a LIMIT would have stopped early
 
