@@ -50,6 +50,13 @@ Result<std::chrono::microseconds> parse_duration(const std::string& text) {
   return std::chrono::microseconds{static_cast<int64_t>(value * unit->second)};
 }
 
+/// In the largest unit up to seconds that loses nothing.
+std::string duration_text(std::chrono::microseconds time) {
+  if (time.count() % 1'000'000 == 0) return fmt::format("{}s", time.count() / 1'000'000);
+  if (time.count() % 1'000 == 0) return fmt::format("{}ms", time.count() / 1'000);
+  return fmt::format("{}us", time.count());
+}
+
 template <class T>
 Result<T> parse_whole(const std::string& text) {
   using Limits = std::numeric_limits<T>;
@@ -210,8 +217,7 @@ Command& Command::option(const std::string& names, net::Address& value, const st
 
 Command& Command::option(const std::string& names, std::chrono::microseconds& value, const std::string& help) {
   last_ = add_parsed(app_, names, value, help, "TIME", parse_duration);
-  last_->default_str(value.count() % 1'000'000 == 0 ? fmt::format("{}s", value.count() / 1'000'000)
-                                                    : fmt::format("{}ms", value.count() / 1'000));
+  last_->default_str(duration_text(value));
   return *this;
 }
 

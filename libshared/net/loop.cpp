@@ -3,6 +3,7 @@
 #include <sched.h>
 #include <time.h>
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -35,6 +36,7 @@ struct Loop::Impl {
   asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};  // one thread does I/O; any may post
   asio::executor_work_guard<asio::io_context::executor_type> work = asio::make_work_guard(io);
   std::vector<std::unique_ptr<asio::signal_set>> signals;
+  std::atomic<bool> stopped = false;  // Asio takes a lock to tell
   Spinning spinning;
   Duration spun{};
 
@@ -115,7 +117,7 @@ struct Loop::Impl {
   std::optional<Instant> spin(Instant since) {
     constexpr Duration poll_max = std::chrono::microseconds{3};  // more of a round was somebody else's time
     const Instant until = since + spinning.patience(since);
-    for (Instant last = since; last < until && !io.stopped();) {
+    for (Instant last = since; last < until && !stopped;) {
       ::sched_yield();
       const Instant time = now();
       spun += std::min(time - last, poll_max);
@@ -136,15 +138,19 @@ Instant Loop::now() {
 }
 
 void Loop::run() {
-  while (!impl_->io.stopped()) impl_->run_one();
+  while (!impl_->stopped) impl_->run_one();
 }
 
 void Loop::run_until(const std::function<bool()>& done) {
-  while (!done() && !impl_->io.stopped()) impl_->run_one();
+  while (!done() && !impl_->stopped) impl_->run_one();
 }
 
-void Loop::stop() { impl_->io.stop(); }
-bool Loop::stopped() const { return impl_->io.stopped(); }
+void Loop::stop() {
+  impl_->stopped = true;
+  impl_->io.stop();
+}
+
+bool Loop::stopped() const { return impl_->stopped; }
 void Loop::set_spin(Duration spin) { impl_->spinning = Spinning{spin}; }
 Duration Loop::spun() const { return impl_->spun; }
 asio::io_context& Loop::io() { return impl_->io; }

@@ -31,6 +31,7 @@ namespace ddb::route {
 namespace {
 
 constexpr Duration open_retry = std::chrono::seconds{1};
+constexpr Duration decay_interval = std::chrono::seconds{1};
 constexpr Duration stop_patience = std::chrono::seconds{1};  // with a cluster that does not answer
 
 uint32_t secret() {
@@ -48,10 +49,12 @@ std::string shown_address(net::Address address) {
 
 #pragma weak mallctl  // sanitizers bring an allocator of their own
 
-/// What has lain free for ten seconds goes back to the system, also while nobody asks anything.
-void give_memory_back() {
-  bool on = true;
-  if (::mallctl != nullptr) ::mallctl("background_thread", nullptr, nullptr, &on, sizeof on);
+/// What has lain free for ten seconds goes back to the system, also while nobody asks anything. The allocator's own thread for this would
+/// make every mutex and shared pointer of the process use atomic instructions.
+void give_memory_back(net::Timer& timer) {
+  if (::mallctl == nullptr) return;
+  ::mallctl(("arena." + std::to_string(MALLCTL_ARENAS_ALL) + ".decay").c_str(), nullptr, nullptr, nullptr, 0);
+  timer.after(decay_interval, [&timer] { give_memory_back(timer); });
 }
 
 client::Figures sum_of(const client::Figures& one, const client::Figures& other) {
@@ -212,7 +215,7 @@ class Daemon {
   static std::string named(const gateway::Newcomer& who) { return fmt::format("role={} address={}", sql::quote_name(who.role), who.address.empty() ? "local" : who.address); }
 
   Result<void> serve() {
-    if (is_first()) give_memory_back();
+    if (is_first()) give_memory_back(decay_);
     const auto method = choose_method();
     if (!method) return std::unexpected(method.error());
     log_ins_.emplace(room(*method));
@@ -409,6 +412,7 @@ class Daemon {
   std::unique_ptr<pg::Server> pg_;
   std::unique_ptr<net::MetricsServer> metrics_;
   net::Timer patience_;
+  net::Timer decay_{loop_};
   uint64_t refused_ = 0;  // connections
   bool answering_ = true;  // other gateways
   bool stopping_ = false;
