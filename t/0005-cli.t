@@ -28,4 +28,8 @@ test_expect_success 'a number that is none, or too large, is named with what fit
 	test_expect_code 64 ddb-bench kv --clients 5000000000 2>err && grep "^ddb-bench: .*\"5000000000\" is not a number from" err
 '
 
+test_expect_success '--help shows a default below a millisecond' '
+	ddb-node serve --help | grep -e "--spin TIME=400us"
+'
+
 test_done
