@@ -2,6 +2,7 @@
 //
 // Members are told by position: append new ones at the end, never reorder or reuse. A reader takes a
 // shorter array (an older writer: the rest keep their defaults) and skips what a newer one added.
+// A struct with `omits_defaults` is written without the members at its end that have their defaults, which may then never change.
 // A BytesView is written as Bytes are, and refers to the input when it is read.
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
@@ -68,6 +69,18 @@ void unpack_alternative(Unpacker& u, uint64_t index, T& value) {
   }
 }
 
+template <class T>
+void pack_without_defaults(Packer& p, const T& value) {
+  static const T blank{};
+  T::fields().apply([&](auto... member) {
+    uint32_t place = 0, count = 0;
+    ((++place, count = value.*member == blank.*member ? count : place), ...);
+    p.array(count);
+    place = 0;
+    ((place++ < count ? pack(p, value.*member) : void()), ...);
+  });
+}
+
 }  // namespace detail
 
 template <class T>
@@ -103,6 +116,8 @@ void pack(Packer& p, const T& value) {
     p.array(2);
     p.u64(value.index());
     std::visit([&](const auto& alternative) { pack(p, alternative); }, value);
+  } else if constexpr (requires { T::omits_defaults; }) {
+    detail::pack_without_defaults(p, value);
   } else {
     static_assert(Fielded<T>, "a struct on the wire needs fields()");
     T::fields().apply([&](auto... member) {

@@ -63,3 +63,24 @@ TEST_CASE("malformed bytes are refused, at every length and with any byte flippe
 TEST_CASE("a header that claims more items than there are bytes allocates nothing") {
   CHECK_FALSE(codec::decode<Outer>(BytesView{"\xdd\xff\xff\xff\xff", 5}));
 }
+
+namespace {
+
+struct Brief {
+  uint32_t first = 0;
+  bool second = true;
+  Bytes third;
+
+  bool operator==(const Brief&) const = default;
+  static constexpr bool omits_defaults = true;
+  static constexpr auto fields() { return FieldList<&Brief::first, &Brief::second, &Brief::third>{}; }
+};
+
+}  // namespace
+
+TEST_CASE("members at the end that have their defaults are left out, where a struct says so") {
+  CHECK(codec::encode(Brief{}) == "\x90");
+  CHECK(codec::encode(Brief{7, true, {}}) == "\x91\x07");
+  for (const Brief& value : {Brief{}, Brief{7, true, {}}, Brief{0, false, {}}, Brief{0, true, "x"}})
+    CHECK(codec::decode<Brief>(codec::encode(value)) == value);
+}
