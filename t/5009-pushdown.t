@@ -85,6 +85,21 @@ test_expect_success 'EXPLAIN ROUTE ANALYZE runs it, and reads well as a table' '
 	test_expect_code 1 ddb-route -c "EXPLAIN ROUTE" 2>err && test_expect_code 1 ddb-route -c "EXPLAIN ROUTE ANALYZE SELECT nosuch" 2>err && grep nosuch err
 '
 
+# Of X6. A range looks at 32 768 rows for one request.
+answered_by_followers() {
+	before=$(figure near_reads) && echo "SELECT sum(a) FROM long" | ddb-bench sql -c 1 -n 1 - && test "$(figure near_reads)" -gt "$before"
+}
+
+test_expect_success 'the replicas of one range add it up together, at one timestamp, while rows change' '
+	ddb-route -c "CREATE TABLE long (id INTEGER PRIMARY KEY, a INTEGER); INSERT INTO long SELECT value, 0 FROM generate_series(1, 300000)" &&
+	test_within 30 answered_by_followers &&
+	echo "UPDATE long SET a = a + iif(id <= 150000, 1, -1) WHERE id IN (1 + :n * 7919 % 150000, 300000 - :n * 104729 % 150000)" >move.sql &&
+	test_start mover ddb-bench sql -c 1 -d 10m move.sql &&
+	for _ in $(seq 60); do echo "SELECT sum(a), count(*) FROM long;"; done | ddb-route --no-header --tsv | sort -u >out &&
+	test_stop mover KILL
+	printf "0\t300000\n" | test_cmp - out && test "$(ddb-route --no-header -c "SELECT count(*) FROM long WHERE a <> 0")" -gt 0
+'
+
 if command -v sqlite3 >/dev/null; then
 	test_expect_success 'the same conditions and totals by stock sqlite3' '
 		ddb-route -c "CREATE TABLE v (id INTEGER PRIMARY KEY, a INTEGER, b TEXT, c REAL, d NUMERIC, e, f TEXT COLLATE NOCASE)" &&

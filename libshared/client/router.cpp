@@ -53,7 +53,13 @@ bool is_for_anybody(const RangeRequestBody& body) {
 /// X4: such a page keeps a node from its other work. Every write waits for the leader, and for only one of the followers.
 bool spares_leader(const RangeRequestBody& body) {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
-  return read != nullptr && read->scan && read->rows_max >= long_page_rows;
+  return read != nullptr && read->scan && (read->rows_max >= long_page_rows || read->parts > 0);
+}
+
+/// X6: other parts of the scan are under way, and each should have a node to itself.
+bool is_part(const RangeRequestBody& body) {
+  const auto* read = std::get_if<proto::ReadRequest>(&body);
+  return read != nullptr && read->parts > 0;
 }
 
 /// Why the nearest replica has not answered a read of the past, and what counts that; null: it has.
@@ -166,7 +172,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
       candidates.push_back({round_trips.least(*address, net::Loop::now()), to->waiting(), labels, goes_on, spared});
     }
     if (targets.empty()) return std::nullopt;
-    const Target& chosen = targets[txn::nearest(candidates, random)];
+    const Target& chosen = targets[is_part(*request.body) ? txn::idlest_near(candidates) : txn::nearest(candidates, random)];
     near_asked = chosen.channel == std::exchange(near_last, chosen.channel) ? near_asked + 1 : 1;
     return chosen;
   }

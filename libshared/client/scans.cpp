@@ -25,6 +25,7 @@ struct Scans::Scan {
   Pieces pieces;             // in scan order
   Done<env::ScanPage> done;  // empty: nobody waits
   int regroupings = 0;
+  bool sparse = false;  // X6: the last page that had a rest was far from full
 
   std::optional<env::KeySpan> rest() const {
     if (pieces.empty()) return std::nullopt;
@@ -100,16 +101,48 @@ void Scans::ask(const ScanPtr& scan, Pieces::iterator piece) {
   request.rows_max = scan->request.rows_max;
   request.bytes_max = scan->request.bytes_max;
   request.select = scan->request.select;
+  request.parts = parts_wanted(*scan);
   piece->read = reads_.start(part.start, std::move(request), [this, scan, piece](Result<proto::ReadReply> reply) {
     answered(scan, piece, std::move(reply));
   });
 }
 
+uint32_t Scans::parts_wanted(const Scan& scan) {
+  if (!scan.sparse || scan.request.reverse || scan.request.ahead == 0) return 0;
+  const auto unread = static_cast<uint32_t>(std::ranges::count_if(scan.pieces, [](const Piece& piece) { return !piece.rows; }));
+  const uint32_t most = std::min(parts_max, scan.request.ahead);
+  return unread < most ? most - unread + 1 : 1;
+}
+
+void Scans::take(Scan& scan, Pieces::iterator piece, proto::ReadReply reply) {
+  const auto next = std::next(piece);
+  if (reply.rest) {
+    for (Bytes& cut : reply.cuts) scan.pieces.insert(next, {.span = {std::exchange(reply.rest->start, cut), cut}, .read = 0, .rows = {}});
+    scan.pieces.insert(next, {.span = *std::move(reply.rest), .read = 0, .rows = {}});
+  }
+  piece->rows = std::move(reply.rows);
+  if (scan.request.select.empty()) return;
+  for (const env::KeyValue& row : *piece->rows) piece->bytes += row.key.size() + row.value.size();
+  if (reply.rest) scan.sparse = 2 * piece->rows->size() < scan.request.rows_max && 2 * piece->bytes < scan.request.bytes_max;
+  if (!scan.sparse) return;
+  join_next(scan, piece);
+  if (piece != scan.pieces.begin()) join_next(scan, std::prev(piece));
+}
+
+void Scans::join_next(Scan& scan, Pieces::iterator piece) {
+  const auto next = std::next(piece);
+  if (scan.request.reverse || next == scan.pieces.end() || !piece->rows || !next->rows) return;
+  if (piece->rows->size() + next->rows->size() > scan.request.rows_max || piece->bytes + next->bytes > scan.request.bytes_max) return;
+  std::ranges::move(*next->rows, std::back_inserter(*piece->rows));
+  piece->bytes += next->bytes;
+  piece->span.end = std::move(next->span.end);
+  scan.pieces.erase(next);
+}
+
 void Scans::answered(const ScanPtr& scan, Pieces::iterator piece, Result<proto::ReadReply> reply) {
   piece->read = 0;
   if (reply) {
-    if (reply->rest) scan->pieces.insert(std::next(piece), {.span = *std::move(reply->rest), .read = 0, .rows = {}});
-    piece->rows = std::move(reply->rows);
+    take(*scan, piece, *std::move(reply));
     return go_on(scan);
   }
   if (reply.error().code == Code::wrong_range && ++scan->regroupings <= reroutes_max) return ask(scan);

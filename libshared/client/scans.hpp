@@ -6,6 +6,9 @@
 // In scan order the first pieces are under way or hold rows: one, and as many as may be read ahead. So a scan keeps at most
 // (1 + ahead) * bytes_max of rows in memory, and a row of each piece more. Each piece is a read of its own at the
 // transaction's read_ts (R6).
+//
+// X6: if a range looks at many more rows than it answers with, the rest of a piece is cut into parts, which its replicas read at the
+// same time. Neighbours among their answers are joined up to the size of a page.
 #pragma once
 
 #include <functional>
@@ -34,6 +37,9 @@ class Scans {
   /// Scans whose rest somebody may come back for; of more, the oldest is left.
   static constexpr size_t kept_max = 4;
 
+  /// X6: so many pieces of a scan are to be unread at a time.
+  static constexpr uint32_t parts_max = 4;
+
   /// `map` outlives it.
   Scans(const txn::RangeMap& map, Reads reads) : map_{map}, reads_{std::move(reads)} {}
 
@@ -47,6 +53,7 @@ class Scans {
     env::KeySpan span;
     uint64_t read = 0;  // under way; else zero
     std::optional<std::vector<env::KeyValue>> rows;
+    size_t bytes = 0;  // of these
   };
   using Pieces = std::list<Piece>;
   struct Scan;
@@ -58,6 +65,9 @@ class Scans {
   void ask(const ScanPtr& scan);
   void ask(const ScanPtr& scan, Pieces::iterator piece);
   void answered(const ScanPtr& scan, Pieces::iterator piece, Result<proto::ReadReply> reply);
+  static uint32_t parts_wanted(const Scan& scan);
+  static void take(Scan& scan, Pieces::iterator piece, proto::ReadReply reply);
+  static void join_next(Scan& scan, Pieces::iterator piece);
   void keep(const ScanPtr& scan);
   void stop(Scan& scan);
 

@@ -80,6 +80,15 @@ struct Postponed {
   static constexpr auto fields() { return FieldList<&Postponed::attempt, &Postponed::min_commit_ts>{}; }
 };
 
+/// F15: up to here the log of this range has all that a certain span has at a certain timestamp.
+struct ReadIndex {
+  RangeId range;
+  LogIndex index;
+
+  bool operator==(const ReadIndex&) const = default;
+  static constexpr auto fields() { return FieldList<&ReadIndex::range, &ReadIndex::index>{}; }
+};
+
 /// Point reads, then at most one scan page, all at read_ts. Of one key also without a timestamp: as it is now.
 ///
 /// With `update_id`, the id of a transaction, it locks the keys first, and reads at a later timestamp where one of them has changed since
@@ -104,13 +113,17 @@ struct ReadRequest {
   std::optional<env::LockMode> absent_lock{};  // of keys without a committed row; nullopt: as `lock`
   std::vector<Postponed> postponed{};  // an ascending scan without keys passes their locks, where they commit above read_ts
   std::vector<Bytes> earlier{};  // with update_id: all keys that the transaction has read before, if they are few. Of any range
+  uint32_t parts = 0;            // of an ascending scan: its rest is to be read in up to so many parts, from any replica (X6)
+  std::optional<ReadIndex> index{};  // of a scan without keys: one that the leader has given for all of it, at this read_ts
 
   bool operator==(const ReadRequest&) const = default;
+  static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadRequest::read_ts, &ReadRequest::keys, &ReadRequest::scan, &ReadRequest::reverse, &ReadRequest::rows_max,
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
-                     &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier>{};
+                     &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier,
+                     &ReadRequest::parts, &ReadRequest::index>{};
   }
 };
 
@@ -123,11 +136,14 @@ struct ReadReply {
   bool ahead = false;  // any replica can be read at a fresh timestamp by now (E1)
   std::vector<Bytes> busy{};  // of the keys that were to be locked: others have
   bool validated = false;     // the request's earlier keys are at `read_ts` as they were at its own (K16)
+  std::vector<Bytes> cuts{};  // where the second and further parts of `rest` begin: ascending, and inside of it
+  std::optional<ReadIndex> index{};  // for `rest`
 
   bool operator==(const ReadReply&) const = default;
+  static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
-                     &ReadReply::busy, &ReadReply::validated>{};
+                     &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index>{};
   }
 };
 

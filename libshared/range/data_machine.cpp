@@ -504,6 +504,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       read->ahead = ahead_open_;
       read->busy = task.busy;
       if (task.moved_from) tell_move(task, *read);
+      share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
     }
     const auto* error = std::get_if<Error>(reply);
     auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long

@@ -167,6 +167,8 @@ class DataMachine : public replica::Machine {
   void reshape(const CommandBody& done);
   void remember_writes(const DataCommand& command);
   void note_decided();
+  void share_rest(const proto::ReadRequest& request, proto::ReadReply& reply);
+  bool has_reached(const std::optional<proto::ReadIndex>& index) const;
   bool asks_the_past(const proto::RangeRequestBody& body) const;
   proto::RangeReply read_closed(const proto::RangeRequest& request);
   proto::RangeReply read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read);

@@ -1,4 +1,4 @@
-// Reads of what is closed: any replica answers them at once, by its own state (F13, F14).
+// Reads of what is closed: any replica answers them at once, by its own state (F13, F14, F15).
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "range/data_machine.hpp"
@@ -20,6 +20,19 @@ bool DataMachine::close(Timestamp ts) {
   return floor_known_ && !unsound() && !(record().frozen && DDB_KEEPS("F8"));
 }
 
+/// F15. The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
+void DataMachine::share_rest(const proto::ReadRequest& request, proto::ReadReply& reply) {
+  if (request.parts == 0 || !reply.rest) return;
+  if (DDB_KEEPS("F15.floor")) floor_.raise(*reply.rest, request.read_ts);
+  reply.index = proto::ReadIndex{host_.descriptor().id, host_.reached()};
+  host_.hurry_followers();
+}
+
+bool DataMachine::has_reached(const std::optional<proto::ReadIndex>& index) const {
+  if (!index || (index->range != host_.descriptor().id && DDB_KEEPS("F15.range"))) return false;
+  return host_.reached() >= index->index || !DDB_KEEPS("F15");
+}
+
 /// Whether it can be answered by what is closed here: at the leader any read can.
 bool DataMachine::asks_the_past(const proto::RangeRequestBody& body) const {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
@@ -33,17 +46,18 @@ proto::RangeReply DataMachine::read_closed(const proto::RangeRequest& request) {
   const auto& read = std::get<proto::ReadRequest>(request.body);
   const auto closed = host_.closed();
   const Timestamp ahead = closed ? promised() : Timestamp{};
-  if (closed && read.read_ts > *closed && (read.newest || read.read_ts > ahead)) return proto::Behind{Why::not_closed, *closed};
+  const bool is_settled = closed && (read.read_ts <= *closed || (!read.newest && has_reached(read.index)));
+  if (closed && !is_settled && (read.newest || read.read_ts > ahead)) return proto::Behind{Why::not_closed, *closed};
   if (!closed || unsound()) return proto::Behind{Why::unfit, {}};
   if (auto ok = replica::check_request(request.body, options_.commit_bytes_max); !ok) return ok.error();
   if (!is_routed(request)) return redirect_for(request);
-  if (read.read_ts > *closed) held_.read(read.read_ts);
+  if (!is_settled) held_.read(read.read_ts);
   proto::RangeReply reply = read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
   if (auto* done = std::get_if<proto::ReadReply>(&reply)) done->ahead = ahead_open_ || ahead > *closed;
   if (std::holds_alternative<proto::Locked>(reply)) return proto::Behind{Why::locked, *closed};
   const auto* error = std::get_if<Error>(&reply);
   if (error != nullptr && error->code == Code::bad_data) return proto::Behind{Why::unfit, {}};  // others may have it whole (H1)
-  if (replica::Load* load = host_.load(); load != nullptr && read.anywhere) load->read_past(host_.now());
+  if (replica::Load* load = host_.load(); load != nullptr && read.anywhere && !read.index) load->read_past(host_.now());
   return reply;
 }
 

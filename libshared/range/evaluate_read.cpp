@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "mvcc/cuts.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
@@ -159,6 +160,7 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
     if (*locked) return **std::move(locked);
   }
   if (what.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : what.scan->end, request.scan->end};
+  if (reply.rest && !request.reverse) reply.cuts = mvcc::estimate_cuts(state, *reply.rest, request.parts);
   return reply;
 }
 

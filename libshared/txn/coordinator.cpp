@@ -192,7 +192,9 @@ void Coordinator::send_read(ReadId id) {
     read.request.session = options_.session;
     read.request.earlier = few_keys_read();
   }
-  read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key)) && !locks && read_ts_;  // it has passed, or E1
+  if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, read_ts_);
+  // It has passed, or E1, or F15.
+  read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key) || read.request.index) && !locks && read_ts_;
   if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
   if (read_ts_given_) read.request.postponed = recovery_.postponed();  // J3
   read.call = calls_.call(read.key, read.request, [this, id](Answer answer) { read_answered(id, std::move(answer.reply)); }, errand());
@@ -252,7 +254,9 @@ void Coordinator::choose(ReadId id, proto::ReadReply reply) {
 }
 
 void Coordinator::take_read(ReadId id, proto::ReadReply reply) {
-  note_spans(reads_.at(id), reply);
+  const Read& read = reads_.at(id);
+  note_spans(read, reply);
+  if (reply.index && reply.rest) indexes_.add(*reply.rest, read.request.read_ts, *reply.index);
   finish_read(id, std::move(reply));
 }
 
@@ -371,6 +375,7 @@ void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
   }
   if (!request.scan) return;
   if (is_long(request, reply)) steps_.add(request.reverse ? reply.rest->end : reply.rest->start);
+  for (const Bytes& cut : reply.cuts) steps_.add(cut);
   env::KeySpan span = *request.scan;
   if (reply.rest && request.reverse) span.start = reply.rest->end;
   if (reply.rest && !request.reverse) span.end = reply.rest->start;

@@ -29,6 +29,7 @@
 #include "txn/attempt.hpp"
 #include "txn/circle.hpp"
 #include "txn/locked_rows.hpp"
+#include "txn/read_indexes.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
 
@@ -235,6 +236,7 @@ class Coordinator {
 
   ReadId last_read_ = 0;
   std::map<ReadId, Read> reads_;
+  ReadIndexes indexes_;
   const env::Isolation isolation_;
   SpanSet spans_;
   Steps steps_;              // of these

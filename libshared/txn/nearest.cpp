@@ -9,6 +9,7 @@ namespace {
 constexpr Duration alike = std::chrono::microseconds{300};  // or a fifth more
 constexpr Duration doubtful = std::chrono::milliseconds{3};
 constexpr Duration detour = std::chrono::milliseconds{1};
+constexpr Duration long_page = std::chrono::milliseconds{10};
 constexpr uint64_t requests_per_doubt = 64;
 constexpr size_t ahead_max = 32;  // requests: with 16, three replicas on two cores answered a twentieth less
 }  // namespace
@@ -28,7 +29,8 @@ std::optional<Duration> RoundTrips::least(const std::string& address, Instant no
   return counts ? std::min(last.least, before.least) : last.least;
 }
 
-size_t nearest(const std::vector<Candidate>& candidates, Random& random) {
+/// Those that are at most `margin` or a fifth farther away than the nearest.
+static std::vector<size_t> near_ones(const std::vector<Candidate>& candidates, Duration margin) {
   size_t most = 0;
   for (const Candidate& one : candidates) most = std::max(most, one.labels);
   const auto distance = [most](const Candidate& one) {
@@ -36,13 +38,26 @@ size_t nearest(const std::vector<Candidate>& candidates, Random& random) {
   };
   Duration least = Duration::max();
   for (const Candidate& one : candidates) least = std::min(least, distance(one));
-  // Who is seldom asked has to wake first, and looks farther away than he is: so he is asked now and then.
-  const bool doubts = random.below(requests_per_doubt) == 0;
-  const Duration enough = std::max(least + (doubts ? doubtful : alike), least + least / 5);
+  const Duration enough = std::max(least + margin, least + least / 5);
   std::vector<size_t> near;
   for (size_t i = 0; i < candidates.size(); ++i) {
     if (distance(candidates[i]) <= enough) near.push_back(i);
   }
+  return near;
+}
+
+/// A node that is only asked for long pages seems as far away as they take.
+size_t idlest_near(const std::vector<Candidate>& candidates) {
+  const auto work = [&](size_t i) {
+    return std::pair{candidates[i].waiting + (candidates[i].spared ? 1 : 0), candidates[i].spared};
+  };
+  return std::ranges::min(near_ones(candidates, long_page), {}, work);
+}
+
+size_t nearest(const std::vector<Candidate>& candidates, Random& random) {
+  // Who is seldom asked has to wake first, and looks farther away than he is: so he is asked now and then.
+  const bool doubts = random.below(requests_per_doubt) == 0;
+  const std::vector<size_t> near = near_ones(candidates, doubts ? doubtful : alike);
   const bool all_known = std::ranges::all_of(near, [&](size_t i) { return candidates[i].round_trip.has_value(); });
   const size_t idlest = *std::ranges::min_element(near, {}, [&](size_t i) { return candidates[i].waiting; });
   const auto goes_on = std::ranges::find_if(near, [&](size_t i) { return candidates[i].goes_on; });

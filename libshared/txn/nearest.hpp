@@ -47,4 +47,7 @@ struct Candidate {
 /// do than another, else the one of two drawn ones that has less. At least one candidate.
 size_t nearest(const std::vector<Candidate>& candidates, Random& random);
 
+/// X6: of those that are about as near as the nearest, the one that has least to do. At least one candidate.
+size_t idlest_near(const std::vector<Candidate>& candidates);
+
 }  // namespace ddb::txn

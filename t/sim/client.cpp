@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/assert.hpp"
 #include "env/span.hpp"
 
 namespace sim {
@@ -160,10 +161,12 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
   request.rows_max = 1 + static_cast<uint32_t>(world_.random().below(page_rows_max));
   request.bytes_max = 1 << 20;
   request.select = scan->select;
+  request.parts = scan->select.empty() ? request.rows_max % 3 : 0;  // F15
   const ddb::Bytes end = request.scan->end;
   read_piece(scan->rest.start, std::move(request), [this, scan, end](ddb::Result<ddb::proto::ReadReply> reply) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);
     if (!reply) return scan->done(std::unexpected(reply.error()));
+    for (const ddb::Bytes& cut : reply->cuts) DDB_ASSERT(cut > reply->rest->start && ddb::env::contains(*reply->rest, cut));
     scan->rows.insert(scan->rows.end(), reply->rows.begin(), reply->rows.end());
     scan->rest.start = reply->rest ? reply->rest->start : end;
     if (!reply->rest && end == scan->rest.end) return scan->done(std::move(scan->rows));

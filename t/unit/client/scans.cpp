@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <map>
 
+#include "env/random.hpp"
+
 using namespace ddb;
 using namespace ddb::client;
 using env::KeySpan;
@@ -215,5 +217,64 @@ TEST_CASE_FIXTURE(World, "an error is told to who wants the page, not ahead of t
     REQUIRE(page);
     CHECK(page->error().code == Code::unavailable);
     CHECK(reads.empty());
+  }
+}
+
+TEST_CASE_FIXTURE(World, "X6: only a scan that gets few of the rows is read in parts") {
+  const auto second_page = [&](ScanRequest request, std::vector<Bytes> keys) {
+    scans.leave_all();
+    request.span = {"a", "b"};
+    request.rows_max = 4;
+    scan(request);
+    CHECK(reads.begin()->second.request.parts == 0);
+    rows("a", std::move(keys), KeySpan{"a5", "b"});
+    return reads.begin()->second.request.parts;
+  };
+  CHECK(second_page({.span = {}, .ahead = 8, .select = "some"}, {"a1"}) == Scans::parts_max);
+  CHECK(second_page({.span = {}, .ahead = 1, .select = "some"}, {"a1"}) == 1);
+  CHECK(second_page({.span = {}, .ahead = 8, .select = "some"}, {"a1", "a2", "a3"}) == 0);
+  CHECK(second_page({.span = {}, .ahead = 8}, {"a1"}) == 0);
+}
+
+TEST_CASE("X6: parts that are answered in any order give each row once, in order, and in bounded memory") {
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    CAPTURE(seed);
+    Random random{seed};
+    World world;
+    std::map<Bytes, bool> keys;  // and whether the scan wants them
+    World::Keys expected, found;
+    const uint64_t one_in = 1 + random.below(12);
+    while (keys.size() < 300) keys[Bytes(1, random.below(8) == 0 ? 'b' : 'a') + std::to_string(random.next())] = random.below(one_in) == 0;
+    for (const auto& [key, wanted] : keys) {
+      if (wanted) expected.push_back(key);
+    }
+    size_t most_at_once = 0;
+    const auto answer_one = [&] {
+      most_at_once = std::max(most_at_once, world.reads.size());
+      const proto::ReadRequest request = std::next(world.reads.begin(), static_cast<std::ptrdiff_t>(random.below(world.reads.size())))->second.request;
+      proto::ReadReply reply;
+      auto row = keys.lower_bound(request.scan->start);
+      const auto end = keys.lower_bound(request.scan->end);
+      for (int seen = 0; row != end && seen < 8; ++row, ++seen) {
+        if (row->second) reply.rows.push_back({row->first, "value"});
+      }
+      if (row != end) reply.rest = KeySpan{row->first, request.scan->end};
+      const auto step = std::distance(row, end) / std::max<std::ptrdiff_t>(request.parts, 1);
+      for (uint32_t part = 1; part < request.parts && step > 0; ++part) reply.cuts.push_back(std::next(row, part * step)->first);
+      world.answer(request.scan->start, std::move(reply));
+    };
+    const auto ahead = static_cast<uint32_t>(random.below(8));
+    for (std::optional<KeySpan> rest = KeySpan{"a", "c"}; rest; rest = world.page->value().rest) {
+      world.scan({.span = *rest, .rows_max = 8, .ahead = ahead, .select = "some"});
+      while (!world.page || (!world.reads.empty() && random.below(2) == 0)) {
+        REQUIRE(!world.reads.empty());
+        answer_one();
+      }
+      CHECK(world.got().size() <= 8);
+      std::ranges::copy(world.got(), std::back_inserter(found));
+    }
+    CHECK(found == expected);
+    CHECK(most_at_once <= ahead + 1);
+    if (ahead >= Scans::parts_max && one_in > 4) CHECK(most_at_once >= 3);
   }
 }

@@ -44,6 +44,7 @@ class FakeHost final : public replica::MachineHost {
   ReplicaId leader() const override { return known_leader; }
   bool lease_valid() const override { return leading && lease; }
   std::optional<Timestamp> closed() const override { return closed_up_to; }
+  LogIndex reached() const override { return LogIndex{applied}; }
   std::optional<Error> no_room() const override {
     return disk_full ? std::optional{Error{Code::store_full, "the disk is nearly full", {}, {}}} : std::nullopt;
   }

@@ -1,4 +1,4 @@
-// Reads of the past, which any replica answers (F5-F9, F13, F14).
+// Reads of the past, which any replica answers (F5-F9, F13, F14, F15).
 #include <doctest/doctest.h>
 
 #include "unit/range/data_group.hpp"
@@ -329,4 +329,49 @@ TEST_CASE("F12: woken, written to, and read on one that still rests, while other
   group.run(std::chrono::seconds{1});
   REQUIRE(group[resting].replica(left)->quiesced());
   CHECK(group.ask<proto::Behind>(group[resting], left, read_anywhere(then, "a")).why == Why::not_closed);
+}
+
+TEST_CASE("F15: with the leader's read index a follower answers the rest of a scan of the present") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("a", "1"), DataGroup::put("b", "1"), DataGroup::put("k", "old")});
+  Follower follower{group};
+  group.commit_now({DataGroup::put("k", "new")});
+  const auto late = group.txn({DataGroup::put("m", "late")});
+  const Timestamp ts = group.next_timestamp();
+  auto request = DataGroup::scan(ts, "a", "x", 1);
+  CHECK_FALSE(group.ask<proto::ReadReply>(request).index);
+  request.parts = 2;
+  const auto first = group.ask<proto::ReadReply>(request);
+  REQUIRE(first.index);
+  REQUIRE(first.cuts.size() == 1);
+  CHECK(first.cuts[0] > "b");
+  CHECK(first.cuts[0] < "k");
+
+  auto rest = DataGroup::scan(ts, first.cuts[0], "x");
+  rest.anywhere = true;
+  rest.index = first.index;
+  CHECK(group.answer<proto::Behind>(follower.send(rest)).why == Why::not_closed);
+  group.catch_up(1);
+  const std::vector<env::KeyValue> rows{{"k", "new"}};
+  CHECK(group.answer<proto::ReadReply>(follower.send(rest)).rows == rows);
+
+  // What the follower has answered stays true, though the leader has never read these keys.
+  CHECK(group.ask<proto::CommitReply>(late).commit_ts > ts);
+
+  // The log of a range that was split off counts from elsewhere.
+  rest.index->range = RangeId{8};
+  CHECK(group.answer<proto::Behind>(follower.send(rest)).why == Why::not_closed);
+}
+
+TEST_CASE("F15: a lock in the rest of a scan is the leader's matter") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("a", "1"), DataGroup::put("b", "1")});
+  group.ask<proto::PrepareReply>(range::test::prepare(group.txn({DataGroup::put("k", "v")}), "elsewhere"));
+  auto request = DataGroup::scan(group.next_timestamp(), "a", "x", 1);
+  request.parts = 1;
+  request.index = group.ask<proto::ReadReply>(request).index;
+  request.anywhere = true;
+  request.scan->start = "b";
+  Follower follower{group};
+  CHECK(group.answer<proto::Behind>(follower.send(request)).why == Why::locked);
 }

@@ -645,3 +645,33 @@ TEST_CASE("giving up ends reads, with the reason of their last trouble") {
   CHECK(result.error().code == Code::unavailable);
   CHECK(result.error().message == refused_connection.message);
 }
+
+TEST_CASE("F15: a read index goes with the parts of its span at its timestamp, and with nothing else") {
+  World world{{.isolation = env::Isolation::read_committed}};
+  const auto ask = [&](const Bytes& start, const Bytes& end) {
+    ReadRequest request = scan(start, end);
+    request.parts = 1;
+    world.coordinator.read(start, request);
+    if (!world.coordinator.read_ts()) world.give_timestamp(start == "a" ? 10 : 20);
+    return world.sent_as<ReadRequest>();
+  };
+  const auto answer = [&](const ReadReply& reply) {
+    world.reply(reply);
+    CHECK(world.read_done());
+  };
+  CHECK_FALSE(ask("a", "m").anywhere);
+  ReadReply first;
+  first.rest = KeySpan{"c", "m"};
+  first.index = proto::ReadIndex{RangeId{1}, LogIndex{5}};
+  answer(first);
+  const ReadRequest part = ask("f", "m");
+  CHECK(part.anywhere);
+  CHECK(part.index == first.index);
+  answer({});
+  CHECK_FALSE(ask("f", "n").index);
+  answer({});
+  world.coordinator.next_statement(false);
+  const ReadRequest later = ask("f", "m");
+  CHECK_FALSE(later.index);
+  CHECK_FALSE(later.anywhere);
+}

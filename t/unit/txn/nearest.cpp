@@ -166,3 +166,12 @@ TEST_CASE("X4: a node that has moved away is noticed within two windows") {
   nodes.count(1500);
   CHECK(nodes.count(100)[1] == 100);
 }
+
+TEST_CASE("X6: a part of a scan goes to the near replica with least to do, and to the leader last") {
+  const txn::Candidate leader{.round_trip = 100us, .spared = true}, far{.round_trip = 40ms};
+  const auto follower = [](size_t waiting) { return txn::Candidate{.round_trip = 3ms, .waiting = waiting}; };
+  CHECK(txn::idlest_near({leader, follower(1), follower(0), far}) == 2);
+  CHECK(txn::idlest_near({leader, follower(1), follower(2), far}) == 1);
+  CHECK(txn::idlest_near({leader, follower(2), follower(2), far}) == 0);
+  CHECK(txn::idlest_near({far, leader}) == 1);
+}
