@@ -76,7 +76,7 @@ class Daemon {
   /// `log`: file; empty: stderr. `spin`: as net::Loop::set_spin().
   Daemon(std::string log, Duration spin) : path_{std::move(log)}, spin_{spin} {}
 
-  /// `Server` as server::NodeServer is. Returns when it has stopped or failed. One that finds its data damaged and can mend them goes on
+  /// `Server` as server::NodeStores is. Returns when it has stopped or failed. One that finds its data damaged and can mend them goes on
   /// after that, in the same process.
   template <class Server, class Options>
   Result<void> run(const Options& options, const std::string& farewell) {
@@ -87,8 +87,8 @@ class Daemon {
     for (;;) {
       auto ended = live<Server>(options, farewell);
       if (ended || ended.error().code != Code::bad_data) return ended;
-      if constexpr (requires { Server::mend(options, server::Events{}); }) {
-        const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); }, .failed = {}});
+      if constexpr (requires { Server::mend(options, server::Events{}, Error{}); }) {
+        const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); }, .failed = {}}, ended.error());
         if (!mended) return std::unexpected(mended.error());
         if (*mended) continue;
       }
@@ -110,7 +110,9 @@ class Daemon {
     if (!server) return std::unexpected(server.error());
     tell_started(log_);
     tell_ready();
-    obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); });
+    std::function<void()> reload;
+    if constexpr (requires { (*server)->alone({}); }) reload = [&] { (*server)->alone([&] { reload_keys(log_); }); };
+    obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); }, reload);
     try {
       loop.run();
     } catch (const server::Failure& failure) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "proto/process.hpp"
 #include "proto/replicas.hpp"
 
 namespace ddb::policy {
@@ -36,6 +37,11 @@ std::vector<Locality> localities(const RangeState& state, const std::vector<Stor
   return out;
 }
 
+/// Y5.
+bool has_sibling(const StoreState& store, const std::vector<Locality>& others) {
+  return std::ranges::any_of(others, [&](const Locality& other) { return proto::share_process(store.locality, other); });
+}
+
 /// Y1. Up to so many stores that may get a replica that votes, beside those at `there`.
 std::vector<Place> choose_places(const RangeState& state, size_t count, const std::vector<StoreState>& stores,
                                  std::vector<Locality> there) {
@@ -46,6 +52,7 @@ std::vector<Place> choose_places(const RangeState& state, size_t count, const st
     for (const StoreState& store : stores) {
       if (!takes_replicas(store) || votes(state, store.place.store) || std::ranges::find(chosen, store.place) != chosen.end())
         continue;
+      if (has_sibling(store, there)) continue;
       const bool is_new = proto::find_replica(state.range, store.place.store) == nullptr;
       std::tuple rank{is_new, closeness(store.locality, there), store.replicas, store.place};
       if (best != nullptr && rank >= least) continue;
@@ -130,7 +137,12 @@ bool keeps_apart(const RangeState& state, StoreId from, StoreId to, const std::v
     const StoreState* there = find(stores, store);
     return there == nullptr ? Closeness{} : closeness(there->locality, others);
   };
-  return closeness_at(to) <= closeness_at(from);
+  return closeness_at(to) <= closeness_at(from) && !joins_sibling(state, from, to, stores);
+}
+
+bool joins_sibling(const RangeState& state, StoreId from, StoreId to, const std::vector<StoreState>& stores) {
+  const StoreState* there = find(stores, to);
+  return there != nullptr && has_sibling(*there, localities(state, stores, {from, to}));
 }
 
 std::optional<Change> find_apart(const RangeState& state, const std::vector<StoreState>& stores,

@@ -44,6 +44,9 @@ Result<ReplicaGoal> evacuate(const RangeState& state, StoreId store, const std::
 /// Y1: whether the replica at `from` would be no closer to the others at `to`.
 bool keeps_apart(const RangeState& state, StoreId from, StoreId to, const std::vector<StoreState>& stores);
 
+/// Y5: whether the replica at `from` would be in one process with another voter at `to`.
+bool joins_sibling(const RangeState& state, StoreId from, StoreId to, const std::vector<StoreState>& stores);
+
 struct Change {
   Place from;
   Place to;

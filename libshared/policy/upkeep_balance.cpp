@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "policy/round.hpp"
+#include "proto/process.hpp"
 
 namespace ddb::policy {
 
@@ -28,26 +30,38 @@ bool has_lasted(Round& round, const std::string& what, bool is_uneven) {
   return time_since(round.memory.uneven.try_emplace(what, round.now).first->second, round.now) >= round.limits.balance_after;
 }
 
-/// Nodes that even out among themselves: all of them what has no rule, and those of a region what rules keep there (Y2).
+/// Nodes that even out among themselves: all of them what has no rule, and those of a region what rules keep there (Y2). So do nodes with
+/// equal labels, because Y1 may forbid every move from the fullest node of the cluster to the emptiest.
 struct Pool {
-  std::string region{};  // empty: all
+  std::string region{};  // both empty: all
+  Locality labels{};
 
-  bool has(const NodeView& node) const { return region.empty() || region_of(node.store.locality) == region; }
-  bool has(const Round& round, const RangeView& range) const {
-    return round.places.at(range.range.span.start).rule.has_value() != region.empty();
+  bool has(const NodeView& node) const {
+    return labels.empty() ? region.empty() || region_of(node.store.locality) == region : node.store.locality == labels;
   }
+  bool has(const Round& round, const RangeView& range) const {
+    return !labels.empty() || round.places.at(range.range.span.start).rule.has_value() != region.empty();
+  }
+  /// Y5: a range has one replica there, so its load can only move together with it.
+  bool is_process() const { return proto::share_process(labels, labels); }
   std::string of(std::string_view what) const {
-    return region.empty() ? std::string{what} : fmt::format("{} in {}", what, region);
+    return region.empty() && labels.empty() ? std::string{what} : fmt::format("{} in {}{}", what, region, labels);
   }
 };
 
 std::vector<Pool> pools_of(const Round& round) {
   std::vector<Pool> pools{{}};
-  if (round.places.empty()) return pools;
   std::set<std::string> regions;
-  for (const auto& [id, node] : round.picture.nodes) regions.insert(region_of(node.store.locality));
+  std::map<Locality, size_t> nodes;
+  for (const auto& [id, node] : round.picture.nodes) {
+    if (!round.places.empty()) regions.insert(region_of(node.store.locality));
+    ++nodes[node.store.locality];
+  }
   regions.erase(std::string{});
-  for (const std::string& region : regions) pools.push_back({region});
+  for (const std::string& region : regions) pools.push_back({.region = region});
+  for (const auto& [labels, count] : nodes) {
+    if (!labels.empty() && count > 1 && nodes.size() > 1) pools.push_back({.labels = labels});
+  }
   return pools;
 }
 
@@ -133,7 +147,8 @@ const NodeView* find_leaver(const Round& round, const Pool& pool, const RangeVie
   const NodeView* leaver = nullptr;
   for (const auto& replica : range.range.replicas) {
     const auto node = round.picture.nodes.find(replica.node);
-    if (node == round.picture.nodes.end() || (replica.node == range.led_by() && range.range.replicas.size() > 1)) continue;
+    const bool stays = replica.node == range.led_by() && range.range.replicas.size() > 1 && !pool.is_process();
+    if (node == round.picture.nodes.end() || stays) continue;
     if (!pool.has(node->second) || (leaver != nullptr && node->second.weight <= leaver->weight)) continue;
     if (keeps_apart({range.range, range.leader, {}, {}}, replica.store, to.store, stores)) leaver = &node->second;
   }

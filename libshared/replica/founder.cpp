@@ -5,6 +5,7 @@
 
 #include "codec/archive.hpp"
 #include "proto/meta_keys.hpp"
+#include "proto/process.hpp"
 
 namespace ddb::replica {
 
@@ -76,7 +77,9 @@ void Founder::look_for_nodes() {
 void Founder::draft(const env::MetaRange& entries, uint32_t replicas) {
   std::vector<proto::NodeInfo> nodes;  // by node id: the keys sort that way
   for (const auto& entry : entries.entries) {
-    if (auto node = codec::decode<proto::NodeInfo>(entry.value)) nodes.push_back(std::move(*node));
+    auto node = codec::decode<proto::NodeInfo>(entry.value);
+    const auto is_sibling = [&](const proto::NodeInfo& other) { return proto::share_process(node->locality, other.locality); };
+    if (node && std::ranges::none_of(nodes, is_sibling)) nodes.push_back(std::move(*node));  // Y5
   }
   if (nodes.size() < replicas) return;  // more are to come
   nodes.resize(replicas);

@@ -13,6 +13,7 @@
 #include "net/in_process.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
+#include "proto/process.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
 #include "server/incoming.hpp"
@@ -57,7 +58,7 @@ NodeServer::~NodeServer() = default;
 Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const NodeServerOptions& options, Events events) {
   std::unique_ptr<NodeServer> node{new NodeServer{loop, options, std::move(events)}};
   lmdb::StoreOptions disk = options.disk;
-  if (options.is_watched) disk.fatal = [](const Error& error) { throw Failure{error}; };
+  if (options.is_watched && !disk.fatal) disk.fatal = [](const Error& error) { throw Failure{error}; };
   disk.knows = known_level();
   auto store = lmdb::Engine::open(options.directory, disk);
   if (!store) return std::unexpected(store.error());
@@ -206,18 +207,23 @@ void NodeServer::check_ready(net::MetricsServer::Checked done) {
 
 std::string NodeServer::address() const { return options_.advertise.empty() ? net::to_string(incoming_->address()) : options_.advertise; }
 
+std::string NodeServer::locality() const {
+  if (!options_.first_store) return options_.locality;
+  return proto::locality_in_process(options_.locality, *options_.first_store ? *options_.first_store : store());
+}
+
 /// A6: before the oracle has taken the incarnation this store neither votes nor acknowledges.
 void NodeServer::register_store() {
   const auto& self = identity();
   const std::vector<uint64_t> before{self.boots.begin(), self.boots.end() - 1};
-  oracle_->register_store({self.store, self.incarnation, address(), options_.locality, self.cluster, self.boots.back(), before, known_level()},
+  oracle_->register_store({self.store, self.incarnation, address(), locality(), self.cluster, self.boots.back(), before, known_level()},
                           [this](const Result<proto::RegisterStoreReply>& reply) { registered(reply); });
 }
 
 /// N5: to an oracle whose lost members alone had heard of this node.
 void NodeServer::introduce() {
   const Bytes key = proto::node_prefix + proto::meta_id(identity().node.value);
-  const proto::NodeInfo self{identity().node, identity().store, {}, address(), options_.locality};
+  const proto::NodeInfo self{identity().node, identity().store, {}, address(), locality()};
   oracle_->txn({{key, {}}}, {{.key = key, .value = codec::encode(self), .end = {}, .lease = {}}}, [this](const Result<env::MetaTxnResult>& done) {
     if (!done) return retry_.after(register_retry, [this] { register_store(); });
     if (done->succeeded) return register_store();

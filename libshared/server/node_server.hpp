@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,7 @@ struct NodeServerOptions {
   net::Address listen{"127.0.0.1", 0};
   std::string advertise;  // address that others reach it by; empty: `listen`
   std::string locality;
+  std::optional<StoreId> first_store{};  // Y5: of a process with several stores; zero: this one
   bool insecure = false;
   std::vector<net::Address> oracles;
   lmdb::StoreOptions disk = {};  // sizes of its files
@@ -61,6 +63,8 @@ class NodeServer {
   NodeServer(const NodeServer&) = delete;
   NodeServer& operator=(const NodeServer&) = delete;
 
+  StoreId store() const { return identity().store; }
+
   /// Hands over leaderships, flushes, then `done`, which may come after stop_patience.
   void stop(std::function<void()> done);
 
@@ -72,6 +76,7 @@ class NodeServer {
   const lmdb::Identity& identity() const;
 
   std::string address() const;
+  std::string locality() const;
   void register_store();
   void introduce();
   void registered(const Result<proto::RegisterStoreReply>& reply);

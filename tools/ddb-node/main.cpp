@@ -11,7 +11,7 @@ int main(int argc, char** argv) {
   node::ServeOptions serve;
   tool.command("serve", "run a node until SIGTERM")
       .with_oracle()
-      .option("-d,--data", serve.server.directory, "data directory; created if it does not exist").required()
+      .option("-d,--data", serve.server.directories, "data directory, created if it does not exist; repeat for several stores, with a thread and a port each").required()
       .option("-l,--listen", serve.server.listen, "HOST:PORT to listen on; port 0: any free port")
       .option("--advertise", serve.server.advertise, "HOST:PORT at which others reach this node; default: the one it listens on")
       .option("--locality", serve.server.locality, "location of the node, such as region=eu,zone=a")

@@ -5,14 +5,15 @@
 namespace ddb::node {
 
 Result<void> serve(cli::Context& context, const ServeOptions& options) {
-  server::NodeServerOptions server = options.server;
+  server::NodeStoresOptions server = options.server;
   auto oracles = context.oracles();
   if (!oracles) return std::unexpected(oracles.error());
   server.oracles = *std::move(oracles);
   server.metrics.program = context.tool_name();
   server.metrics.version = cli::version;
+  server.spin = options.spin;
   cli::Daemon daemon{options.log, options.spin};
-  return daemon.run<server::NodeServer>(server, "stopping: handing over leaderships");
+  return daemon.run<server::NodeStores>(server, "stopping: handing over leaderships");
 }
 
 }  // namespace ddb::node

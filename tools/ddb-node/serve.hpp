@@ -1,16 +1,16 @@
-// ddb-node serve: runs one store until a signal ends it.
+// ddb-node serve: runs stores until a signal ends them.
 #pragma once
 
 #include <string>
 
 #include "cli/tool.hpp"
 #include "net/spinning.hpp"
-#include "server/node_server.hpp"
+#include "server/node_stores.hpp"
 
 namespace ddb::node {
 
 struct ServeOptions {
-  server::NodeServerOptions server;  // oracles are the context's
+  server::NodeStoresOptions server;  // oracles are the context's
   std::string log;                   // file; empty: stderr
   Duration spin = net::default_spin;
 };

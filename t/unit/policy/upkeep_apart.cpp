@@ -35,3 +35,76 @@ TEST_CASE("Y1: six nodes get labels of three zones: each range has a replica in 
   CHECK(std::ranges::none_of(
       cluster.log, [&, i = size_t{0}](const std::string& line) mutable { return ++i > actions && line.starts_with("apart"); }));
 }
+
+namespace {
+
+/// Nodes 1, 2 and 3 have everything at first, and each has three others beside it.
+struct ThreeGroups {
+  explicit ThreeGroups(const std::string& label) {
+    for (auto& node : cluster.nodes) node.locality = label + std::to_string(node.node.value % 3);
+    cluster.add_keys(4000, 0, 500'000);
+  }
+
+  size_t replicas_on(NodeId node) const {
+    const auto is_there = [&](const auto& range) {
+      return std::ranges::count(range.descriptor.replicas, node, &proto::ReplicaInfo::node) > 0;
+    };
+    return static_cast<size_t>(std::ranges::count_if(cluster.ranges, is_there));
+  }
+  bool are_apart() const {
+    return std::ranges::all_of(cluster.ranges, [](const auto& range) {
+      std::set<uint64_t> groups;
+      for (const auto& replica : range.descriptor.replicas) groups.insert(replica.node.value % 3);
+      return groups.size() == range.descriptor.replicas.size();
+    });
+  }
+
+  ModelCluster cluster{12};
+  Upkeep upkeep;
+};
+
+}  // namespace
+
+TEST_CASE("U9: data and load spread over the nodes of each zone and the stores of each process, and then stay") {
+  for (const char* label : {"zone=", "ddb-node="}) {
+    CAPTURE(label);
+    ThreeGroups groups{label};
+    ModelCluster& cluster = groups.cluster;
+    cluster.run(groups.upkeep, 3h);
+    REQUIRE(cluster.ranges.size() >= 24);
+    for (const auto& node : cluster.nodes) CHECK(groups.replicas_on(node.node) >= cluster.ranges.size() / 6);
+    for (auto& key : cluster.keys) key.rate = 10;
+    cluster.run(groups.upkeep, 5h);
+    std::set<NodeId> leading;
+    for (const auto& range : cluster.ranges) leading.insert(proto::find_replica(range.descriptor, range.leader)->node);
+    CHECK(leading.size() >= 10);
+    CHECK(groups.are_apart());
+    const size_t actions = cluster.log.size();
+    cluster.run(groups.upkeep, 3h);
+    CHECK(cluster.log.size() == actions);
+  }
+}
+
+TEST_CASE("U9: a zone with a single node, which is always the fullest, does not keep the others uneven") {
+  ThreeGroups groups{"zone="};
+  ModelCluster& cluster = groups.cluster;
+  cluster.drained = {NodeId{6}, NodeId{9}, NodeId{12}};
+  cluster.run(groups.upkeep, 3h);
+  for (const auto& node : cluster.nodes) {
+    if (!cluster.drained.contains(node.node)) CHECK(groups.replicas_on(node.node) >= cluster.ranges.size() / 6);
+  }
+  CHECK(groups.are_apart());
+}
+
+TEST_CASE("Y5: the replicas of a lost process are not copied to the others, and those of a lost store go to its siblings") {
+  ThreeGroups groups{"ddb-node="};
+  ModelCluster& cluster = groups.cluster;
+  cluster.run(groups.upkeep, 3h);
+  cluster.down = {NodeId{3}, NodeId{6}, NodeId{9}, NodeId{12}};
+  cluster.run(groups.upkeep, 2h);
+  CHECK(groups.are_apart());
+  cluster.down = {NodeId{3}};
+  cluster.run(groups.upkeep, 2h);
+  CHECK(groups.replicas_on(NodeId{3}) == 0);
+  CHECK(groups.are_apart());
+}
