@@ -13,7 +13,7 @@
 namespace ddb::server {
 
 struct NodeStoresOptions : NodeServerOptions {
-  static constexpr size_t stores_max = 64;
+  static constexpr size_t stores_max = 32;  // each maps 2 TiB, of 128 that a process has
 
   /// One for each store, in place of `directory`. Stores after the first take the ports after its own, where those are not zero.
   std::vector<std::string> directories;

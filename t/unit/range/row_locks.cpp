@@ -93,6 +93,16 @@ TEST_CASE("K9: a holder who wants more goes before those who wait, and who fits 
   CHECK(rows.leave(3).granted == Ids{5});
 }
 
+TEST_CASE("K9: a holder who wants more goes before an earlier request that its own lock would let through") {
+  Rows rows;
+  CHECK(rows.lock("a", 1, LockMode::key_share) == Answer::locked);
+  CHECK(rows.lock("a", 2, LockMode::no_key_update) == Answer::locked);
+  CHECK(rows.lock("a", 3, LockMode::no_key_update) == Answer::waits);
+  CHECK(rows.lock("a", 1, LockMode::no_key_update) == Answer::waits);
+  CHECK(rows.leave(2).granted == Ids{1});
+  CHECK(rows.leave(1).granted == Ids{3});
+}
+
 TEST_CASE("K5: who does not want to wait hears at once that the row is busy, and leaves no trace") {
   Rows rows;
   rows.lock("a", 1);
