@@ -253,11 +253,12 @@ struct DecideRequest {
   Timestamp commit_ts;
   std::vector<Bytes> keys;  // of this range, to be resolved in the same step
   std::vector<env::KeySpan> spans{};  // from PENDING: they cover all that the transaction writes, in any range
+  bool certain = false;  // K17: the coordinator has told its client, and will never settle the attempt
 
   bool operator==(const DecideRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&DecideRequest::attempt, &DecideRequest::anchor, &DecideRequest::commit_ts, &DecideRequest::keys,
-                     &DecideRequest::spans>{};
+                     &DecideRequest::spans, &DecideRequest::certain>{};
   }
 };
 

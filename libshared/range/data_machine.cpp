@@ -257,6 +257,7 @@ void DataMachine::lost_leadership() {
   latches_.clear();
   lock_waits_.clear();
   verdicts_.clear();
+  committed_.clear();
   row_locks_.clear();
   unlocked_.clear();
   sweeper_.reset();
@@ -310,6 +311,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body) {
   if (tasks_.size() >= options_.requests_max + row_locks_.waiters() || task_bytes_ + body.size() > options_.request_bytes_max) {
     return reply(from, overloaded());
   }
+  note_committed(request->body);
   const TaskId id = ++last_id_;
   task_bytes_ += body.size();
   Task& task = tasks_[id];
@@ -403,8 +405,9 @@ void DataMachine::latch(TaskId id, Task& task) {
   if (awaits_rows(id, task)) return;
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
-    granted = !DDB_KEEPS("R1") || latches_.wait(id, *reading->keys, reading->spans);
-    if (!granted) raise_floor(task);
+    const bool passes_key = committed_row(task).has_value();  // K17
+    granted = !DDB_KEEPS("R1") || latches_.wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
+    if (!granted || passes_key) raise_floor(task);
   } else {
     task.latched = true;
     granted = latches_.acquire(id, want_of(task.request.body));
@@ -498,6 +501,9 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   }
   mvcc::Passed* passed = tally_.begin();
   auto verdict = verdict_of(task, passed);
+  if (auto* reply = std::get_if<proto::RangeReply>(&verdict); reply != nullptr && std::holds_alternative<proto::Locked>(*reply)) {
+    if (auto row = committed_row(task)) reply->emplace<proto::ReadReply>().values.emplace_back(*std::move(row));
+  }
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {

@@ -193,6 +193,8 @@ class DataMachine : public replica::Machine {
   void pass_rows(RowLocks::Changes changes, bool committed = false);
   void move_read(TaskId id, Task& task, Timestamp to);
   bool catches_up(TaskId id, Task& task);
+  void note_committed(const proto::RangeRequestBody& request);
+  std::optional<Bytes> committed_row(const Task& task);
   void tell_move(const Task& task, proto::ReadReply& reply);
   env::LockMode mode_wanted(const proto::ReadRequest& read, const Bytes& key);
   bool fit_rows(const Task& task);
@@ -263,6 +265,7 @@ class DataMachine : public replica::Machine {
   Latches latches_;
   LockWaits lock_waits_;
   Verdicts verdicts_;
+  Verdicts committed_;  // K17: their locks may be read, but not yet resolved (P9)
   RowLocks row_locks_;
   std::vector<proto::RowLock> split_off_;     // K12: those beyond the last split
   bool split_lately_ = false;                 // since the last applied()

@@ -1,4 +1,4 @@
-// Row locks (K5 to K12, K16), as far as requests have to do with them.
+// Row locks (K5 to K12, K16, K17), as far as requests have to do with them.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -123,6 +123,34 @@ void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
   std::ranges::transform(read.earlier, std::back_inserter(validate.read_spans), env::point_span);
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
   reply.validated = !DDB_KEEPS("K16") || std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
+}
+
+/// K17: those who wait for the attempt's locks go on, before the request takes the latches of their keys.
+void DataMachine::note_committed(const proto::RangeRequestBody& request) {
+  std::vector<TaskId> waiters;
+  const auto note = [&](const proto::Attempt& attempt, Timestamp commit_ts, const std::vector<Bytes>& keys) {
+    if (row_locks_.empty()) return;
+    committed_.note(attempt, commit_ts);
+    for (const Bytes& key : keys) lock_waits_.opened(key, waiters);
+  };
+  if (const auto* decide = std::get_if<proto::DecideRequest>(&request); decide != nullptr && decide->certain)
+    note(decide->attempt, decide->commit_ts, decide->keys);
+  if (const auto* resolve = std::get_if<proto::ResolveRequest>(&request); resolve != nullptr && resolve->commit_ts)
+    note(resolve->attempt, *resolve->commit_ts, resolve->keys);
+  relatch(waiters, false);
+  run();
+}
+
+/// K17: the row in the lock of a committed update, for a read that has waited for that row and has moved above the commit. Nothing else
+/// can have been written there while the lock exists (P3), so the read need not wait for the latch of its key.
+std::optional<Bytes> DataMachine::committed_row(const Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !task.moved_from || !task.fresh || read->keys.size() != 1 || !task.busy.empty() || record().locks == 0)
+    return std::nullopt;
+  auto lock = locks_of(host_.state(), record()).at(read->keys.front());
+  if (!lock || !*lock || (*lock)->rows != 0 || !read->select.empty()) return std::nullopt;
+  const auto* verdict = committed_.find({(*lock)->attempt.id, (*lock)->attempt.c0});
+  return verdict != nullptr && *verdict->commit_ts <= read->read_ts ? std::move((*lock)->row) : std::nullopt;
 }
 
 /// K6: whoever has waited sees all that the holder has written. `committed`: that was one entry here; otherwise it takes a fresh timestamp.

@@ -56,7 +56,9 @@ void Attempt::refresh(Timestamp at) {
 
 void Attempt::decide(Timestamp commit_ts) {
   deciding_ = true;
-  calls_.call(anchor(), decision(commit_ts), [self = shared_from_this(), commit_ts](Answer answer) {
+  proto::DecideRequest request = decision(commit_ts);
+  request.certain = told_ || !DDB_KEEPS("K17");
+  calls_.call(anchor(), std::move(request), [self = shared_from_this(), commit_ts](Answer answer) {
     const auto* error = std::get_if<Error>(&answer.reply);
     if (error != nullptr && error->code == Code::wrong_range && self->reroute()) return self->decide(commit_ts);
     self->decided(answer.reply);

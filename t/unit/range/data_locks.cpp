@@ -99,6 +99,39 @@ TEST_CASE("K16: a read that moves validates the earlier keys that its request na
   }
 }
 
+TEST_CASE("K17: who has waited for a row reads the lock of its holder once that is known to be committed") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("k", "old")});
+  const auto txn = group.txn({DataGroup::put("k", "new")});
+  group.ask<proto::ReadReply>(update(txn.attempt.id, "k"));
+  const uint64_t read = group.send(update(group.next_timestamp(), "k"));
+  group.give();
+  group.send(range::test::prepare(txn, "k", proto::RecordKind::staging, {"k", "z"}));
+  group.give();
+  group.commit();
+  proto::DecideRequest decide{txn.attempt, "k", txn.attempt.c0, {"k"}};
+  SUBCASE("it waits for the lock when the outcome arrives") {
+    group.give();
+    decide.certain = true;
+    group.send(decide);
+  }
+  SUBCASE("it still waits for its timestamp then") {
+    decide.certain = true;
+    group.send(decide);
+    group.give();
+  }
+  SUBCASE("an outcome that is not certain has to be applied") {
+    group.give();
+    group.send(decide);
+    CHECK_FALSE(group.answered(read));
+    group.commit();
+  }
+  const auto reply = group.answer<proto::ReadReply>(read);
+  CHECK(reply.values == std::vector<std::optional<Bytes>>{"new"});
+  CHECK(reply.read_ts > txn.attempt.c0);
+  CHECK(group.host().proposals.size() == (decide.certain ? 1 : 0));
+}
+
 TEST_CASE("K5: a mere read waits for no lock") {
   DataGroup group;
   const Timestamp id = group.next_timestamp();

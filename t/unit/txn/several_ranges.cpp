@@ -34,6 +34,18 @@ TEST_CASE("P2, P7: all locks at C0: the client hears of the commit at once; reco
   CHECK(world.coordinator.idle());
 }
 
+TEST_CASE("K17: a decision is only called certain after the client has heard of the commit") {
+  for (const bool at_c0 : {true, false}) {
+    SeveralRanges world;
+    world.begin({}, {put("a"), put("z")});
+    world.prepared("a");
+    world.answer<proto::PrepareRequest>(proto::PrepareReply{Timestamp{at_c0 ? c0 : c0 + 1}}, "z");
+    if (!at_c0) world.give(c0 + 10);
+    CHECK(world.outcome.has_value() == at_c0);
+    CHECK(world.answer<proto::DecideRequest>(SettleReply{Timestamp{c0}}).certain == at_c0);
+  }
+}
+
 TEST_CASE("K15: the row that a transaction had to wait for is its anchor, and is resolved with the record") {
   SeveralRanges world;
   world.coordinator.read_for_update("z");
