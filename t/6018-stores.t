@@ -86,6 +86,11 @@ test_expect_success 'a store is added by naming one more directory' '
 	test "$(cut -d " " -f 3 nodes | sort -u | wc -l)" = 3
 '
 
+test_expect_success 'many stores are not held to a low soft limit of open files' '
+	mkdir many && test_start many sh -c "ulimit -S -n 64 && exec ddb-node serve $(seq -f "--data=many/%g" 4 | paste -sd " ")" &&
+	test_within 60 has_nodes 11 && test_within 60 ddb-node status $(cut -d " " -f 2 nodes) && test_stop many
+'
+
 test_expect_success 'a process starts with all its stores or with none' '
 	test_expect_code 64 ddb-node serve --data d --data ./d/ 2>err && grep "is named twice" err && test ! -e d &&
 	test_expect_code 64 ddb-node serve --data d --data e --listen "unix:$PWD/socket" 2>err && grep "consecutive ports" err &&

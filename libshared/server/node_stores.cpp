@@ -1,6 +1,7 @@
 #include "server/node_stores.hpp"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <filesystem>
 #include <future>
@@ -25,6 +26,14 @@ Result<void> check_directories(const std::vector<std::string>& directories) {
       return fail(Code::usage, "the data directory " + directory + " is named twice", "give each store its own");
   }
   return {};
+}
+
+/// Each store has two connections to every other in the cluster, so a few of them exceed the usual soft limit of 1024.
+void allow_more_files() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  (void)::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 Result<void> advance_port(net::Address& address, size_t by) {
@@ -95,6 +104,7 @@ Result<std::unique_ptr<NodeStores>> NodeStores::open(net::Loop& loop, const Node
     if (!one) return std::unexpected(one.error());
     each.push_back(*std::move(one));
   }
+  if (each.size() > 1) allow_more_files();
   std::unique_ptr<NodeStores> stores{new NodeStores{loop, events.failed}};
   auto first = NodeServer::open(loop, each.front(), events_of_store(events, options, 0));
   if (!first) return std::unexpected(each.size() > 1 ? in_directory(first.error(), each.front().directory) : first.error());
