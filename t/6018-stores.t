@@ -60,6 +60,8 @@ test_expect_success 'a replica moves to the other store of its process, and not 
 	case $voters in *",$(node_at 20),"*) used=20 free=21 ;; *) used=21 free=20 ;; esac &&
 	case $voters in *",$(node_at 22),"*) other=23 ;; *) other=22 ;; esac &&
 	test_expect_code 77 ddb-split move "$range" "$(node_at $used)" "$(node_at $other)" 2>err && grep "in one process with another replica" err &&
+	ddb-split readers "$range" "$(node_at $other)" &&
+	test_expect_code 77 ddb-split move "$range" "$(node_at $used)" "$(node_at $other)" && ddb-split readers "$range" &&
 	ddb-split move "$range" "$(node_at $used)" "$(node_at $free)" && in_three_processes && rows_are 100
 '
 

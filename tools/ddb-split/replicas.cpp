@@ -104,7 +104,7 @@ Result<void> move(Session& session, const ReplicasOptions& options) {
     const auto stores = survey.stores();
     const auto there = std::ranges::find(stores, *to, &policy::StoreState::place);
     if (target == nullptr && !policy::takes_replicas(*there)) return std::unexpected(policy::refusal(*there));
-    if (target == nullptr && policy::joins_sibling(state, from->store, to->store, stores))
+    if (policy::joins_sibling(state, from->store, to->store, stores))
       return fail(Code::refused, fmt::format("node {} is in one process with another replica of range {}", options.to, options.range), "name another node");
     const auto allowed = policy::bar_others(stores, places->at(state.range.span.start).rule, from->store);
     if (std::ranges::find(allowed, *to, &policy::StoreState::place)->barred)
