@@ -294,6 +294,7 @@ TEST_CASE("a long plain insert lets other sessions run, and hears an interrupt")
   REQUIRE(script(*session, "CREATE TABLE t (v);") == "");
   std::string text = "INSERT INTO t VALUES (0)";
   for (int i = 0; i < 5000; ++i) text += ", (1)";
+  turns = 0;  // the first may come before the statement begins
   const auto done = session->execute(text);
   REQUIRE(!done);
   CHECK(done.error().sqlstate == "57014");
