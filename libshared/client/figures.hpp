@@ -16,7 +16,7 @@ struct Figures {
   uint64_t commits_failed = 0;       // conflicts and unknown outcomes included
   uint64_t restarts = 0;             // of commits that had read nothing, unseen by the caller
   uint64_t recoveries = 0;           // of other transactions, whose locks stood in the way (V1)
-  // Reads of the past (X5).
+  // Reads of the past (X5), and parts of long scans (X6).
   uint64_t near_reads = 0;        // answered by the first replica that was asked, the nearest
   uint64_t sent_on_behind = 0;    // it could not answer: the time asked for had yet to be closed there,
   uint64_t sent_on_locked = 0;    // or a transaction may commit before it,

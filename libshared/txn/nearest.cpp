@@ -46,7 +46,7 @@ static std::vector<size_t> near_ones(const std::vector<Candidate>& candidates, D
   return near;
 }
 
-/// A node that is only asked for long pages seems as far away as they take.
+/// The margin is wide, because the round trips of a node that only answers long pages include their time.
 size_t idlest_near(const std::vector<Candidate>& candidates) {
   const auto work = [&](size_t i) {
     return std::pair{candidates[i].waiting + (candidates[i].spared ? 1 : 0), candidates[i].spared};
