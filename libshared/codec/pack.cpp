@@ -5,6 +5,7 @@
 #include <bit>
 #include <msgpack.hpp>
 #include <optional>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "codec/item.hpp"
@@ -20,18 +21,21 @@ struct Sink {
 };
 
 /// Where so many items end, with what is in them at most so deep; nullopt: they are malformed.
-std::optional<size_t> pass_items(BytesView bytes, size_t at, uint64_t items, uint32_t depth_left) {
-  for (; items > 0; --items) {
-    ItemReader reader{bytes, at};
-    const Item item = reader.next();
-    if (!reader.ok()) return std::nullopt;
-    at = reader.at();
-    if (!item.holds_items()) continue;
-    const auto end = depth_left > 0 ? pass_items(bytes, at, item.number, depth_left - 1) : std::nullopt;
-    if (!end) return std::nullopt;
-    at = *end;
+template <uint32_t DepthMax>
+std::optional<size_t> pass_items(BytesView bytes, size_t at, uint64_t items) {
+  std::array<uint64_t, DepthMax> outer;  // items to come, by level
+  ItemReader reader{bytes, at};
+  for (uint32_t depth = 0;; items = outer[--depth]) {
+    while (items > 0) {
+      const Item item = reader.next();
+      if (!reader.ok()) return std::nullopt;
+      --items;
+      if (!item.holds_items()) continue;
+      if (depth == DepthMax) return std::nullopt;
+      outer[depth++] = std::exchange(items, item.number);
+    }
+    if (depth == 0) return reader.at();
   }
-  return at;
 }
 
 /// Room for a large string, and for what usually follows: else that would have it copied once more.
@@ -74,7 +78,7 @@ void Packer::array(uint32_t items) { Sink s{out_}; msgpack::packer<Sink>{s}.pack
 void Packer::map(uint32_t pairs) { Sink s{out_}; msgpack::packer<Sink>{s}.pack_map(pairs); }
 
 Result<Unpacker> Unpacker::parse(BytesView bytes) {
-  const auto end = bytes.size() <= UINT32_MAX ? pass_items(bytes, 0, 1, depth_max) : std::nullopt;
+  const auto end = bytes.size() <= UINT32_MAX ? pass_items<depth_max>(bytes, 0, 1) : std::nullopt;
   if (!end) return ddb::fail(Code::bad_data, "malformed MessagePack");
   if (*end != bytes.size()) return ddb::fail(Code::bad_data, "bytes follow the MessagePack value");
   return Unpacker{bytes};
@@ -124,13 +128,13 @@ uint32_t Unpacker::map() { return enter(Type::map) / 2; }
 void Unpacker::leave() {
   if (!ok_) return;
   DDB_ASSERT(depth_ > 0);
-  if (left_[depth_] > 0) at_ = pass_items(bytes_, at_, left_[depth_], depth_max).value();
+  if (left_[depth_] > 0) at_ = pass_items<depth_max>(bytes_, at_, left_[depth_]).value();
   --depth_;
 }
 
 void Unpacker::skip() {
   if (at_end()) return fail();
-  at_ = pass_items(bytes_, at_, 1, depth_max).value();
+  at_ = pass_items<depth_max>(bytes_, at_, 1).value();
   --left_[depth_];
 }
 

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/append.hpp"
 #include "base/assert.hpp"
 #include "lmdb/long_rows.hpp"
 
@@ -27,15 +28,20 @@ std::array<uint32_t, 2> filter_bits(env::Table table, BytesView key) {
   return {static_cast<uint32_t>(hash) & mask, static_cast<uint32_t>(hash >> 32) & mask};
 }
 
+/// The eight bytes from `at` on as a number that orders as they do, with zeros behind the end of the key.
+uint64_t word_at(BytesView key, size_t at) {
+  uint64_t word = 0;
+  if (at + sizeof word <= key.size()) {
+    std::memcpy(&word, key.data() + at, sizeof word);
+    return std::endian::native == std::endian::little ? std::byteswap(word) : word;
+  }
+  for (size_t i = 0; at + i < key.size(); ++i) word |= uint64_t{static_cast<uint8_t>(key[at + i])} << (56 - 8 * i);
+  return word;
+}
+
 }  // namespace
 
-Memtable::Probe::Probe(BytesView key) : head_{}, key_{key} {
-  if (key.size() >= sizeof head_) std::memcpy(head_.data(), key.data(), sizeof head_);  // without a call
-  else if (!key.empty()) std::memcpy(head_.data(), key.data(), key.size());              // an empty one may have no address
-  if constexpr (std::endian::native == std::endian::little) {
-    for (uint64_t& part : head_) part = std::byteswap(part);
-  }
-}
+Memtable::Probe::Probe(BytesView key) : head_{word_at(key, 0), word_at(key, sizeof(uint64_t))}, key_{key} {}
 
 Memtable::Memtable() : filter_((size_t{1} << filter_bits_log2) / 64) {}
 
@@ -64,24 +70,24 @@ void Memtable::write(env::Table table, BytesView key, std::optional<BytesView> v
   DDB_ASSERT(!key.empty());
   DDB_ASSERT(key.size() <= env::table_key_bytes_max);
   Entries& entries = tables_[static_cast<size_t>(table)];
-  const Probe probe{key};
-  const auto at = place_of(table, probe);
-  auto& after_last = after_last_[static_cast<size_t>(table)];
-  if (at != entries.end() && at->head_ == probe.head_ && at->key() == key) {
-    after_last = std::next(at);
-    return set(*at->body_, value);
-  }
-
-  char* body = allocate(sizeof(Entry::Body) + key.size());
-  char* copy = body + sizeof(Entry::Body);
-  std::memcpy(copy, key.data(), key.size());
+  const auto bits = filter_bits(table, key);
+  for (const uint32_t bit : bits) __builtin_prefetch(&filter_[bit / 64]);
+  // The entry is made first, so that the tree is searched once. It is mostly new, and behind the last one.
+  const size_t size = sizeof(Entry::Body) + key.size();
+  char* const body = room_for(size);
+  copy_to(body + sizeof(Entry::Body), key);
   Entry entry;
-  entry.head_ = probe.head_;
-  entry.body_ = new (body) Entry::Body{copy, nullptr, static_cast<uint32_t>(key.size()), 0U, 0U};
-  after_last = std::next(entries.insert(at, entry));
+  entry.head_ = {word_at(key, 0), word_at(key, sizeof(uint64_t))};
+  entry.body_ = new (body) Entry::Body{body + sizeof(Entry::Body), nullptr, static_cast<uint32_t>(key.size()), 0U, 0U};
+  auto& after_last = after_last_[static_cast<size_t>(table)];
+  const auto at = after_last ? entries.insert(*after_last, entry) : entries.insert(entry).first;
+  after_last = std::next(at);
+  if (at->body_ != entry.body_) return set(*at->body_, value);
+
+  take(size);
   has_long_keys_ = has_long_keys_ || is_long(key);
   bytes_ += entry_bytes;
-  for (const uint32_t bit : filter_bits(table, key)) filter_[bit / 64] |= uint64_t{1} << (bit % 64);
+  for (const uint32_t bit : bits) filter_[bit / 64] |= uint64_t{1} << (bit % 64);
   set(*entry.body_, value);
 }
 
@@ -97,20 +103,34 @@ void Memtable::set(Entry::Body& body, std::optional<BytesView> value) {
     body.value = allocate(size);
     body.value_capacity = size;
   }
-  value->copy(body.value, size);
+  copy_to(body.value, *value);
   body.value_size = size;
 }
 
 char* Memtable::allocate(size_t bytes) {
-  bytes_ += bytes;
-  bytes = (bytes + alignof(Entry::Body) - 1) / alignof(Entry::Body) * alignof(Entry::Body);
-  if (bytes > block_bytes / 4) return blocks_.emplace_back(std::make_unique_for_overwrite<char[]>(bytes)).get();
-  if (bytes > free_bytes_) {
+  if (bytes > block_bytes / 4) {
+    bytes_ += bytes;
+    return blocks_.emplace_back(std::make_unique_for_overwrite<char[]>(bytes)).get();
+  }
+  char* const at = room_for(bytes);
+  take(bytes);
+  return at;
+}
+
+char* Memtable::room_for(size_t bytes) {
+  static_assert(sizeof(Entry::Body) + env::table_key_bytes_max <= block_bytes);
+  if (free_ == nullptr || bytes > free_bytes_) {
     free_ = blocks_.emplace_back(std::make_unique_for_overwrite<char[]>(block_bytes)).get();
     free_bytes_ = block_bytes;
   }
+  return free_;
+}
+
+void Memtable::take(size_t bytes) {
+  bytes_ += bytes;
+  bytes = (bytes + alignof(Entry::Body) - 1) / alignof(Entry::Body) * alignof(Entry::Body);
   free_bytes_ -= bytes;
-  return std::exchange(free_, free_ + bytes);
+  free_ += bytes;
 }
 
 size_t Memtable::size() const {

@@ -81,6 +81,8 @@ class Memtable {
 
  private:
   char* allocate(size_t bytes);  // aligned for whatever lies here
+  char* room_for(size_t bytes);  // the same of a key with its body, but it stays free until take()
+  void take(size_t bytes);
   Entries::iterator place_of(env::Table table, const Probe& probe);  // its lower bound
   void set(Entry::Body& body, std::optional<BytesView> value);
 

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <utility>
 
+#include "base/append.hpp"
 #include "env/state.hpp"
 
 namespace ddb::mvcc {
@@ -17,29 +20,32 @@ constexpr uint8_t code_ends(size_t zeros) { return static_cast<uint8_t>(zeros); 
 constexpr uint8_t code_goes_on(size_t zeros) { return static_cast<uint8_t>(255 - zeros); }
 static_assert(code_ends(run_max - 1) < run_max && code_goes_on(run_max - 1) > run_max);
 
-void append_run(Bytes& out, size_t zeros, bool ends) {
-  out.push_back(0);
-  for (; zeros >= run_max; zeros -= run_max) out.push_back(static_cast<char>(run_max));
-  out.push_back(static_cast<char>(ends ? code_ends(zeros) : code_goes_on(zeros)));
+char* write_run(char* out, size_t zeros, bool ends) {
+  *out++ = 0;
+  for (; zeros >= run_max; zeros -= run_max) *out++ = static_cast<char>(run_max);
+  *out++ = static_cast<char>(ends ? code_ends(zeros) : code_goes_on(zeros));
+  return out;
 }
 
-void append_key(Bytes& out, BytesView user_key) {
-  for (;;) {
-    const size_t zero = user_key.find('\0');
-    out.append(user_key.substr(0, zero));
-    if (zero == BytesView::npos) break;
-    user_key.remove_prefix(zero);
-    const size_t zeros = std::min(user_key.find_first_not_of('\0'), user_key.size());
-    user_key.remove_prefix(zeros);
-    append_run(out, zeros, user_key.empty());
-    if (user_key.empty()) return;
+constexpr size_t encoded_bytes_max(size_t user_key_bytes) { return 2 * user_key_bytes + 2; }
+
+/// Byte by byte: keys are short, and have a zero every few bytes. Returns the end of what it has written.
+char* write_key(char* out, BytesView user_key) {
+  size_t zeros = 0;
+  for (const char byte : user_key) {
+    if (byte == 0) {
+      ++zeros;
+      continue;
+    }
+    if (zeros > 0) out = write_run(out, std::exchange(zeros, 0), false);
+    *out++ = byte;
   }
-  append_run(out, 0, true);
+  return write_run(out, zeros, true);
 }
 
-void append_timestamp(Bytes& out, Timestamp ts) {
+char* write_timestamp(char* out, Timestamp ts) {
   const uint64_t inverted = std::endian::native == std::endian::little ? std::byteswap(~ts.value) : ~ts.value;
-  out.append(reinterpret_cast<const char*>(&inverted), sizeof inverted);
+  return copy_to(out, {reinterpret_cast<const char*>(&inverted), sizeof inverted});
 }
 
 struct Run {
@@ -47,7 +53,7 @@ struct Run {
   size_t zeros = 0;
 };
 
-/// Cuts off what append_run wrote after its 00.
+/// Cuts off what write_run wrote after its 00.
 Run take_run(BytesView& in) {
   size_t full = 0;
   while (!in.empty() && static_cast<uint8_t>(in.front()) == run_max) {
@@ -69,9 +75,10 @@ std::unexpected<Error> damaged(BytesView encoded) {
 }  // namespace
 
 Bytes encode_key(BytesView user_key) {
+  const size_t most = encoded_bytes_max(user_key.size());
+  if (std::array<char, 128> room; most <= room.size()) return {room.data(), write_key(room.data(), user_key)};  // may need no heap
   Bytes out;
-  out.reserve(user_key.size() + 2);
-  append_key(out, user_key);
+  append_with(out, most, [&](char* at) { return write_key(at, user_key); });
   return out;
 }
 
@@ -111,7 +118,7 @@ bool decode_key_into(Bytes& user_key, BytesView encoded) {
 }
 
 Result<void> check_key(BytesView user_key) {
-  static_assert(2 * env::user_key_bytes_max + 2 + timestamp_bytes <= env::table_key_bytes_max);
+  static_assert(encoded_bytes_max(env::user_key_bytes_max) + timestamp_bytes <= env::table_key_bytes_max);
   if (user_key.size() <= env::user_key_bytes_max) return {};
   return fail(Code::too_long, fmt::format("a key of {} bytes is over the limit", user_key.size()),
               fmt::format("keys have at most {} bytes", env::user_key_bytes_max),
@@ -120,16 +127,14 @@ Result<void> check_key(BytesView user_key) {
 
 Bytes version_key(BytesView encoded, Timestamp ts) {
   Bytes out;
-  out.reserve(encoded.size() + timestamp_bytes);
-  out.append(encoded);
-  append_timestamp(out, ts);
+  append_with(out, encoded.size() + timestamp_bytes, [&](char* at) { return write_timestamp(copy_to(at, encoded), ts); });
   return out;
 }
 
 void version_key_into(Bytes& stored, BytesView user_key, Timestamp ts) {
   stored.clear();
-  append_key(stored, user_key);
-  append_timestamp(stored, ts);
+  append_with(stored, encoded_bytes_max(user_key.size()) + timestamp_bytes,
+              [&](char* at) { return write_timestamp(write_key(at, user_key), ts); });
 }
 
 const Bytes& above_all_keys() {

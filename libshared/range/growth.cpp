@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/below.hpp"
+
 namespace ddb::range {
 
 namespace {
@@ -23,8 +25,8 @@ Growth::Rows Growth::count(const CommandBody& command, Instant now) {
   const auto add = [&](const auto& write, uint64_t more) {
     if (!write.row || more == 0) return;
     rows.all += more;
-    rows.in_order += !edge.empty() && write.key > edge ? more : 0;
-    highest = std::max(highest, write.key);
+    rows.in_order += !edge.empty() && is_below(edge, write.key) ? more : 0;
+    if (is_below(highest, write.key)) highest = write.key;
   };
   if (commit != nullptr) {
     for (const VersionWrite& write : commit->writes) add(write, 1);

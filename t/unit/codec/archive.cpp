@@ -48,6 +48,14 @@ TEST_CASE("an older writer's shorter array keeps defaults; a newer writer's long
   CHECK(cut->small == 9);
 }
 
+TEST_CASE("MessagePack may be nested 32 deep, with items behind each level") {
+  const auto nested = [](size_t depth) { return Bytes(depth, '\x92') + Bytes(depth + 1, '\x01'); };
+  CHECK(codec::Unpacker::parse(nested(32)));
+  CHECK_FALSE(codec::Unpacker::parse(nested(33)));
+  CHECK_FALSE(codec::Unpacker::parse(nested(32).substr(0, 64)));
+  CHECK_FALSE(codec::Unpacker::parse(nested(32) + '\x01'));
+}
+
 TEST_CASE("malformed bytes are refused, at every length and with any byte flipped") {
   const Bytes good = codec::encode(Outer{1, 2, {{RangeId{1}, "x"}}, Bytes{"y"}});
   for (size_t n = 0; n < good.size(); ++n) CHECK_FALSE(codec::decode<Outer>(BytesView{good}.substr(0, n)));
