@@ -153,6 +153,12 @@ void WriteTxn::count(const PageCursor& at) {
 
 size_t WriteTxn::pages() const { return leaves_ + bytes_ / env_.pages().page_bytes(); }
 
+MDB_stat WriteTxn::stat(size_t table) const {
+  MDB_stat stat{};
+  mdb_stat(txn_, env_.handle_of(table), &stat);
+  return stat;
+}
+
 int WriteTxn::cursor_of(size_t table, MDB_cursor*& cursor) {
   const int rc = cursors_[table] == nullptr ? mdb_cursor_open(txn_, env_.handle_of(table), &cursors_[table]) : 0;
   cursor = cursors_[table];

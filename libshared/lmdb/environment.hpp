@@ -95,6 +95,8 @@ class WriteTxn {
   /// put() of a key that is not long, and has the same old place as one that was put before: those pages need no second check.
   Result<void> put_next(size_t table, BytesView key, BytesView value);
   size_t pages() const;  // that it writes so far, about
+  /// Of the table by now.
+  MDB_stat stat(size_t table) const;
 
   /// What is there by now, key and value; valid until the next write.
   using Found = std::optional<std::pair<BytesView, BytesView>>;
