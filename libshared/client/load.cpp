@@ -123,6 +123,7 @@ Result<void> Load::send(std::vector<env::Write> writes) {
 Result<void> Load::write(std::vector<env::Write> writes) {
   for (auto next = writes.begin(); next != writes.end();) {
     std::vector<env::Write> piece;
+    piece.reserve(std::min(static_cast<size_t>(writes.end() - next), piece_bytes / sizeof(env::Write) + 1));
     for (size_t bytes = 0; next != writes.end() && bytes < piece_bytes; ++next) {
       bytes += sizeof(env::Write) + next->key.size() + next->value.size();
       piece.push_back(std::move(*next));

@@ -43,6 +43,12 @@ void put_first(std::vector<env::Write>& writes, const Bytes& key) {
   if (found != writes.end()) std::rotate(writes.begin(), found, found + 1);
 }
 
+/// Moves them, unless an earlier request or attempt still has them.
+std::vector<env::Write> taken_from(const Writes& writes) {
+  if (writes.use_count() > 1) return *writes;
+  return std::move(*std::const_pointer_cast<std::vector<env::Write>>(writes));
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const Options& options)
@@ -424,7 +430,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   const bool may_be_large = writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
   if (may_be_large && !std::ranges::is_sorted(writes, {}, &env::Write::key)) std::ranges::sort(writes, {}, &env::Write::key);
   if (!may_be_large) put_first(writes, contended_);
-  writes_ = std::make_shared<const std::vector<env::Write>>(std::move(writes));
+  writes_ = std::make_shared<std::vector<env::Write>>(std::move(writes));  // not const: see taken_from()
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   start_over(id_.id || !DDB_KEEPS("P2.c0") ? std::max(latest_read_, Timestamp{1}) : Timestamp{});
   effects_.spare_will_do = is_blind();
@@ -455,9 +461,10 @@ void Coordinator::start_attempt(Timestamp c0) {
   several_ranges_ = !in_one_range();
   if (!several_ranges_ && fits_one_request()) {
     request_ = std::make_shared<RangeRequestBody>(
-        proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = *writes_,
+        proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = commit_spans(), .latest = latest_, .there = there_in(commits_there_, commit_spans()),
                              .minds_locks = true});
+    writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
     return send_commit();
   }
   if (c0_is_spare_) return start_over();  // P14: locks would commit it at C0
