@@ -3,7 +3,9 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <memory_resource>
 
+#include "base/append.hpp"
 #include "base/assert.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/pragma_tables.hpp"
@@ -32,6 +34,16 @@ std::vector<Value> owned_row(const Query& query) {
   std::vector<Value> row;
   for (int i = 0; i < query.columns(); ++i) row.push_back(codec::to_owned(query.column(i)));
   return row;
+}
+
+/// The same value, with its bytes in `arena`.
+ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
+  BytesView* bytes = std::get_if<std::string_view>(&value);
+  if (auto* const blob = std::get_if<codec::BlobView>(&value)) bytes = &blob->bytes;
+  if (bytes == nullptr) return value;
+  char* const copy = static_cast<char*>(arena.allocate(bytes->size() + 1, 1));  // an empty one needs an address, too
+  *bytes = {copy, copy_to(copy, *bytes)};
+  return value;
 }
 
 }  // namespace
@@ -771,7 +783,7 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
   return changed;
 }
 
-/// INSERT from a query, which is over with reading when it gives the first row.
+/// INSERT from a query that does not see what is inserted.
 SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vector<Value>>& rows) {
   const Query& source = bound.plan->source;
   auto into = plan(bound.plan->row_text);
@@ -784,17 +796,19 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
   for (int rc = SQLITE_ROW; rc == SQLITE_ROW;) {
     piece.runs = 0;
     piece.values.clear();
-    piece.owned.clear();
+    std::pmr::monotonic_buffer_resource arena;
     while (piece.runs < piece_rows && (rc = source.step()) == SQLITE_ROW) {
-      for (int i = 0; i < columns; ++i) piece.owned.push_back(codec::to_owned(source.column(i)));
+      for (int i = 0; i < columns; ++i) piece.values.push_back(kept_in(arena, source.column(i)));
       ++piece.runs;
     }
     if (rc != SQLITE_ROW && rc != SQLITE_DONE) {
       kept_rows_ = changed;
-      return std::unexpected(failure());
+      SqlError error = failure();
+      // The statement cannot be repeated by itself: its first rows are stored.
+      if (fills_new_table && txn_->has_placed() && worth_restarting(error.error)) transaction_lost_ = true;
+      return std::unexpected(std::move(error));
     }
     if (piece.runs == 0) break;
-    for (const Value& value : piece.owned) piece.values.push_back(codec::to_view(value));
     const auto inserted = change_rows(piece, rows);
     if (!inserted) kept_rows_ += changed;
     if (!inserted) return inserted;

@@ -22,6 +22,11 @@ env::KeySpan covered(const env::ScanRequest& request, const env::ScanPage& page)
   return {request.span.start, page.rest->start};
 }
 
+bool has_any(const WriteBuffer& own, const env::KeySpan& span) {
+  const auto first = own.lower_bound(span.start);
+  return first != own.entries().end() && (span.end.empty() || first->first < span.end);
+}
+
 /// Merges own writes into snapshot rows, both in scan order.
 template <class Iterator, class Before>
 std::vector<env::KeyValue> overlay(std::vector<env::KeyValue> rows, Iterator own, Iterator end, Before before) {
@@ -168,13 +173,13 @@ Result<std::optional<Bytes>> Reader::get_now(const Bytes& key) {
 
 Result<env::ScanPage> Reader::scan(env::ScanRequest request) {
   ++requests_;
-  if (!own_.empty()) request.ahead = 0;
+  if (!has_any(own_, request.span)) return txn_.scan(request);
+  request.ahead = 0;  // own writes may end a page early
   auto page = txn_.scan(request);
-  if (!page || own_.empty()) return page;
+  if (!page) return page;
   const env::KeySpan span = covered(request, *page);
   if (!span.end.empty() && span.end <= span.start) return page;
-  const auto own = own_.lower_bound(span.start);
-  saw_own_ = saw_own_ || (own != own_.entries().end() && (span.end.empty() || own->first < span.end));
+  saw_own_ = saw_own_ || has_any(own_, span);
   if (request.reverse) {
     merge_down(request, span, own_, *page);
   } else {

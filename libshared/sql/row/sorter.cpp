@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "base/append.hpp"
 #include "base/assert.hpp"
 #include "base/below.hpp"
 #include "sql/row/nameless_file.hpp"
@@ -21,6 +22,7 @@ namespace {
 
 constexpr size_t block_bytes = 64 << 10;
 constexpr size_t bytes_to_sort_one = 20;  // its place, and its head in sort_buffer()
+constexpr size_t prefetched_pairs = 16;   // in their order, they lie all over the buffer
 
 struct Sizes {
   uint32_t key;
@@ -29,7 +31,9 @@ struct Sizes {
 
 void append(Bytes& to, const Sorter::Pair& pair) {
   const Sizes sizes{static_cast<uint32_t>(pair.key.size()), static_cast<uint32_t>(pair.value.size())};
-  to.append(reinterpret_cast<const char*>(&sizes), sizeof sizes).append(pair.key).append(pair.value);
+  append_with(to, sizeof sizes + sizes.key + sizes.value, [&](char* at) {
+    return copy_to(copy_to(copy_to(at, {reinterpret_cast<const char*>(&sizes), sizeof sizes}), pair.key), pair.value);
+  });
 }
 
 Sizes sizes_at(const char* at) {
@@ -214,8 +218,9 @@ Result<void> Sorter::spill() {
   sort_buffer();
   auto run = Run::create(0);
   if (!run) return std::unexpected(run.error());
-  for (const uint32_t place : places_) {
-    if (auto written = (*run)->write(pair_at(buffer_.data() + place)); !written) return written;
+  for (size_t i = 0; i < places_.size(); ++i) {
+    __builtin_prefetch(buffer_.data() + places_[std::min(i + prefetched_pairs, places_.size() - 1)]);
+    if (auto written = (*run)->write(pair_at(buffer_.data() + places_[i])); !written) return written;
   }
   if (auto written = (*run)->finish(); !written) return written;
   runs_.push_back(*std::move(run));

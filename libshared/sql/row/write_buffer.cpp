@@ -1,6 +1,7 @@
 #include "sql/row/write_buffer.hpp"
 
 #include "base/assert.hpp"
+#include "base/below.hpp"
 
 namespace ddb::sql {
 
@@ -17,7 +18,7 @@ bool WriteBuffer::holds(Map::iterator at, BytesView key) const { return at != en
 
 /// Many rows mostly come in the order of their keys.
 WriteBuffer::Map::iterator WriteBuffer::place_of(BytesView key) {
-  return !entries_.empty() && entries_.rbegin()->first < key ? entries_.end() : entries_.lower_bound(key);
+  return !entries_.empty() && is_below(entries_.rbegin()->first, key) ? entries_.end() : entries_.lower_bound(key);
 }
 
 void WriteBuffer::put(BytesView key, Bytes value) { put(place_of(key), key, std::move(value)); }

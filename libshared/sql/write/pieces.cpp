@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sql/write/plain_stage.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -48,6 +50,28 @@ bool sets_key(const ParsedStatement& s, TokenSpan set, const Table& table) {
   return false;
 }
 
+bool calls_function(const ParsedStatement& s, size_t at) {
+  static constexpr std::array words{"AND", "OR", "NOT", "IN", "IS", "BETWEEN", "CAST", "WHERE", "WHEN", "THEN", "ELSE"};
+  return s.is_name(at) && s.symbol(at + 1, "(") && std::ranges::none_of(words, [&](const char* word) { return s.is(at, word); });
+}
+
+/// The source goes once through one other table, and calls no function, which might read the target or tell of its rows. Joins and
+/// subqueries would lose what they have cached with each piece that is written.
+bool scans_one_table(const ParsedStatement& s, const DmlHead& head, const Table& target, const Schema& schema) {
+  size_t tables = 0;
+  for (size_t i = head.source.first + 1; i < head.source.last; ++i) {
+    if (calls_function(s, i) || s.is(i, "SELECT") || s.is(i, "JOIN") || (s.is(i, "IN") && !s.symbol(i + 1, "("))) return false;
+    if (!s.is(i, "FROM")) continue;
+    const size_t name = s.symbol(i + 2, ".") ? i + 3 : i + 1;
+    const Table* const table = s.is_name(name) ? schema.find_table(s.name(name)) : nullptr;
+    if (table == nullptr || table->id == target.id || table->text) return false;
+    const size_t where = find_word(s, {name, head.source.last}, "WHERE");
+    if (split_row(s, {name, where}).size() > 1) return false;
+    ++tables;
+  }
+  return tables == 1 && head.with.empty() && s.is(head.source.first, "SELECT");
+}
+
 }  // namespace
 
 bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
@@ -71,8 +95,9 @@ std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& he
   const std::string with = d.with.empty() ? "" : edits.apply(begin_of(s, d.with), end_of(s, d.with)) + " ";
   const std::string rows{internal::source_table};
   SplitInsert out;
-  out.source = "WITH " + rows + " AS MATERIALIZED (" + with + edits.apply(begin_of(s, d.source), end_of(s, d.source)) +
-               ") SELECT * FROM " + rows;
+  out.source = with + edits.apply(begin_of(s, d.source), end_of(s, d.source));
+  if (!scans_one_table(s, d, table, schema) || !has_plain_stage(table, schema))
+    out.source = "WITH " + rows + " AS MATERIALIZED (" + out.source + ") SELECT * FROM " + rows;
   out.before = s.text.substr(s.tokens[d.verb].offset, begin_of(s, d.source) - s.tokens[d.verb].offset);
   out.behind = s.text.substr(end_of(s, d.source), s.tail - end_of(s, d.source));
   return out;

@@ -19,7 +19,7 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
 
 /// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
 struct SplitInsert {
-  std::string source;  // has read everything before it gives the first row
+  std::string source;  // does not see the rows that are inserted: if it might, it reads everything before it gives the first
   std::string before;  // the row's VALUES
   std::string behind;
 };

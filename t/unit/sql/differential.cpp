@@ -767,6 +767,30 @@ SELECT count(*), sum(i) FROM t;
 )", Rowids::may_have_gaps);
 }
 
+TEST_CASE("rows are inserted while another table is scanned, as if after it") {
+  same(R"(
+CREATE TABLE s(i INTEGER PRIMARY KEY, a INT, b TEXT, c BLOB); CREATE INDEX sa ON s(a);
+CREATE TABLE t(i INTEGER PRIMARY KEY, a INT NOT NULL, b TEXT UNIQUE, c BLOB); CREATE VIEW v AS SELECT * FROM t;
+INSERT INTO s SELECT value, value % 7, 'text ' || value, CASE value % 3 WHEN 0 THEN x'' WHEN 1 THEN x'00ff' ELSE '' END FROM (WITH RECURSIVE n(value) AS (SELECT 1 UNION ALL SELECT value + 1 FROM n WHERE value < 9000) SELECT value FROM n);
+INSERT INTO t SELECT * FROM s WHERE a IN (1, 2, 3, 4, 5) OR i = 7;
+SELECT count(*), sum(i), max(b), quote(c) FROM t GROUP BY c;
+INSERT INTO t SELECT i + 10000, a, b || '+', c FROM t;
+INSERT INTO t SELECT i + 20000, a, b || 'v', c FROM v;
+INSERT INTO t SELECT i + 40000, (SELECT count(*) FROM t), b || 'q', c FROM s;
+SELECT count(*), sum(i), sum(a) FROM t;
+DELETE FROM t;
+INSERT INTO t SELECT i, CASE i WHEN 8999 THEN NULL ELSE a END, b, c FROM s;
+INSERT INTO t SELECT i, a, CASE i WHEN 8999 THEN 'text 1' ELSE b END, c FROM s;
+SELECT count(*) FROM t;
+INSERT INTO t SELECT i, CASE WHEN i > 5000 THEN '12' ELSE a END, b, c FROM s;
+SELECT count(*), sum(a), typeof(a) FROM t GROUP BY 3;
+BEGIN; DELETE FROM t; UPDATE s SET a = 100 WHERE i % 1000 = 0; DELETE FROM s WHERE i % 999 = 0;
+INSERT INTO t SELECT * FROM main.s ORDER BY i DESC;
+CREATE TABLE n AS SELECT * FROM t; CREATE TABLE m AS SELECT i, b FROM n WHERE a > 0; COMMIT;
+SELECT count(*), sum(i), sum(a) FROM n; SELECT count(*), sum(i), max(b) FROM m;
+)", Rowids::may_have_gaps);
+}
+
 TEST_CASE("ALTER TABLE adds no column that refers to what is not there") {
   same(R"(
 CREATE TABLE p(id INTEGER PRIMARY KEY); CREATE TABLE c(a); CREATE TABLE none(a);
