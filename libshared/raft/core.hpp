@@ -85,8 +85,11 @@ class Raft::Impl {
     std::vector<Follower> followers;  // by id: every member but this one
     size_t uncommitted_bytes = 0;
     bool replicate = true;  // take() may find something to send
-    bool trailing = false;  // entries wait for trail_until, for followers that may_trail()
-    Instant trail_until;
+    std::optional<Instant> trail_until;  // B4: entries wait so long for followers that may_trail(); nullopt: none do
+    Instant trailed_at = Instant::min();  // when such a follower was last sent some
+    LogIndex awaited;       // the last entry at `awaited_at`, which is when all those awaited before were committed
+    Instant awaited_at;
+    LogIndex large;         // the last entry that is worth an append of its own
     LogIndex urgent;        // that this is committed followers are told as soon as they hold it
 
     size_t gathered_bytes = 0;  // of entries that take() has yet to hand out
@@ -157,6 +160,7 @@ class Raft::Impl {
   void replicate();
   bool may_send(const Follower& follower) const;
   bool may_trail(const Follower& follower) const;
+  Instant trail_deadline(const Follower& follower) const;
   bool is_spared(const Follower& follower) const;
   bool has_room(const Inflight& inflight) const;
   void send_append(Follower& follower);

@@ -34,10 +34,11 @@ struct Options {
   bool pre_vote = true;
   bool check_quorum = true;
   bool prompt_commits = true;  // tells followers at once; else with the next append or heartbeat: half the messages
-  /// Followers that a quorum can do without are sent at most one append in this time, with all entries since: with three members,
-  /// that spares a busy group almost a third of its messages and syncs. If a follower that was counted on hangs, commits wait so
-  /// long, once. Zero: entries leave at once, to everyone.
+  /// B4: followers that a quorum can do without are sent at most one append in this time, with all entries since. If a follower that
+  /// was counted on hangs, commits wait so long, once. Zero: entries leave at once, to everyone.
   Duration trail_interval{};
+  /// The same while the others commit in time and the entries are small, if it is longer.
+  Duration trail_max{};
   /// A few small proposals wait for the commit of the entries before them, at most so long, and are then written and sent together (B3). Only
   /// while commits take less than this. Zero: they never wait.
   Duration gather_max{};

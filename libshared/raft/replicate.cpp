@@ -10,6 +10,7 @@ constexpr size_t probe_bytes_max = 1 << 20;
 // B3: so much is worth a sync and a message of its own.
 constexpr uint64_t gathered_entries_max = 4;
 constexpr size_t gathered_bytes_max = 32 << 10;
+constexpr uint64_t trailed_entries_max = 256;  // B4: a follower that lacks more is catching up
 
 }  // namespace
 
@@ -28,6 +29,7 @@ LogIndex Raft::Impl::append_own(proto::EntryKind kind, Bytes data) {
   log_.append({.term = hard_.term, .index = index, .kind = kind, .data = std::move(data)});
   lead_->uncommitted_bytes += size_of(log_.at(index));
   lead_->gathered_bytes += size_of(log_.at(index));
+  if (size_of(log_.at(index)) >= gathered_bytes_max) lead_->large = index;
   lead_->replicate = true;
   note_effort(size_of(log_.at(index)));
   return index;
@@ -52,18 +54,23 @@ void Raft::Impl::begin_gathering() {
 // Called by take(): all that was proposed since the last call travels together.
 void Raft::Impl::replicate() {
   if (!std::exchange(lead_->replicate, false)) return;
-  const bool trailers_too = now_ >= lead_->trail_until;
-  lead_->trailing = false;
+  if (lead_->awaited <= hard_.commit) {
+    lead_->awaited = log_.last().index;
+    lead_->awaited_at = now_;
+  }
+  lead_->trail_until.reset();
+  bool trailed = false;
   for (Follower& follower : lead_->followers) {
     const bool trails = may_send(follower) && may_trail(follower);
-    if (trails && !trailers_too) {
-      lead_->trailing = true;
+    if (const Instant due = trails ? trail_deadline(follower) : now_; now_ < due) {
+      lead_->trail_until = std::min(due, lead_->trail_until.value_or(due));
       continue;
     }
-    if (trails) lead_->trail_until = now_ + options_.trail_interval;
+    trailed = trailed || trails;
     while (may_send(follower)) send_append(follower);
     if (options_.prompt_commits || follower.commit_told < lead_->urgent) tell_commit(follower);
   }
+  if (trailed) lead_->trailed_at = now_;
 }
 
 void Raft::Impl::hurry_followers() {
@@ -109,6 +116,16 @@ bool Raft::Impl::may_trail(const Follower& follower) const {
            std::pair{other.match, follower.id} > std::pair{follower.match, other.id};
   });
   return static_cast<size_t>(ahead) >= config.voters.size() / 2;
+}
+
+/// B4.
+Instant Raft::Impl::trail_deadline(const Follower& follower) const {
+  const Instant soon = lead_->trailed_at + options_.trail_interval;
+  const bool keeps_up = follower.state == Follower::State::replicate && !follower.nudge && follower.commit_told >= lead_->urgent &&
+                        follower.next > lead_->large && follower.next.plus(trailed_entries_max) > log_.last().index;
+  if (!keeps_up) return soon;
+  const Instant late = std::max(soon, lead_->trailed_at + options_.trail_max);
+  return lead_->awaited > hard_.commit ? std::clamp(lead_->awaited_at + options_.trail_interval, soon, late) : late;
 }
 
 bool Raft::Impl::has_room(const Inflight& inflight) const {

@@ -52,7 +52,7 @@ Raft::Impl::Impl(const Options& options, Initial initial, Instant now)
 void Raft::Impl::advance(Instant now) {
   DDB_ASSERT(now >= now_);
   now_ = now;
-  if (lead_ && lead_->trailing && now >= lead_->trail_until) lead_->replicate = true;
+  if (lead_ && lead_->trail_until && now >= *lead_->trail_until) lead_->replicate = true;
 }
 
 void Raft::Impl::tick(Instant now) {
@@ -113,7 +113,7 @@ Instant Raft::Impl::next_deadline() const {
   if (!lead_) return may_lead() ? election_deadline_ : Instant::max();
   Instant due = lead_->heartbeat_due;
   if (lead_->transferee) due = std::min(due, lead_->transfer_deadline);
-  if (lead_->trailing) due = std::min(due, lead_->trail_until);
+  if (lead_->trail_until) due = std::min(due, *lead_->trail_until);
   if (gathers()) due = std::min(due, lead_->gather_until);
   return due;
 }

@@ -17,7 +17,8 @@ namespace ddb::replica {
 
 namespace {
 
-constexpr Duration trail_interval = std::chrono::milliseconds{5};
+constexpr Duration trail_interval = std::chrono::milliseconds{5};  // B4
+constexpr Duration trail_max = std::chrono::milliseconds{40};
 constexpr Duration gather_max = std::chrono::milliseconds{3};  // B3
 constexpr Duration busy_tick = std::chrono::milliseconds{25};  // while something may have to be tried again
 constexpr Duration make_way_interval = std::chrono::milliseconds{100};
@@ -148,6 +149,7 @@ std::unique_ptr<Replica> Store::make_replica(RangeId range, ReplicaRecord record
   options.seed = random_.next();
   options.prompt_commits = false;
   options.trail_interval = trail_interval;
+  options.trail_max = trail_max;
   options.gather_max = gather_max;
   return std::make_unique<Replica>(static_cast<ReplicaContext&>(*this), range, options, std::move(record), std::move(initial),
                                    factory_);

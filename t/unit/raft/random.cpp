@@ -30,6 +30,7 @@ class Storm {
     cluster_.options.append_bytes_max = 300;  // so that a follower needs several
     cluster_.options.inflight_messages_max = 3;
     if (random_.below(2) == 0) cluster_.options.trail_interval = 5ms;
+    if (seed % 3 == 0) cluster_.options.trail_max = 200ms;
     if (seed % 2 == 0) cluster_.options.gather_max = 300ms;
     loss_ = 10 + random_.below(100);
     pace_ = 10 + random_.below(150);

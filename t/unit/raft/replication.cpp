@@ -163,7 +163,7 @@ TEST_CASE("without prompt_commits a follower learns of a commit by the next hear
   }
 }
 
-TEST_CASE("whom a quorum can do without trails: one append in an interval, with all entries since") {
+TEST_CASE("B4: whom a quorum can do without trails: one append in an interval, with all entries since") {
   Member leader{1, with_log(voters({1, 2, 3}), {}), {.id = {}, .prompt_commits = false, .trail_interval = 5ms}};
   leader.elect();
   (void)leader.flush();
@@ -208,6 +208,64 @@ TEST_CASE("whom a quorum can do without trails: one append in an interval, with 
   SUBCASE("a successor has to have everything") {
     REQUIRE(leader.raft.transfer(ReplicaId{3}, leader.now));
     CHECK(entries(propose(), 3) == 4);
+  }
+}
+
+TEST_CASE("B4: it trails for longer while the others commit in time") {
+  Member leader{1, with_log(voters({1, 2, 3}), {}), {.id = {}, .prompt_commits = false, .trail_interval = 5ms, .trail_max = 40ms}};
+  leader.elect();
+  (void)leader.flush();
+  const auto acknowledge = [&](uint64_t follower) {
+    leader.step(follower, 1, proto::AppendEntriesReply{.match = leader.raft.last().index, .hint = {}, .round = 1});
+  };
+  const auto trailed = [&] {
+    const auto messages = leader.flush();
+    const auto* append = find_body<proto::AppendEntries>(messages, 3);
+    return append == nullptr ? 0 : append->entries.size();
+  };
+  const auto propose = [&](size_t bytes = 1) {
+    REQUIRE(leader.raft.propose(Bytes(bytes, 'x'), leader.now));
+    return trailed();
+  };
+  const auto commit = [&](size_t bytes = 1) {
+    const size_t sent = propose(bytes);
+    acknowledge(2);
+    return sent + trailed();
+  };
+  const auto after = [&](Duration time) {
+    leader.raft.tick(leader.now += time);
+    return trailed();
+  };
+  acknowledge(2);
+  acknowledge(3);
+  REQUIRE(commit() == 1);
+  for (int i = 0; i < 3; ++i) CHECK(commit() + after(6ms) == 0);
+
+  SUBCASE("until the longer time is over") {
+    CHECK(leader.raft.next_deadline() == leader.now + 22ms);
+    CHECK(after(22ms) == 3);
+  }
+  SUBCASE("a commit is late") {
+    CHECK(propose() == 0);
+    CHECK(leader.raft.next_deadline() == leader.now + 5ms);
+    CHECK(after(5ms) == 4);
+  }
+  SUBCASE("a commit is late that was proposed behind another") {
+    const LogIndex first = leader.raft.last().index.next();
+    CHECK(propose() + propose() + after(1ms) == 0);
+    leader.step(2, 1, proto::AppendEntriesReply{.match = first, .hint = {}, .round = 1});
+    CHECK(trailed() == 0);
+    CHECK(after(5ms) == 5);
+  }
+  SUBCASE("an entry is large") { CHECK(commit(40'000) == 4); }
+  SUBCASE("somebody waits for it") {
+    leader.raft.hurry_followers();
+    CHECK(trailed() == 3);
+  }
+  SUBCASE("it lacks many entries") {
+    size_t sent = 0;
+    for (int i = 0; i < 300; ++i) sent += commit();
+    CHECK(sent > 0);
   }
 }
 

@@ -217,6 +217,7 @@ TEST_CASE("S4: who heard of the right half before the split goes on with it as s
   SplitGroup group;
   fill(group);
   const size_t lead = group.index_of(group.leader_of(left));
+  group.run(std::chrono::milliseconds{50});  // so that neither trails (B4)
   // They hold the split, and are not told that it is committed.
   group.filter = [lead](size_t from, size_t, const auto& message) {
     const auto* raft = std::get_if<proto::RaftMessage>(&message.body);
