@@ -651,7 +651,11 @@ void DataMachine::forget(const proto::ForgetRequest& request) {
   if (resolved_.size() < options_.requests_max) resolved_.push_back({request.attempt, request.anchor});
 }
 
+/// Nobody waits for it, and at every tick it would cost a round of replication for nearly each transaction.
 void DataMachine::propose_forgetting() {
+  constexpr Duration interval = std::chrono::milliseconds{100};
+  if (resolved_.empty() || (host_.now() < next_forgetting_ && resolved_.size() < options_.requests_max / 8)) return;
+  next_forgetting_ = host_.now() + interval;
   // A split may have come since: records of the other half change by its log alone, or its replicas would differ (H1).
   std::erase_if(resolved_, [&](const auto& name) { return !env::contains(host_.descriptor().span, name.anchor); });
   if (resolved_.empty()) return;

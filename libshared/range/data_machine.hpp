@@ -275,6 +275,7 @@ class DataMachine : public replica::Machine {
   std::map<Bytes, Instant> pending_met_;      // when a PENDING record was renewed last, or else first asked about
   proto::Postponements postponed_;            // J3: of the PENDING records here
   std::vector<ForgetCommand::Name> resolved_; // records to be marked so, all in one entry
+  Instant next_forgetting_{};                 // when that entry may be proposed
   std::vector<TaskId> ready_;  // to go on, in order
   mvcc::TimestampCache floor_;
   mvcc::TimestampCache record_floor_;

@@ -55,6 +55,25 @@ TEST_CASE("V4: an undecided record is found, and a committed one whose locks nob
   CHECK(after(group, seconds{30}).empty());
 }
 
+TEST_CASE("P9: records are marked as resolved in few entries, however often the leader ticks") {
+  DataGroup group;
+  size_t entries = 0;
+  for (int i = 0; i < 30; ++i) {
+    const Bytes key = "k" + std::to_string(i);
+    const auto txn = group.txn({DataGroup::put(key, "v")});
+    group.ask<proto::PrepareReply>(prepare(txn, key, RecordKind::staging, {key, "z"}));
+    group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, key, txn.attempt.c0, {key}});
+    group.ask<proto::Done>(proto::ForgetRequest{txn.attempt, key});
+    group.host().clock += std::chrono::milliseconds{5};
+    group.machine().tick();
+    entries += group.host().proposals.size();
+    group.settle();
+  }
+  CHECK(entries == 2);
+  after(group, seconds{2});
+  CHECK(after(group, seconds{30}).empty());
+}
+
 TEST_CASE("P9: a committed record that lists no keys is found as well, says where its locks may be, and goes once they have") {
   DataGroup group;
   std::vector<env::Write> writes;
