@@ -1,7 +1,10 @@
-// Neighbours that are small and cold (U8).
+// Neighbours that are small and cold (U8, U17).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <expected>
+#include <string>
+#include <vector>
 
 #include "policy/round.hpp"
 #include "proto/neighbours.hpp"
@@ -42,7 +45,7 @@ bool any_full(const Round& round, const RangeView& range) {
   });
 }
 
-/// Empty: they are to be merged.
+/// Empty: they are to be merged, once they are on the same nodes.
 std::string why_not(const Round& round, const RangeView& left, const RangeView& right) {
   if (round.places.border(right.range.span.start) != nullptr) return "a rule of ddb-split place ends between them";
   const auto cut = round.memory.cuts.find(right.range.span.start);
@@ -59,16 +62,64 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
     return fmt::format("they have {}, and a quarter of {} is too much", text_of_bytes(a.bytes + b.bytes),
                        text_of_bytes(round.picture.range_bytes));
   if (grows(a) || grows(b)) return "rows are being added there";
-  if (!proto::same_places(left.range, right.range)) return "they are on different nodes";
-  if (!all_answer(round, left)) return "a merge needs all their nodes, and one is silent";
+  if (!all_answer(round, left) || !all_answer(round, right)) return "a merge needs all their nodes, and one is silent";
   if (any_full(round, left)) return "a merge needs all their nodes, and the disk of one is nearly full";
   return {};
+}
+
+bool has_only_voters(const RangeView& range) {
+  return std::ranges::all_of(range.range.replicas, [](const auto& replica) { return replica.role == proto::ReplicaRole::voter; });
+}
+
+/// U17: the next replica of `right` that goes to a node of `left`, or why none does. The leader goes last, because its figures are lost with it.
+std::expected<Change, std::string> next_move(const Round& round, const RangeView& left, const RangeView& right) {
+  if (!has_only_voters(left) || !has_only_voters(right) || left.range.replicas.size() != right.range.replicas.size())
+    return std::unexpected("they are on different nodes, and have readers or different numbers of replicas");
+  const auto is_barred = [&](const auto& to) {
+    return !right.has(to.node) && !takes_replicas(round.picture.nodes.at(to.node).store);
+  };
+  if (std::ranges::any_of(left.range.replicas, is_barred))
+    return std::unexpected("they are on different nodes, and one of these takes no replicas");
+  const auto& rule = round.places.at(right.range.span.start).rule;
+  std::vector<proto::ReplicaInfo> leavers = right.range.replicas;
+  std::ranges::stable_partition(leavers, [&](const auto& replica) { return replica.id != right.leader; });
+  for (const proto::ReplicaInfo& from : leavers) {
+    if (left.has(from.node)) continue;
+    const auto stores = bar_others(round.picture.stores(), rule, from.store);
+    for (const StoreState& to : stores) {
+      const bool is_missing = left.has(to.place.node) && !right.has(to.place.node);
+      if (is_missing && !to.barred && keeps_apart({right.range, right.leader, {}, {}}, from.store, to.place.store, stores))
+        return Change{{from.store, from.node}, to.place};
+    }
+  }
+  return std::unexpected(
+      "they are on different nodes, and every move would bring replicas closer together or out of their region");
+}
+
+void tell_not(Round& round, const RangeView& left, const RangeView& right, const std::string& why) {
+  if (round.is_asked(left)) round.tell(Job::merge, left, fmt::format("not with range {}: {}", right.range.id.value, why));
+}
+
+/// False: `right` stays where it is.
+bool bring_together(Round& round, const RangeView& left, RangeView& right) {
+  const auto move = next_move(round, left, right);
+  if (!move) return tell_not(round, left, right, move.error()), false;
+  if (!round.is_free(Job::merge, left)) return true;
+  if (round.is_asked(left))
+    round.tell(Job::merge, left, fmt::format("with range {}, once that has moved to the same nodes", right.range.id.value));
+  if (round.can_copy(right, move->to.node) && round.is_free(Job::merge, right)) {
+    round.act(Job::merge, right,
+              fmt::format("it and range {} are small and quiet, and a merge needs them on the same nodes", left.range.id.value),
+              MoveAction{move->from, move->to});
+  }
+  return true;
 }
 
 }  // namespace
 
 void merge_ranges(Round& round) {
   auto& ranges = round.picture.ranges;
+  const RangeView* moving = nullptr;  // to its left neighbour: the next range would follow it in vain
   for (size_t i = 0; i < ranges.size(); ++i) {
     RangeView& left = ranges[i];
     const bool has_next =
@@ -78,8 +129,11 @@ void merge_ranges(Round& round) {
       continue;
     }
     RangeView& right = ranges[i + 1];
-    if (std::string why = why_not(round, left, right); !why.empty()) {
-      if (round.is_asked(left)) round.tell(Job::merge, left, fmt::format("not with range {}: {}", right.range.id.value, why));
+    if (const std::string why = why_not(round, left, right); !why.empty()) {
+      tell_not(round, left, right, why);
+    } else if (!proto::same_places(left.range, right.range)) {
+      if (moving == &left) tell_not(round, left, right, "they are on different nodes, and it goes to its left neighbour first");
+      else if (bring_together(round, left, right)) moving = &right;
     } else if (round.is_free(Job::merge, left) && round.is_free(Job::merge, right)) {
       round.act(Job::merge, left, fmt::format("it and range {} are small, and were quiet for 5 min", right.range.id.value),
                 MergeAction{right.range.id, right.range.epoch, right.range.span.start});

@@ -11,6 +11,7 @@
 
 #include "env/span.hpp"
 #include "policy/upkeep.hpp"
+#include "proto/neighbours.hpp"
 #include "proto/replicas.hpp"
 
 namespace ddb::test {
@@ -258,6 +259,7 @@ struct ModelCluster {
       for (auto key = border->keys.rbegin(); key != border->keys.rend(); ++key) cut(id, *key);
     } else if (const auto* merge = std::get_if<MergeAction>(&decision.action)) {
       Range& left = find(id);
+      REQUIRE(proto::same_places(left.descriptor, find(merge->right).descriptor));
       left.descriptor.span.end = find(merge->right).descriptor.span.end;
       ++left.descriptor.epoch.split;
       left.steps.clear();
