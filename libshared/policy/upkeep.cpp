@@ -129,8 +129,7 @@ void Upkeep::end(const Decision& decision, Timestamp now, const Error* error) {
   }
   if (const auto* borders = std::get_if<BorderAction>(&decision.action))
     cut(borders->keys, now);  // merged when the rule has gone
-  // U17: balance leaves a range where it was brought for a merge.
-  if (decision.job == Job::balance || (decision.job == Job::merge && std::holds_alternative<MoveAction>(decision.action))) {
+  if (decision.job == Job::balance) {
     Moves& moves = (std::holds_alternative<LeadAction>(decision.action) ? memory.leads : memory.moves)[decision.range];
     moves = {now, moves.last ? moves.times + 1 : 1};
   }

@@ -194,7 +194,9 @@ bool even_out_weight(Round& round, const Pool& pool) {
       return votes_on(range, from) && !range.has(to.node) && (range.led_by() == from) == leads && round.can_copy(range, to.node);
     };
   };
-  const auto suits = apart(round, gap.from->store.place, to);
+  const auto suits = [&round, stays_apart = apart(round, gap.from->store.place, to)](const RangeView& range) {
+    return stays_apart(range) && !awaits_merge(round, range);
+  };
   const double mean = gap.from->weight / static_cast<double>(std::max<uint64_t>(gap.from->store.replicas, 1));
   RangeView* range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, fits(false), suits);
   if (range == nullptr) range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, fits(true), suits);

@@ -45,8 +45,8 @@ bool any_full(const Round& round, const RangeView& range) {
   });
 }
 
-/// Empty: they are to be merged, once they are on the same nodes.
-std::string why_not(const Round& round, const RangeView& left, const RangeView& right) {
+/// Empty: they are to be merged, once they are on the same nodes. `steps_min`: of the figures of each.
+std::string why_not(const Round& round, const RangeView& left, const RangeView& right, size_t steps_min = steps_to_merge) {
   if (round.places.border(right.range.span.start) != nullptr) return "a rule of ddb-split place ends between them";
   const auto cut = round.memory.cuts.find(right.range.span.start);
   if (cut == round.memory.cuts.end() || cut->second.merged) return "they were split by hand, and stay so";
@@ -54,7 +54,7 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
   if (age < hold) return fmt::format("they were split {} ago, and stay so for {}", text_of(age), text_of(hold));
   if (left.figures == nullptr || right.figures == nullptr) return "their leaders do not report their load";
   const auto &a = *left.figures, &b = *right.figures;
-  if (std::min(a.steps.size(), b.steps.size()) < steps_to_merge) return "their figures go back less than 5 min";
+  if (std::min(a.steps.size(), b.steps.size()) < steps_min) return "their figures go back less than 5 min";
   if (const double most = peak(a.steps, b.steps, round.limits); most >= share_max)
     return fmt::format("in the last 5 min they had up to {:.0f} % of what one range is to have, and 25 % is too much",
                        100 * most);
@@ -115,16 +115,29 @@ bool bring_together(Round& round, const RangeView& left, RangeView& right) {
   return true;
 }
 
+bool are_neighbours(const RangeView& left, const RangeView& right) {
+  return right.range.span.start == left.range.span.end && !left.range.span.end.empty();
+}
+
 }  // namespace
+
+/// Each merge, and each move of a leader, begins the figures anew, so young ones will do.
+bool awaits_merge(const Round& round, const RangeView& range) {
+  const auto& ranges = round.picture.ranges;
+  const auto will_merge = [&](const RangeView& left, const RangeView& right) {
+    return are_neighbours(left, right) && why_not(round, left, right, 0).empty() &&
+           (proto::same_places(left.range, right.range) || next_move(round, left, right));
+  };
+  const auto at = static_cast<size_t>(&range - ranges.data());
+  return (at > 0 && will_merge(ranges[at - 1], range)) || (at + 1 < ranges.size() && will_merge(range, ranges[at + 1]));
+}
 
 void merge_ranges(Round& round) {
   auto& ranges = round.picture.ranges;
   const RangeView* moving = nullptr;  // to its left neighbour: the next range would follow it in vain
   for (size_t i = 0; i < ranges.size(); ++i) {
     RangeView& left = ranges[i];
-    const bool has_next =
-        i + 1 < ranges.size() && ranges[i + 1].range.span.start == left.range.span.end && !left.range.span.end.empty();
-    if (!has_next) {
+    if (i + 1 == ranges.size() || !are_neighbours(left, ranges[i + 1])) {
       round.explain(Job::merge, left, "no: nothing is to its right");
       continue;
     }

@@ -19,7 +19,8 @@ struct Spread : ModelCluster {
   void grow() {
     run(upkeep, 6h);
     REQUIRE(ranges.size() > 20);
-    REQUIRE(replicas_on(NodeId{9}) > 0);
+    REQUIRE_FALSE(
+        std::ranges::all_of(ranges, [&](const Range& one) { return proto::same_places(one.descriptor, ranges[0].descriptor); }));
     log.clear();
   }
   void delete_rows() {
@@ -69,16 +70,16 @@ TEST_CASE_FIXTURE(Spread, "U17: a table that has shrunk becomes one range again,
   SUBCASE("in three processes") { label("ddb-node="); }
   SUBCASE("in the regions of a rule") {
     label("region=r");
-    upkeep.rules = {{.prefix = "", .regions = {"r1"}}};
+    upkeep.rules = {{.prefix = "0", .regions = {"r0", "r1", "r2"}, .survives = true}};
   }
   grow();
   const size_t before = ranges.size();
   const auto standing = standings();
   delete_rows();
   run(upkeep, 8h, [&](Duration) { REQUIRE(standings() == standing); });
-  CHECK(ranges.size() == 1);
+  CHECK(ranges.size() == 1 + 2 * upkeep.rules.size());
   CHECK(done("apart") == 0);
-  CHECK(log.size() < 6 * before);  // three moves and a merge for each, and what balance does meanwhile
+  CHECK(log.size() < 5 * before);  // three moves and a merge for each, about
   CHECK(run(upkeep, 5h) == 0);
 }
 
