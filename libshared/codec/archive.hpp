@@ -190,11 +190,10 @@ Bytes encode(const T& value) {
 /// bad_data when the bytes are no T.
 template <class T>
 Result<T> decode(BytesView bytes) {
-  auto unpacker = Unpacker::parse(bytes);
-  if (!unpacker) return std::unexpected(unpacker.error());
+  Unpacker unpacker{bytes};
   T value{};
-  unpack(*unpacker, value);
-  if (!unpacker->ok()) return fail(Code::bad_data, "a message does not have the expected shape");
+  unpack(unpacker, value);
+  if (!unpacker.is_done()) return unpacker.fault();
   return value;
 }
 

@@ -36,14 +36,24 @@ class Unpacker {
  public:
   enum class Type { nil, boolean, integer, real, str, bin, array, map, other, end };
 
-  /// bad_data: not exactly one value, or nested deeper than 32.
+  static constexpr uint32_t depth_max = 32;
+
+  /// Checks all of the value first. bad_data: not exactly one value, or nested deeper than depth_max.
   static Result<Unpacker> parse(BytesView bytes);
+  /// Checks each item when it is read, which saves a pass. What was read is only good if is_done() in the end.
+  explicit Unpacker(BytesView bytes) : bytes_{bytes} {
+    if (bytes.size() > UINT32_MAX) fail();
+  }
 
   bool ok() const { return ok_; }
+  /// The value has been read without a mismatch, and no bytes follow it.
+  bool is_done() const { return ok_ && depth_ == 0 && left_ == 0 && at_ == bytes_.size(); }
+  /// Why not: bad_data.
+  std::unexpected<Error> fault() const;
   /// Marks the input as bad.
-  void fail() { ok_ = false; }
+  void fail() { ok_ = false, left_ = 0; }
   /// The entered array or map is used up.
-  bool at_end() const { return !ok_ || left_[depth_] == 0; }
+  bool at_end() const { return left_ == 0; }
   Type peek() const;     // of the next item; end: this array is used up
   void nil();
   bool boolean();
@@ -58,15 +68,14 @@ class Unpacker {
   void skip();           // one item, whatever it is
 
  private:
-  static constexpr uint32_t depth_max = 32;
-
-  explicit Unpacker(BytesView bytes) : bytes_{bytes} {}
   Item take(Type type, Type other);
   uint32_t enter(Type type);
+  void pass(uint32_t items);
 
   BytesView bytes_;
-  size_t at_ = 0;                                // of the next item
-  std::array<uint32_t, depth_max + 1> left_{1};  // items to come, by level
+  size_t at_ = 0;                            // of the next item
+  uint32_t left_ = 1;                        // items to come on this level; none after a mismatch
+  std::array<uint32_t, depth_max> outer_{};  // the same of the levels around it
   uint32_t depth_ = 0;
   bool ok_ = true;
 };

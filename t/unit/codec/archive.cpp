@@ -68,6 +68,39 @@ TEST_CASE("malformed bytes are refused, at every length and with any byte flippe
   }
 }
 
+TEST_CASE("what a reader skips is checked like what it reads") {
+  const auto with_unknown = [](const Bytes& member) { return codec::decode<OlderOuter>("\x92\x07" + member); };
+  const auto nested = [](size_t depth) { return Bytes(depth, '\x91') + '\x01'; };
+  CHECK(with_unknown(nested(31)));
+  for (const Bytes& bad : {nested(32), Bytes{}, Bytes{"\xc1"}, Bytes{"\xc4\x02x"}, Bytes{"\x92\x01"}}) {
+    const auto read = with_unknown(bad);
+    REQUIRE_FALSE(read);
+    CHECK(read.error().message == "malformed MessagePack");
+  }
+  CHECK(with_unknown("\x01\x01").error().message == "bytes follow the MessagePack value");
+  CHECK(codec::decode<OlderOuter>("\x91\xc0").error().message == "a message does not have the expected shape");
+}
+
+TEST_CASE("decoding in one pass accepts what checking first and reading then accepts") {
+  const Bytes good = codec::encode(Outer{1, -300, {{RangeId{70000}, "x"}, {RangeId{2}, std::nullopt}}, Inner{{}, Bytes(300, 'y')}});
+  size_t accepted = 0;
+  size_t differing = 0;
+  for (size_t at = 0; at < 32; ++at) {
+    for (int byte = 0; byte < 256; ++byte) {
+      Bytes changed = good;
+      changed[at] = static_cast<char>(byte);
+      Outer expected;
+      auto checked = codec::Unpacker::parse(changed);
+      if (checked) codec::unpack(*checked, expected);
+      const auto decoded = codec::decode<Outer>(changed);
+      accepted += decoded ? 1 : 0;
+      differing += (checked && checked->ok() ? decoded == expected : !decoded) ? 0 : 1;
+    }
+  }
+  CHECK(differing == 0);
+  CHECK(accepted > 1000);
+}
+
 TEST_CASE("a header that claims more items than there are bytes allocates nothing") {
   CHECK_FALSE(codec::decode<Outer>(BytesView{"\xdd\xff\xff\xff\xff", 5}));
 }
