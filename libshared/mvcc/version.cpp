@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "base/advice.hpp"
+#include "base/append.hpp"
 #include "codec/crc.hpp"
 #include "mvcc/key.hpp"
 
@@ -23,9 +24,9 @@ constexpr size_t crc_bytes = 4;
 constexpr size_t record_bytes = 16;
 
 template <class Int>
-void put_le(Bytes& out, Int value) {
+char* put_le(char* out, Int value) {
   if constexpr (std::endian::native != std::endian::little) value = std::byteswap(value);
-  out.append(reinterpret_cast<const char*>(&value), sizeof value);
+  return copy_to(out, {reinterpret_cast<const char*>(&value), sizeof value});
 }
 
 template <class Int>
@@ -81,15 +82,14 @@ Bytes encode_version(BytesView stored_key, const Version& version) {
 
 void encode_version_into(Bytes& out, BytesView stored_key, const Version& version) {
   out.clear();
-  out.reserve(1 + (version.record ? record_bytes : 0) + version.row.size() + crc_bytes);
-  out.push_back(static_cast<char>((version.tombstone ? tombstone_bit : 0) | (version.record ? record_bit : 0) |
-                                  (version.tentative ? tentative_bit : 0) | (version.replaces ? replaces_bit : 0)));
-  if (version.record) {
-    put_le(out, version.record->id.value);
-    put_le(out, version.record->c0.value);
-  }
-  out.append(version.row);
-  put_le(out, checksum(stored_key, out));
+  append_with(out, 1 + (version.record ? record_bytes : 0) + version.row.size() + crc_bytes, [&](char* const first) {
+    char* at = first;
+    *at++ = static_cast<char>((version.tombstone ? tombstone_bit : 0) | (version.record ? record_bit : 0) |
+                              (version.tentative ? tentative_bit : 0) | (version.replaces ? replaces_bit : 0));
+    if (version.record) at = put_le(put_le(at, version.record->id.value), version.record->c0.value);
+    at = copy_to(at, version.row);
+    return put_le(at, checksum(stored_key, {first, at}));
+  });
 }
 
 /// In place: a scan would wait longer for a copy of the result than for the checksum.
