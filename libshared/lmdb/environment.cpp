@@ -243,6 +243,7 @@ Result<ReadTxn> ReadTxn::begin(const Environment& env) {
 }
 
 Result<void> ReadTxn::renew() {
+  if (branches_) branches_->clear();
   mdb_txn_reset(txn_);
   if (const int rc = mdb_txn_renew(txn_); rc != 0) return lmdb_error("read", rc);
   return find_trees();
@@ -271,7 +272,7 @@ Result<std::optional<BytesView>> ReadTxn::get(size_t table, BytesView key) const
 RowCursor ReadTxn::rows(env::Table table) const {
   const size_t at = Environment::table(table), beside = Environment::long_table(at);
   const bool has_long = table != env::Table::range && trees_[beside].root != no_page;
-  return {cursor(at), has_long ? std::optional{LongCursor{cursor(beside)}} : std::nullopt};
+  return has_long ? RowCursor{cursor(at), LongCursor{cursor(beside)}} : RowCursor{cursor(at)};
 }
 
 }  // namespace ddb::lmdb

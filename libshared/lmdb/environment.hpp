@@ -14,6 +14,7 @@
 #include "base/advice.hpp"
 #include "base/result.hpp"
 #include "env/state.hpp"
+#include "lmdb/branch_cache.hpp"
 #include "lmdb/page_cursor.hpp"
 #include "lmdb/pages.hpp"
 #include "lmdb/row_cursor.hpp"
@@ -126,12 +127,15 @@ class WriteTxn {
 class ReadTxn {
  public:
   static Result<ReadTxn> begin(const Environment& env);
-  ReadTxn(ReadTxn&& other) noexcept : pages_{other.pages_}, txn_{std::exchange(other.txn_, nullptr)}, free_{other.free_}, trees_{other.trees_} {}
+  ReadTxn(ReadTxn&& other) noexcept
+      : pages_{other.pages_}, txn_{std::exchange(other.txn_, nullptr)}, free_{other.free_}, trees_{other.trees_}, branches_{std::move(other.branches_)} {}
   ReadTxn& operator=(ReadTxn&&) = delete;
   ~ReadTxn() { if (txn_ != nullptr) mdb_txn_abort(txn_); }
 
   Result<void> renew();  // to the newest snapshot
-  PageCursor cursor(size_t table) const { return {pages_, trees_[table]}; }
+  /// For a snapshot that serves many lookups, all on one thread.
+  void cache_branches() { branches_ = std::make_unique<BranchCache>(); }
+  PageCursor cursor(size_t table) const { return {pages_, trees_[table], branches_.get()}; }
   /// Of rows with keys of any length.
   RowCursor rows(env::Table table) const;
   PageCursor free_pages() const { return {pages_, free_}; }
@@ -145,6 +149,7 @@ class ReadTxn {
   MDB_txn* txn_;
   Tree free_;
   Trees trees_;
+  std::unique_ptr<BranchCache> branches_;  // may be null
 };
 
 }  // namespace ddb::lmdb

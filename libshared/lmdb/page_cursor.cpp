@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/below.hpp"
+#include "lmdb/branch_cache.hpp"
 #include "lmdb/pages.hpp"
 
 namespace ddb::lmdb {
@@ -34,18 +36,20 @@ std::pair<Bytes, Bytes> PageCursor::lost() const {
 }
 
 bool PageCursor::enter(size_t level, uint64_t number) {
-  const auto page = pages_.read(number, is_leaf(level) ? leaf_page : branch_page);
+  const auto page = is_leaf(level)         ? pages_.read(number, leaf_page)
+                    : branches_ != nullptr ? branches_->read(pages_, number)
+                                           : pages_.read(number, branch_page);
   if (!page) return lose(level, number);
   path_[level] = {*page, 0, node_count(*page)};
   return path_[level].nodes > 0 || lose(level, number);
 }
 
 /// The first node at or above `from` whose key is not below `key`.
-size_t PageCursor::lower_bound(const Level& level, bool leaf, size_t from, BytesView key) const {
+[[gnu::flatten]] size_t PageCursor::lower_bound(const Level& level, bool leaf, size_t from, BytesView key) const {
   size_t low = from, high = level.nodes;
   while (low < high) {
     const size_t middle = (low + high) / 2;
-    node_at(level.page, leaf, middle).key < key ? low = middle + 1 : high = middle;
+    is_below(node_at(level.page, leaf, middle).key, key) ? low = middle + 1 : high = middle;
   }
   return low;
 }

@@ -9,13 +9,15 @@
 
 namespace ddb::lmdb {
 
+class BranchCache;
 class Pages;
 
 /// Keys and values are those of the map: valid while the snapshot is pinned. A damaged page looks like the end, and is then named by
 /// damaged().
 class PageCursor {
  public:
-  PageCursor(const Pages& pages, const Tree& tree) : pages_{pages}, tree_{tree} {}
+  /// `branches`: of the same snapshot; null: each page is verified each time.
+  PageCursor(const Pages& pages, const Tree& tree, BranchCache* branches = nullptr) : pages_{pages}, branches_{branches}, tree_{tree} {}
 
   bool seek(BytesView key);  // first key >= `key`
   bool first() { return start() && settle(0, tree_.root, false); }
@@ -64,6 +66,7 @@ class PageCursor {
   size_t lower_bound(const Level& level, bool leaf, size_t from, BytesView key) const;
 
   const Pages& pages_;
+  BranchCache* branches_;
   Tree tree_;
   std::array<Level, levels_max> path_;  // as far as the tree is deep, once `placed_`
   PageNode node_;

@@ -11,6 +11,7 @@ namespace ddb::lmdb {
 /// As PageCursor. Without long keys it costs nothing more.
 class RowCursor {
  public:
+  explicit RowCursor(const PageCursor& rows) : rows_{rows} {}
   RowCursor(const PageCursor& rows, const std::optional<LongCursor>& long_rows) : rows_{rows}, long_rows_{long_rows} {}
 
   bool seek(BytesView key);         // first key >= `key`

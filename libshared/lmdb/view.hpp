@@ -15,7 +15,9 @@ namespace ddb::lmdb {
 class SnapshotReader {
  public:
   /// `fatal` is called when it cannot be read, and must not return.
-  SnapshotReader(ReadTxn txn, std::function<void(const Error&)> fatal) : txn_{std::move(txn)}, fatal_{std::move(fatal)} {}
+  SnapshotReader(ReadTxn txn, std::function<void(const Error&)> fatal) : txn_{std::move(txn)}, fatal_{std::move(fatal)} {
+    txn_.cache_branches();
+  }
 
   std::optional<BytesView> get(env::Table table, BytesView key) const;
   void renew();  // to the newest; every cursor in use is invalid from now on

@@ -324,3 +324,25 @@ TEST_CASE("a lookup reads its own pages from the disk, and a scan reads ahead") 
     CHECK(waits() - before < all / 8);
   }
 }
+
+TEST_CASE("cached branches are those of the present snapshot, and damage to the file does not reach them") {
+  const test::Scratch scratch;
+  const auto env = open_environment(scratch.path());
+  auto txn = lmdb::ReadTxn::begin(*env);
+  REQUIRE(txn);
+  txn->cache_branches();
+  Random random{7};
+  Rows rows;
+  for (int round = 0; round < 30; ++round) {
+    change(*env, random, rows, 1000);
+    REQUIRE(txn->renew());
+    REQUIRE(count_untold(*txn, rows) == 0);
+  }
+  for (uint64_t number = 2; number < std::filesystem::file_size(scratch.path() + "/data.mdb") / page_size; ++number) {
+    const bool is_branch = lmdb::load<uint16_t>(read_page(scratch.path(), number), 10) == lmdb::branch_page;
+    if (is_branch) write_page(scratch.path(), number, Bytes(page_size, 'x'));
+  }
+  CHECK(count_untold(*txn, rows) == 0);
+  REQUIRE(txn->renew());
+  CHECK(count_untold(*txn, rows) == rows.size());
+}
