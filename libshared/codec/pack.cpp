@@ -29,7 +29,12 @@ struct Sink {
   void write(const char* data, size_t size) {
     if (out.size() + size > out.capacity()) [[unlikely]]
       return grow_and_append(out, data, size);
-    append_with(out, size, [&](char* at) { return copy_to(at, {data, size}); });
+    if (size == 0) return;
+    // The library has just stored a head as a tag and a number. One load of both would stall until every earlier store has reached the cache.
+    append_with(out, size, [&](char* at) {
+      *at = *data;
+      return copy_to(at + 1, {data + 1, size - 1});
+    });
   }
 };
 
