@@ -43,6 +43,9 @@ class Raft::Impl {
   void read_index(uint64_t context, Instant now);
   void synced(BatchNumber batch);
   void applied(LogIndex index);
+  void defer();
+  void hurry();
+  bool defers() const;
   void hurry_followers();
   void presume_committed();
   void compact(LogIndex index);
@@ -97,6 +100,8 @@ class Raft::Impl {
     LogIndex timed;             // an entry that was handed out at `timed_at`, and is not committed yet; zero: none
     Instant timed_at;
     bool quick = false;         // the last such one was committed within gather_max
+    LogIndex deferred;          // B5: nobody waits for the entries up to this one that take() has yet to hand out
+    Instant defer_until;
 
     uint64_t round = 0;          // the latest one; marks.front().round <= round
     bool round_unsent = false;   // its heartbeats have not left yet, so a read may still join it

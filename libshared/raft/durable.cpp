@@ -42,7 +42,7 @@ void Raft::Impl::presume_committed() {
 Effects Raft::Impl::take(BatchNumber batch) {
   DDB_ASSERT(batch >= last_batch_);
   last_batch_ = batch;
-  const bool waits = gathers();
+  const bool waits = gathers() || defers();
   if (lead_) {
     if (!waits) replicate();
     lead_->round_unsent = false;
@@ -61,7 +61,7 @@ Effects Raft::Impl::take(BatchNumber batch) {
 
 bool Raft::Impl::has_effects() const {
   const bool has_entries = handed_index_ < log_.last().index || (lead_ && lead_->replicate);
-  return hard_state_due() || (has_entries && !gathers()) || fx_.begin || !fx_.now.empty() || !fx_.after_sync.empty() ||
+  return hard_state_due() || (has_entries && !gathers() && !defers()) || fx_.begin || !fx_.now.empty() || !fx_.after_sync.empty() ||
          !fx_.reads.empty() || !fx_.reads_failed.empty() || !fx_.snapshots_wanted.empty();
 }
 

@@ -26,6 +26,9 @@ Result<void> Raft::transfer(ReplicaId to, Instant now) { return impl_->transfer(
 void Raft::read_index(uint64_t context, Instant now) { impl_->read_index(context, now); }
 void Raft::synced(BatchNumber batch) { impl_->synced(batch); }
 void Raft::applied(LogIndex index) { impl_->applied(index); }
+void Raft::defer() { impl_->defer(); }
+void Raft::hurry() { impl_->hurry(); }
+bool Raft::defers() const { return impl_->defers(); }
 void Raft::hurry_followers() { impl_->hurry_followers(); }
 void Raft::presume_committed() { impl_->presume_committed(); }
 void Raft::compact(LogIndex index) { impl_->compact(index); }

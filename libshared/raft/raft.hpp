@@ -42,6 +42,7 @@ struct Options {
   /// A few small proposals wait for the commit of the entries before them, at most so long, and are then written and sent together (B3). Only
   /// while commits take less than this. Zero: they never wait.
   Duration gather_max{};
+  Duration defer_max{};  // that a deferred proposal waits for another one (B5)
   size_t append_bytes_max = 256 << 10;      // entries in one message, at least one entry
   uint32_t inflight_messages_max = 64;      // un-acknowledged appends to one follower
   size_t inflight_bytes_max = 2 << 20;      // the same, by size; so many may go at once, and nobody else is served meanwhile
@@ -109,6 +110,10 @@ class Raft {
   void initialise(const Base& base, Config config, Instant now);
   /// The index it will have if it commits. not_leader; try_again: too much uncommitted, or handing over.
   Result<LogIndex> propose(Bytes data, Instant now);
+  /// B5: nobody waits for the last proposal, so it may wait for the next one, or for hurry().
+  void defer();
+  void hurry();
+  bool defers() const;  // entries wait for that
   /// One change at a time, after an entry of the own term (thesis 4.1, raft-dev 2015).
   /// not_leader; refused: says why (one in flight, no entry of the own term yet, no voters left, illegal step).
   Result<LogIndex> propose_config(ConfigChange change, Instant now);

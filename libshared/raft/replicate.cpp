@@ -12,6 +12,11 @@ constexpr uint64_t gathered_entries_max = 4;
 constexpr size_t gathered_bytes_max = 32 << 10;
 constexpr uint64_t trailed_entries_max = 256;  // B4: a follower that lacks more is catching up
 
+/// B4: the groups of a store share its clock, so their appends to a trailing store share a message and a sync.
+Instant next_multiple(Instant after, Duration period) {
+  return period == Duration::zero() ? after : after + (period - after.time_since_epoch() % period);
+}
+
 }  // namespace
 
 Result<LogIndex> Raft::Impl::propose(Bytes data, Instant now) {
@@ -40,6 +45,23 @@ bool Raft::Impl::gathers() const {
   if (!lead_ || hard_.commit >= handed_index_ || now_ >= lead_->gather_until) return false;
   const LogIndex last = log_.last().index;
   return handed_index_ < last && last < handed_index_.plus(gathered_entries_max) && lead_->gathered_bytes < gathered_bytes_max;
+}
+
+/// B5. Where commits are slow, a request that comes meanwhile would lose too much.
+void Raft::Impl::defer() {
+  if (!lead_ || !lead_->quick || lead_->gathered_bytes >= gathered_bytes_max) return;
+  const LogIndex last = log_.last().index;
+  const bool is_first = last.prev() == handed_index_;
+  if (is_first) lead_->defer_until = now_ + options_.defer_max;
+  if (is_first || last.prev() == lead_->deferred) lead_->deferred = last;
+}
+
+void Raft::Impl::hurry() {
+  if (lead_) lead_->deferred = {};
+}
+
+bool Raft::Impl::defers() const {
+  return lead_ && lead_->deferred > handed_index_ && lead_->deferred == log_.last().index && now_ < lead_->defer_until && !lead_->transferee;
 }
 
 /// Called by take(), when it has handed out entries.
@@ -75,6 +97,7 @@ void Raft::Impl::replicate() {
 
 void Raft::Impl::hurry_followers() {
   if (!lead_) return;
+  hurry();
   lead_->urgent = hard_.commit;
   lead_->replicate = true;
 }
@@ -124,7 +147,7 @@ Instant Raft::Impl::trail_deadline(const Follower& follower) const {
   const bool keeps_up = follower.state == Follower::State::replicate && !follower.nudge && follower.commit_told >= lead_->urgent &&
                         follower.next > lead_->large && follower.next.plus(trailed_entries_max) > log_.last().index;
   if (!keeps_up) return soon;
-  const Instant late = std::max(soon, lead_->trailed_at + options_.trail_max);
+  const Instant late = std::max(soon, next_multiple(lead_->trailed_at, options_.trail_max));
   return lead_->awaited > hard_.commit ? std::clamp(lead_->awaited_at + options_.trail_interval, soon, late) : late;
 }
 

@@ -113,6 +113,7 @@ Instant Raft::Impl::next_deadline() const {
   if (!lead_) return may_lead() ? election_deadline_ : Instant::max();
   Instant due = lead_->heartbeat_due;
   if (lead_->transferee) due = std::min(due, lead_->transfer_deadline);
+  if (defers()) return std::min(due, lead_->defer_until);
   if (lead_->trail_until) due = std::min(due, *lead_->trail_until);
   if (gathers()) due = std::min(due, lead_->gather_until);
   return due;

@@ -126,6 +126,9 @@ class MachineHost {
   /// Proposes a command in the current term. Machine::apply gets the same cookie with it; or
   /// Machine::dropped if leadership is lost first: then its fate is unknown. Errors: not_leader, try_again.
   virtual Result<LogIndex> propose(Bytes command, uint64_t cookie) = 0;
+  /// B5: nobody waits for the last proposal. It may wait a few milliseconds for the store's next batch, or until hurry().
+  virtual void defer() {}
+  virtual void hurry() {}
   /// Confirms with a quorum that this replica leads (ReadIndex), then waits for apply:
   /// Machine::confirmed(cookie), or dropped.
   virtual void confirm(uint64_t cookie) = 0;

@@ -514,6 +514,12 @@ Result<LogIndex> Replica::propose(Bytes command, uint64_t cookie) {
   return index;
 }
 
+void Replica::hurry() {
+  if (!raft_.defers()) return;
+  raft_.hurry();
+  context_.touch(*this);
+}
+
 void Replica::note_proposal(LogIndex index, uint64_t cookie) {
   proposals_.emplace(index, Proposal{led_term_, cookie});
   context_.touch(*this);

@@ -245,6 +245,8 @@ class Replica final : public MachineHost {
   void split(const proto::RangeDescriptor& left, const proto::RangeDescriptor& right) override;
   std::optional<proto::ReplicaStatus> status_of(RangeId range) const override { return context_.status_of(range); }
   bool has_reached(const proto::Absorb& right) override;
+  void defer() override { raft_.defer(); }
+  void hurry() override;
   void hurry_followers() override { raft_.hurry_followers(); }
   void become(const proto::RangeDescriptor& next, std::optional<RangeId> absorbed) override;
   Result<LogIndex> propose(Bytes command, uint64_t cookie) override;

@@ -20,6 +20,7 @@ namespace {
 constexpr Duration trail_interval = std::chrono::milliseconds{5};  // B4
 constexpr Duration trail_max = std::chrono::milliseconds{40};
 constexpr Duration gather_max = std::chrono::milliseconds{3};  // B3
+constexpr Duration defer_max = std::chrono::milliseconds{5};   // B5
 constexpr Duration busy_tick = std::chrono::milliseconds{25};  // while something may have to be tried again
 constexpr Duration make_way_interval = std::chrono::milliseconds{100};
 constexpr size_t make_way_max = 100;  // ranges at a time
@@ -78,6 +79,7 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       random_{options.seed},
       shedding_{now},
       outbox_{identity, next},
+      write_pace_{defer_max},
       disk_{options.raft.election_timeout},
       quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft},
       clearings_{state},
@@ -151,6 +153,7 @@ std::unique_ptr<Replica> Store::make_replica(RangeId range, ReplicaRecord record
   options.trail_interval = trail_interval;
   options.trail_max = trail_max;
   options.gather_max = gather_max;
+  options.defer_max = defer_max;
   return std::make_unique<Replica>(static_cast<ReplicaContext&>(*this), range, options, std::move(record), std::move(initial),
                                    factory_);
 }
@@ -455,11 +458,22 @@ void Store::settle(Instant now) {
   timestamps_.pump(now);
   bulk_rows_.step();
   while (Replica* replica = replicas_.next_touched()) look_at(*replica);
+  release_deferred();
   // A5. Whoever is still being put in place by a snapshot has yet to apply the log that follows it, splits included.
   if (const auto missing = splits_.any_expected(); missing && !bulk_rows_.any_installing())
     turn_.failed = never_split_off(*missing);
   outbox_.release();
   timestamps_.pump(now);
+}
+
+/// B5: deferred entries go with a batch that is written anyway, or at once if none is likely to come.
+void Store::release_deferred() {
+  while (!deferring_.empty() && (next_batch_pending() || !write_pace_.is_frequent(turn_.now))) {
+    for (const RangeId range : std::exchange(deferring_, {})) {
+      if (Replica* replica = replicas_.find(range)) replica->hurry();
+    }
+    while (Replica* replica = replicas_.next_touched()) look_at(*replica);
+  }
 }
 
 void Store::look_at(Replica& replica) {
@@ -472,6 +486,7 @@ void Store::look_at(Replica& replica) {
   merges_.look_at(replica);
   turn_.unflushed |= replica.raft().applied_index() != before;
   if (replica.raft().has_effects()) replicas_.touch(replica.range());
+  if (replica.raft().defers()) deferring_.insert(replica.range());
   bulk_rows_.look_at(replica);
   quiescence_.note_deadline(replica);
   if (options_.has_oracle) reporter_.look_at(replica, replicas_);
@@ -521,6 +536,7 @@ std::optional<proto::LogBatch> Store::next_batch(Instant now) {
   size_t bytes = 0;
   for (const auto& record : batch->records) bytes += raft::size_of(record.entries);
   disk_.began_write(now, bytes);
+  write_pace_.wrote(now);
   return batch;
 }
 

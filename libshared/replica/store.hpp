@@ -26,6 +26,7 @@
 #include "replica/reporter.hpp"
 #include "replica/snapshot_receiver.hpp"
 #include "replica/store_lease.hpp"
+#include "replica/write_pace.hpp"
 
 namespace ddb::replica {
 
@@ -196,6 +197,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void step(Replica& replica, const proto::PeerMessage& message);
   Bytes nowhere(BytesView request) const;
   void look_at(Replica& replica);
+  void release_deferred();
   void gather(Replica& replica);
   void log_commit(Replica& replica);
   void write(proto::LogRecord record);
@@ -225,6 +227,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   size_t log_bytes_ = 0;        // of all replicas, in memory
   size_t truncated_to_ = 0;     // as they were when truncation was last thought of
   std::set<RangeId> unsynced_;  // took part in batches that may not be synced yet
+  WritePace write_pace_;
+  std::set<RangeId> deferring_;  // those that may have deferred entries (B5)
   DiskWatch disk_;
 
   // The life of replicas.

@@ -81,6 +81,7 @@ void Cluster::campaign(ReplicaId id) {
 
 Result<LogIndex> Cluster::propose(ReplicaId id, const std::string& data) {
   const auto index = raft(id).propose(data, node(id).clock);
+  if (index && index->value % 3 != 0) raft(id).defer();  // without effect unless defer_max is set
   if (index) proposals_[data] = Proposal{id, {*index, raft(id).term()}};
   pump(id);
   return index;

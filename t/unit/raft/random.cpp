@@ -32,6 +32,7 @@ class Storm {
     if (random_.below(2) == 0) cluster_.options.trail_interval = 5ms;
     if (seed % 3 == 0) cluster_.options.trail_max = 200ms;
     if (seed % 2 == 0) cluster_.options.gather_max = 300ms;
+    if (seed % 4 == 0) cluster_.options.defer_max = 100ms;
     loss_ = 10 + random_.below(100);
     pace_ = 10 + random_.below(150);
     const uint64_t voters = 1 + random_.below(5);

@@ -238,12 +238,13 @@ TEST_CASE("B4: it trails for longer while the others commit in time") {
   };
   acknowledge(2);
   acknowledge(3);
+  after(43ms - leader.now.time_since_epoch() % 40ms);
   REQUIRE(commit() == 1);
   for (int i = 0; i < 3; ++i) CHECK(commit() + after(6ms) == 0);
 
-  SUBCASE("until the longer time is over") {
-    CHECK(leader.raft.next_deadline() == leader.now + 22ms);
-    CHECK(after(22ms) == 3);
+  SUBCASE("until the next multiple of the longer time") {
+    CHECK(leader.raft.next_deadline() == leader.now + 19ms);
+    CHECK(after(19ms) == 3);
   }
   SUBCASE("a commit is late") {
     CHECK(propose() == 0);
@@ -407,4 +408,49 @@ TEST_CASE("what the log keeps in memory is counted, and given back by compaction
   leader.raft.compact(leader.raft.applied_index());
   CHECK(leader.raft.log_bytes() == 0);
   CHECK(leader.raft.last() == Base{LogIndex{2}, Term{1}});
+}
+
+TEST_CASE("B5: deferred proposals are neither written nor sent until something needs them") {
+  Member leader{1, with_log(voters({1, 2, 3}), {}), {.id = {}, .prompt_commits = false, .gather_max = 3ms, .defer_max = 5ms}};
+  leader.elect();
+  (void)leader.flush();
+  const auto sent = [&] {
+    const auto messages = leader.flush();
+    const auto* append = find_body<proto::AppendEntries>(messages, 2);
+    return append == nullptr ? 0 : append->entries.size();
+  };
+  const auto acknowledge = [&] {
+    leader.step(2, 1, proto::AppendEntriesReply{.match = leader.raft.last().index, .hint = {}, .round = 1});
+  };
+  const auto defer = [&](size_t bytes = 1) {
+    REQUIRE(leader.raft.propose(Bytes(bytes, 'x'), leader.now));
+    leader.raft.defer();
+    return sent();
+  };
+  acknowledge();
+  CHECK(defer() == 0);
+  leader.now += 2ms;
+  CHECK(defer() == 0);
+  CHECK(leader.raft.durable_index() == LogIndex{1});
+  SUBCASE("an ordinary proposal comes between them") {
+    REQUIRE(leader.raft.propose("y", leader.now));
+    CHECK(defer() == 4);
+  }
+  SUBCASE("the first one's time is over") {
+    CHECK(leader.raft.next_deadline() == leader.now + 3ms);
+    leader.raft.tick(leader.now += 3ms);
+    CHECK(sent() == 2);
+  }
+  SUBCASE("they are many bytes") { CHECK(defer(64 << 10) == 3); }
+  SUBCASE("leadership is handed over") {
+    REQUIRE(leader.raft.transfer(ReplicaId{2}, leader.now));
+    CHECK(sent() == 2);
+  }
+  SUBCASE("somebody waits; after a slow commit nothing is deferred") {
+    leader.raft.hurry();
+    CHECK(sent() == 2);
+    leader.now += 4ms;
+    acknowledge();
+    CHECK(defer() == 1);
+  }
 }

@@ -18,8 +18,13 @@ class AskingMachine final : public Machine {
   explicit AskingMachine(MachineHost& host) : host_{host} {}
 
   void apply(LogIndex, Term, BytesView, std::optional<uint64_t>, env::WriteBatch&) override {}
-  void request(RequestToken from, BytesView) override {
+  void request(RequestToken from, BytesView body) override {
     if (!host_.leads()) return host_.reply(from, "elsewhere");
+    if (body == "write" || body == "defer") {
+      REQUIRE(host_.propose(Bytes{body}, ++last_));
+      if (body == "defer") host_.defer();
+      return;
+    }
     waiting_[++last_] = from;
     host_.confirm(last_);
   }
@@ -82,8 +87,8 @@ class StoreGroup : private env::SnapshotFiles {
     members[i].writing.reset();
   }
 
-  void run(Duration time) {
-    for (const Instant end = now + time; now < end; now += step) {
+  void run(Duration time, Duration each = step) {
+    for (const Instant end = now + time; now < end; now += each) {
       for (size_t i = 0; i < count; ++i) {
         if (stopped == i) inbox_[i].clear();
         else if (members[i].store) turn(i);
