@@ -408,11 +408,12 @@ void DataMachine::latch(TaskId id, Task& task) {
     const bool passes_key = committed_row(task).has_value();  // K17
     granted = !DDB_KEEPS("R1") || latches_.wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
     if (!granted || passes_key) raise_floor(task);
+    if (passes_key) host_.hurry();  // B5: its commit will need the key
   } else {
     task.latched = true;
     granted = latches_.acquire(id, want_of(task.request.body));
   }
-  if (granted) ready_.push_back(id);
+  granted ? ready_.push_back(id) : host_.hurry();
 }
 
 /// So that nobody who gets a latch while the read waits commits at or below it.
@@ -567,7 +568,21 @@ void DataMachine::refuse_full(TaskId id, Task& task, Error full) {
 void DataMachine::propose(TaskId id, Task& task, CommandBody command) {
   const auto* prepare = std::get_if<PrepareCommand>(&command);
   if (prepare != nullptr && prepare->tentative && options_.needs) options_.needs(replica::level_of_tentatives);
-  proposed(id, task, host_.propose(encode_command(std::move(command)), id));
+  const bool defers = may_defer(id, command);
+  const auto index = host_.propose(encode_command(std::move(command)), id);
+  if (index && defers) host_.defer();
+  proposed(id, task, index);
+}
+
+/// B5: it resolves the locks of a small committed transaction, and nobody wants these keys. The pieces of a large one wait for each other.
+bool DataMachine::may_defer(TaskId id, const CommandBody& command) const {
+  constexpr size_t keys_max = 32;
+  const auto* resolve = std::get_if<ResolveCommand>(&command);
+  if (resolve == nullptr || !resolve->commit_ts || resolve->keys.size() > keys_max || latches_.is_awaited(id)) return false;
+  const auto is_wanted = [&](const Bytes& key) {
+    return lock_waits_.is_awaited(key) || row_locks_.way(key, resolve->attempt.id, env::LockMode::update);
+  };
+  return !record().tentatives.any(mvcc::Tentative::State::pending) && std::ranges::none_of(resolve->keys, is_wanted);
 }
 
 void DataMachine::proposed(TaskId id, Task& task, const Result<LogIndex>& index) {
@@ -659,7 +674,9 @@ void DataMachine::propose_forgetting() {
   // A split may have come since: records of the other half change by its log alone, or its replicas would differ (H1).
   std::erase_if(resolved_, [&](const auto& name) { return !env::contains(host_.descriptor().span, name.anchor); });
   if (resolved_.empty()) return;
-  if (host_.propose(encode_command(ForgetCommand{resolved_}), ++last_id_)) resolved_.clear();
+  if (!host_.propose(encode_command(ForgetCommand{resolved_}), ++last_id_)) return;
+  host_.defer();
+  resolved_.clear();
 }
 
 /// L1, D5: the lease is looked at again; without it, the quorum.

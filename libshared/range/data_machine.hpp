@@ -136,6 +136,7 @@ class DataMachine : public replica::Machine {
     bool has_rows = false;   // those that it was to lock (K5), but for these
     std::vector<Bytes> busy{};
     std::vector<env::LockMode> modes{};  // in which it has locked its first keys, or waits to
+    LogIndex modes_at{};                 // what was applied when it chose these
     bool waited = false;     // for others' locks, as long as it may
     std::optional<Instant> waits_until;  // for them; since it met the first
     bool confirmed = false;  // by a quorum, for the next step
@@ -207,6 +208,7 @@ class DataMachine : public replica::Machine {
   void latch(TaskId id, Task& task);
   void raise_floor(const Task& task);
   void run();
+  bool may_defer(TaskId id, const CommandBody& command) const;
   void proceed(TaskId id);
   void await_lease(TaskId id);
   void ask_lease();

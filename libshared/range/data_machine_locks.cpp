@@ -56,7 +56,7 @@ bool DataMachine::fit_rows(const Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (read == nullptr || !read->absent_lock || !DDB_KEEPS("K6")) return true;
   for (size_t i = 0; i < task.modes.size(); ++i) {
-    const env::LockMode wanted = mode_wanted(*read, read->keys[i]);
+    const env::LockMode wanted = task.modes_at == host_.reached() ? task.modes[i] : mode_wanted(*read, read->keys[i]);
     if (wanted > task.modes[i]) return false;
     pass_rows(row_locks_.weaken(read->keys[i], read->update_id, wanted, host_.now()));
   }
@@ -70,6 +70,7 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   const bool waits = read->waits && read->keys.size() == 1;
   task.busy.clear();
   task.modes.clear();
+  task.modes_at = host_.reached();
   RowLocks::Wish wish{.id = read->update_id,
                       .mode = read->lock,
                       .in_doubt = read->holds_turns,

@@ -99,8 +99,10 @@ Result<std::optional<proto::Locked>> locked_below(mvcc::LockReader reader, const
 }
 
 /// One of the keys has a version above read_ts, or somebody has kept it since (P13).
-Result<bool> changed_since(mvcc::Reader& reader, const proto::ReadRequest& request) {
+Result<bool> changed_since(mvcc::Reader& reader, mvcc::RecentWrites* recent, const proto::ReadRequest& request) {
+  const bool is_known = recent != nullptr && recent->knows_since(request.read_ts);
   for (const Bytes& key : request.keys) {
+    if (is_known && !recent->newer_in({key, env::shared_lock_of(key) + '\0'}, request.read_ts)) continue;
     for (const Bytes& looked_at : {key, env::lock_of(key), env::shared_lock_of(key)}) {
       const auto newest = reader.at(looked_at, Timestamp{UINT64_MAX});
       if (!newest) return std::unexpected(newest.error());
@@ -200,7 +202,7 @@ Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, cons
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if (!reads_newest(request) || read == nullptr) return reply;
   mvcc::Reader reader = reader_of(state, record, request.read_ts);
-  const auto changed = fresh ? Result<bool>{false} : changed_since(reader, request);
+  const auto changed = fresh ? Result<bool>{false} : changed_since(reader, recent, request);
   if (!changed) return changed.error();
   if (*changed) return NeedsTimestamp{};
   return reply;

@@ -39,6 +39,9 @@ class Latches {
   /// Gives up the latches of an owner that held them. Appends those that need wait no longer, in order of arrival.
   void release(OwnerId owner, std::vector<OwnerId>& ready);
 
+  /// Whether anybody waits for this owner, which has not released its latches.
+  bool is_awaited(OwnerId owner) const { return !owners_.at(owner).blocking.empty(); }
+
   void clear();
   bool idle() const { return owners_.empty(); }
 

@@ -20,6 +20,7 @@ class LockWaits {
   void opened(BytesView key, std::vector<WaiterId>& out);
   /// Appends those whose time is over.
   void expire(Instant now, std::vector<WaiterId>& out);
+  bool is_awaited(BytesView key) const { return by_key_.contains(key); }
   void clear();
 
  private:

@@ -68,6 +68,8 @@ class FakeHost final : public replica::MachineHost {
     proposals.push_back({std::move(command), cookie});
     return LogIndex{applied + proposals.size()};
   }
+  void defer() override { deferred = true; }
+  void hurry() override { deferred = false; }
   void orphaned(proto::Locked locked) override { orphans.push_back(std::move(locked)); }
   void confirm(uint64_t cookie) override { confirms.push_back(cookie); }
   void want_timestamp(uint64_t cookie) override { wanted.push_back(cookie); }
@@ -84,6 +86,7 @@ class FakeHost final : public replica::MachineHost {
   bool leading = false;
   bool lease = false;
   bool full = false;
+  bool deferred = false;  // B5
   bool disk_full = false;
   uint32_t known_level = proto::program_level;
   bool silent = false;  // answers are thrown away

@@ -332,3 +332,48 @@ TEST_CASE("P9: a record goes once its locks are resolved and the threshold has p
   CHECK(group.value("k") == "v");
   group.check_replicas_agree();
 }
+
+TEST_CASE("B5: the resolve of a committed lock is deferred only while nobody wants its key") {
+  DataGroup group;
+  const auto txn = put_k(group);
+  group.ask<proto::PrepareReply>(participant(txn));
+  proto::ResolveRequest resolve{txn.attempt, txn.attempt.c0, {"k"}};
+  const auto read = [&](const Bytes& key) {
+    const auto request = group.send(DataGroup::get(group.next_timestamp(), {key}));
+    group.give();
+    return request;
+  };
+  SUBCASE("a request comes later") {
+    group.send(resolve);
+    CHECK(group.answered(read("other")));
+    CHECK(group.host().deferred);
+    SUBCASE("a read") { read("k"); }
+    SUBCASE("a scan") { group.send(DataGroup::scan(group.next_timestamp(), "a", "m")); }
+    SUBCASE("a commit") { group.send(put_k(group)); }
+    group.give();
+  }
+  SUBCASE("a read waits already") {
+    read("k");
+    group.send(resolve);
+  }
+  SUBCASE("it is aborted, and its coordinator waits to try again") {
+    resolve.commit_ts.reset();
+    group.send(resolve);
+  }
+  CHECK(group.host().proposals.size() == 1);
+  CHECK_FALSE(group.host().deferred);
+}
+
+TEST_CASE("K6: a locking read moves above a change or a mark of its key, whether or not the leader's recent writes reach back") {
+  for (const uint64_t led_for : {uint64_t{0}, 10 * range::test::second}) {
+    for (const Bytes& written : {Bytes{"k"}, env::lock_of("k"), env::shared_lock_of("k"), Bytes{"l"}}) {
+      DataGroup group;
+      group.now += led_for;
+      auto read = DataGroup::get(group.next_timestamp(), {"k"});
+      read.update_id = read.read_ts;
+      read.lock = env::LockMode::update;
+      const Timestamp changed = group.commit_now({DataGroup::erase(written)});
+      CHECK((group.ask<proto::ReadReply>(read).read_ts >= changed) == (written != "l"));
+    }
+  }
+}
