@@ -17,7 +17,8 @@ class Pages;
 class PageCursor {
  public:
   /// `branches`: of the same snapshot; null: each page is verified each time.
-  PageCursor(const Pages& pages, const Tree& tree, BranchCache* branches = nullptr) : pages_{pages}, branches_{branches}, tree_{tree} {}
+  PageCursor(const Pages& pages, const Tree& tree, BranchCache* branches = nullptr)
+      : pages_{pages}, branches_{branches}, tree_{tree} {}
 
   bool seek(BytesView key);  // first key >= `key`
   bool first() { return start() && settle(0, tree_.root, false); }
