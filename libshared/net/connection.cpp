@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -18,6 +19,7 @@
 #include "codec/frame.hpp"
 #include "net/keys.hpp"
 #include "net/output.hpp"
+#include "net/send_ring.hpp"
 #include "net/socket.hpp"
 
 namespace ddb::net {
@@ -79,6 +81,25 @@ Error handshake_error(SSL* session, const std::string& peer, const boost::system
   return {Code::refused, peer + ": " + reason_of(error), {}, {}};
 }
 
+/// The unencrypted sockets of a loop that have something to send. Frames go first, because they give other servers work that can run
+/// meanwhile; streams mostly answer clients.
+class Departures final : public boost::asio::execution_context::service {
+ public:
+  using key_type = Departures;
+
+  explicit Departures(boost::asio::execution_context& io) : service{io} {}
+  void add(std::shared_ptr<Connection::Impl> connection);
+
+ private:
+  void shutdown() override { waiting_.clear(); }
+  void flush();
+  void send_together();
+
+  std::vector<std::shared_ptr<Connection::Impl>> waiting_;
+  std::optional<SendRing> ring_;  // from its first use on
+  std::vector<SendRing::Piece> pieces_;
+};
+
 }  // namespace
 
 struct Connection::Impl : std::enable_shared_from_this<Impl> {
@@ -108,6 +129,7 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   void shut();
 
   Loop& loop;
+  Departures& departures = boost::asio::use_service<Departures>(static_cast<boost::asio::execution_context&>(loop.io()));
   Stream::socket socket;
   ConnectionOptions options;
   std::string peer;
@@ -127,6 +149,34 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   bool has_twin = false;      // in place of a socket
   std::weak_ptr<Impl> twin;
 };
+
+void Departures::add(std::shared_ptr<Connection::Impl> connection) {
+  if (waiting_.empty()) connection->loop.post([this] { flush(); });
+  const auto is_framed = [](const auto& one) { return one->options.framed; };
+  const auto place = is_framed(connection) ? std::ranges::partition_point(waiting_, is_framed) : waiting_.end();
+  waiting_.insert(place, std::move(connection));
+}
+
+void Departures::flush() {
+  if (waiting_.size() > 1 && !waiting_.back()->options.framed) send_together();
+  for (const auto& connection : std::exchange(waiting_, {})) {
+    connection->flush_queued = false;
+    connection->flush();
+  }
+}
+
+void Departures::send_together() {
+  const auto has_output = [](const auto& one) { return one->open && one->output.size() > 0; };
+  if (!ring_) ring_.emplace();
+  if (!ring_->works() || !std::ranges::all_of(waiting_, has_output)) return;
+  pieces_.clear();
+  for (const auto& connection : waiting_) pieces_.push_back({connection->socket.native_handle(), connection->output.next()});
+  ring_->send(pieces_);
+  for (size_t i = 0; i < waiting_.size(); ++i) {
+    waiting_[i]->output.drop(pieces_[i].sent);
+    waiting_[i]->watch_answers();
+  }
+}
 
 void Connection::Impl::read() {
   if (has_twin) {
@@ -168,6 +218,7 @@ void Connection::Impl::received(size_t size) {
 
 void Connection::Impl::flush_soon() {
   if (std::exchange(flush_queued, true)) return;
+  if (!secured && !has_twin) return departures.add(shared_from_this());
   loop.post([self = shared_from_this()] {
     self->flush_queued = false;
     self->flush();
