@@ -97,6 +97,8 @@ class Departures final : public boost::asio::execution_context::service {
 
   std::vector<std::shared_ptr<Connection::Impl>> waiting_;
   std::optional<SendRing> ring_;  // from its first use on
+  // Members for their memory.
+  std::vector<std::shared_ptr<Connection::Impl>> leaving_;
   std::vector<SendRing::Piece> pieces_;
 };
 
@@ -159,10 +161,12 @@ void Departures::add(std::shared_ptr<Connection::Impl> connection) {
 
 void Departures::flush() {
   if (waiting_.size() > 1 && !waiting_.back()->options.framed) send_together();
-  for (const auto& connection : std::exchange(waiting_, {})) {
+  leaving_.swap(waiting_);
+  for (const auto& connection : leaving_) {
     connection->flush_queued = false;
     connection->flush();
   }
+  leaving_.clear();
 }
 
 void Departures::send_together() {
