@@ -13,7 +13,7 @@ namespace {
 // In memory, where there are up to three of each: short rows take more there than on their way. So a piece has fewer keys than one
 // request may have (txn::Options): else it would be locked first, and every row written thrice.
 constexpr size_t piece_bytes = 1 << 20;
-constexpr size_t pieces_max = 4;  // under way: enough to keep a range busy while the next one is being made
+constexpr size_t pieces_max = 8;  // under way: a whole batch of short rows, so that the next one is made while ranges store it
 constexpr int attempts_max = 6;   // of one piece, each as long as the cluster's timeout: a load outlives a node, or a busy disk
 
 bool same(const env::Write& write, const std::optional<Bytes>& stored) { return stored && *stored == write.value; }

@@ -793,6 +793,7 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
   int64_t changed = 0;
   Bound piece{.plan = *std::move(into), .values = {}, .runs = 0, .owned = {}};
   const int columns = source.columns();
+  Bytes last_placed;
   for (int rc = SQLITE_ROW; rc == SQLITE_ROW;) {
     piece.runs = 0;
     piece.values.clear();
@@ -813,7 +814,7 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
     if (!inserted) kept_rows_ += changed;
     if (!inserted) return inserted;
     changed += *inserted;
-    if (auto placed = fills_new_table ? txn_->place_own(false) : Result<void>{}; !placed) {
+    if (auto placed = fills_new_table ? txn_->stream_own(last_placed) : Result<void>{}; !placed) {
       transaction_lost_ = true;
       return std::unexpected(in_words(placed.error()));
     }

@@ -42,6 +42,8 @@ std::vector<std::array<uint64_t, 4>> kept_beyond(const Schema& schema, uint64_t 
 constexpr int renewals_max = 4;  // of the version, before one commit: it may move on during each wait
 constexpr size_t locked_absent_max = 10'000;
 constexpr size_t placed_bytes = 2 << 20;  // of own tables' rows: worth a request
+// The same of rows in key order, which gain nothing by sorting. These stay in the processor's cache, and nodes store them while more are made.
+constexpr size_t streamed_bytes = 192 << 10;
 
 }  // namespace
 
@@ -272,10 +274,21 @@ bool Transaction::writes_shared() const {
 
 Result<void> Transaction::place_own(bool all) {
   if (!savepoints_.empty() || (!all && buffer_.bytes() < placed_bytes)) return {};
+  if (auto placed = place_buffered(); !placed) return placed;
+  return all ? reads_.finish() : Result<void>{};
+}
+
+Result<void> Transaction::stream_own(Bytes& last) {
+  const bool rises = !last.empty() && !buffer_.empty() && last < buffer_.entries().begin()->first;
+  if (!savepoints_.empty() || buffer_.bytes() < (rises ? streamed_bytes : placed_bytes)) return {};
+  last = buffer_.entries().rbegin()->first;
+  return place_buffered();
+}
+
+Result<void> Transaction::place_buffered() {
   if (auto absent = check_absent(buffer_.unchecked_erased()); !absent) return absent;
   buffer_.forget_marks();
-  if (auto placed = reads_.place(buffer_.take([&](BytesView key) { return reads_.owns(key); })); !placed) return placed;
-  return all ? reads_.finish() : Result<void>{};
+  return reads_.place(buffer_.take([&](BytesView key) { return reads_.owns(key); }));
 }
 
 Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inserts) {

@@ -138,6 +138,9 @@ class Transaction {
   /// Has the rows of its own tables written to where they belong, if that is worth it, or `all` of them, and no savepoint may want
   /// them back. An error ends the transaction; exists: two rows have the key in detail.
   Result<void> place_own(bool all);
+  /// As place_own(false), between the pieces of one statement. Once it has placed rows, those that follow them in key order go sooner.
+  /// `last`: the highest key of the last batch; empty at first.
+  Result<void> stream_own(Bytes& last);
   /// There may be rows of own tables in the store.
   bool has_placed() const { return reads_.placed(); }
   /// At the commit: writes to tables that the transaction itself has dropped since.
@@ -196,6 +199,7 @@ class Transaction {
   bool is_outermost(std::string_view name) { return !savepoints_.empty() && find(name) == savepoints_.begin(); }
 
  private:
+  Result<void> place_buffered();
   struct Savepoint {
     std::string name;
     WriteBuffer::Mark mark;

@@ -74,3 +74,15 @@ TEST_CASE_FIXTURE(LargeSource, "a scan is read ahead for unless the transaction 
   run(*session, "UPDATE s SET b = randomblob(300) WHERE i = 30000");
   CHECK(ahead() == 0);
 }
+
+TEST_CASE_FIXTURE(LargeSource, "rows of a new table that come in key order are stored in small batches after the first") {
+  int commits = 0;
+  database.kv.on_request = [&](std::string_view request) -> Result<void> {
+    commits += request == "commit" ? 1 : 0;
+    return {};
+  };
+  CHECK(run(*session, "CREATE TABLE n AS SELECT i, substr(b, 1, 200) AS b FROM s").empty());
+  database.kv.on_request = nullptr;
+  CHECK(commits >= 6);  // batches of 2 MB would be three
+  CHECK(run(*session, "SELECT count(*), count(DISTINCT i), sum(length(b)) FROM n") == "30000|30000|6000000\n");
+}
