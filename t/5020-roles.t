@@ -75,7 +75,7 @@ test_expect_success 'SE9: the catalogs show what one may see' '
 
 test_expect_success 'SE10: a REVOKE holds at every gateway once it is answered, also while a statement runs' '
 	test_start long env PGPASSWORD="love '\''lace" ddb-route -r "127.0.0.1:$rpc" -U ada -c "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 30000000) SELECT count(*) FROM n, t" && sleep 0.3 &&
-	ddb-route -c "REVOKE SELECT ON t FROM ada; REVOKE readers FROM ada" && test_expect_code 77 remote ada "love '\''lace" -c "SELECT a FROM t" 2>err && grep "permission denied" err && kill "$(cat long.pid)"
+	ddb-route -c "REVOKE SELECT ON t FROM ada; REVOKE readers FROM ada" && test_expect_code 77 remote ada "love '\''lace" -c "SELECT a FROM t" 2>err && grep "permission denied" err && { kill "$(cat long.pid)" 2>/dev/null || true; }
 '
 
 test_expect_success 'SE11: who guesses has to wait, others do not' '
