@@ -99,7 +99,7 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tests check quick lint sim mutants fuzz san install uninstall clean rewrite
+.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite
 .SECONDARY:
 
 all: $(BINS)
@@ -125,7 +125,7 @@ lint:
 $(BUILD)/%.o: $(BUILD)/%.cpp
 	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) -Wno-subobject-linkage -I. -c -o $@ $<
 
-$(BUILD)/%.cold.o: ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
+$(BUILD)/%-cold.o: ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
 
 $(BUILD)/%.o: %.cpp
 	@mkdir -p $(@D)
@@ -143,6 +143,17 @@ $(BIN)/$(1): $$(call objects,tools/$(1) tools/fmt) $$(BUILD)/libddb.a $$(BUILD)/
 	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(PROGRAM_LIBS)
 endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
+
+# The servers with their code laid out by a profile (scripts/tune). When one is linked again, it is plain until the next `make tuned`.
+TUNED := ddb-route ddb-node
+tuned: all $(BUILD)/tune/done
+
+$(BUILD)/tune/ddb-%: $(BIN)/ddb-%
+	@mkdir -p $(@D)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -Wl,--emit-relocs -o $@ $(call objects,tools/$(@F) tools/fmt) $(BUILD)/libddb.a $(BUILD)/libddbcore.a $(PROGRAM_LIBS)
+
+$(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(TUNED)) scripts/tune | all
+	$(call say,TUNE,'$(TUNED)') scripts/tune $(@D) $(BIN) && touch $(addprefix $(@D)/,$(TUNED)) $@
 
 # The client with which ddb and PostgreSQL are measured alike.
 $(BIN)/ddb-bench: PROGRAM_LIBS += -lpq
@@ -241,10 +252,11 @@ monitoringdir  := $(DESTDIR)$(PREFIX)/share/ddb/monitoring
 completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
-# bash-completion looks for a file with the command's name.
+# bash-completion looks for a file with the command's name. GNU strip would break a tuned program.
 install: all
 	install -d $(bindir) $(libdir) $(mandir)/man1 $(mandir)/man5 $(mandir)/man7 $(completionsdir)
-	install -s -m 755 $(addprefix bin/,$(TOOLS)) $(bindir)
+	set -e; for tool in $(addprefix bin/,$(TOOLS)); do \
+	  install $$(readelf -SW $$tool | grep -q bolt_info || echo -s) -m 755 $$tool $(bindir); done
 	install -m 755 scripts/ddb-* $(bindir)
 	install -s -m 644 build/lib/*.so $(libdir)
 	for s in 1 5 7; do install -m 644 man/*.$$s $(mandir)/man$$s; done

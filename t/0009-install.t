@@ -6,10 +6,11 @@ in_source() {
 	make -s -C "$top" -o all BUILD="$trash/build" "$@" PREFIX=/usr DESTDIR="$trash/root"  # what is built is not built again
 }
 
-test_expect_success 'programs are installed without debug data, and work' '
+test_expect_success 'programs are installed without debug data, unless they are tuned, and work' '
 	in_source install && for program in "$top"/bin/ddb-*; do
 		name=$(basename "$program") && root/usr/bin/"$name" --version || return
-		! readelf --sections --wide "root/usr/bin/$name" | grep -E "\.(debug_info|symtab)" || return
+		readelf --sections --wide "root/usr/bin/$name" >sections &&
+			{ grep -q bolt_info sections || ! grep -E "\.(debug_info|symtab)" sections; } || return
 	done && test -x root/usr/bin/ddb-up && test -e root/usr/share/man/man1/ddb-route.1
 '
 
