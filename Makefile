@@ -253,7 +253,7 @@ completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
 # bash-completion looks for a file with the command's name. GNU strip would break a tuned program.
-install: all
+install: all $(filter tuned,$(MAKECMDGOALS))
 	install -d $(bindir) $(libdir) $(mandir)/man1 $(mandir)/man5 $(mandir)/man7 $(completionsdir)
 	set -e; for tool in $(addprefix bin/,$(TOOLS)); do \
 	  install $$(readelf -SW $$tool | grep -q bolt_info || echo -s) -m 755 $$tool $(bindir); done
@@ -266,7 +266,7 @@ install: all
 
 # Packages for Debian 12, in build/: ddb has the programs, ddb-server what a machine needs to serve.
 .PHONY: deb
-deb: all
+deb: all $(filter tuned,$(MAKECMDGOALS))
 	rm -rf $(BUILD)/deb && mkdir -p $(BUILD)/deb/ddb && cp -r scripts/debian $(BUILD)/deb/ddb
 	cd $(BUILD)/deb/ddb && printf 'ddb (%s) stable; urgency=low\n\n  * See the history of its source.\n\n -- ddb <root@localhost>  %s\n' \
 	  "$$($(CURDIR)/bin/ddb-node --version | cut -d ' ' -f 2)" "$$(date -R)" >debian/changelog && SOURCE=$(CURDIR) dpkg-buildpackage --build=binary --no-sign
