@@ -12,7 +12,7 @@ export TMPDIR
 
 test_expect_success 'bad arguments are refused in one line' '
 	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions" \
-		"--backup --alone"; do
+		"--backup --alone" "--sliced --alone" "--sliced --bulk"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
@@ -51,6 +51,12 @@ test_expect_success 'replicated, YCSB runs on both sides, and nothing is left' '
 	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 && \$11 > 0 && \$12 > 0 { print \$1, \$2 }" table >measured &&
 	echo "ycsb-a 8" | test_cmp - measured &&
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
+'
+
+test_expect_success 'sliced, both sides are measured, without percentiles' '
+	"$speed" --sliced --only select:8 --seconds 2 --rounds 1 --scale 1 --tsv >table &&
+	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 { print \$1, \$2, \$11 }" table >measured &&
+	echo "select 8 -" | test_cmp - measured && test -z "$(ls "$TMPDIR")"
 '
 
 # On a busy machine a backup may not have saved a megabyte within the second: it gives way.

@@ -1,12 +1,15 @@
 # What scripts/speed asks of each server. A result is a line: workload, clients, unit, side, round, figure, percent failed, 99th percentile.
 # shellcheck shell=sh disable=SC2154  # variables of scripts/speed
 
-# client SIDE PROGRAM ARGUMENT...: a client of that side; its output is in "$work/said". In the background, so that ^C ends it, too.
-client() {
+aim_at() { # SIDE
 	eval "PGPORT=\$port_$1"
 	case $1 in postgresql) PGDATABASE=postgres ;; *) PGDATABASE=ddb ;; esac
 	PGHOST=127.0.0.1 PGUSER=postgres
 	export PGPORT PGDATABASE PGHOST PGUSER
+}
+# client SIDE PROGRAM ARGUMENT...: a client of that side; its output is in "$work/said". In the background, so that ^C ends it, too.
+client() {
+	aim_at "$1"
 	side_of_client=$1
 	shift
 	"$@" <"${input:-/dev/null}" >"$work/said" 2>"$work/error" &
@@ -43,19 +46,53 @@ script() { # WORKLOAD
 	shop) echo "--file=$here/shop.sql" ;;
 	esac
 }
+# read_pgbench OUTPUT FACTOR: sets tps and failed.
+read_pgbench() {
+	tps=$(awk -v factor="$2" '/^tps/ { print $3 * factor }' "$1")
+	failed=$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$1")
+}
 # run_pgbench SIDE CLIENTS SCRIPT: sets tps, failed and p99.
 run_pgbench() {
 	client "$1" pgbench --no-vacuum --protocol=prepared --client="$2" --jobs=$(($2 < 2 ? 1 : 2)) --time="$seconds" \
 		--log --log-prefix="$work/latency" "$3"
-	tps=$(awk '/^tps/ { print $3 }' "$work/said")
-	failed=$(awk '/^number of failed/ { gsub(/[(%)]/, ""); print $NF }' "$work/said")
+	read_pgbench "$work/said" 1
 	p99=$(awk '$3 ~ /^[0-9]/ { print $3 }' "$work"/latency.* | sort -n | awk '{ us[NR] = $1 } END { print us[NR - int(NR / 100)] }')
 	rm "$work"/latency.*
+}
+# run_sliced WORKLOAD CLIENTS: both sides run for twice as long, and each is stopped for half of that.
+run_sliced() {
+	both=''
+	for side in $(sides); do
+		aim_at "$side"
+		pgbench --no-vacuum --protocol=prepared --client="$2" --jobs=$(($2 < 2 ? 1 : 2)) --time=$((2 * seconds)) \
+			"$(script "$1")" >"$work/$side.said" 2>&1 &
+		kill -STOP $!
+		both="$! $both" pids="$! $pids"
+	done
+	runs=yes
+	while [ -n "$runs" ]; do
+		runs=''
+		for pid in $both; do
+			kill -CONT "$pid" 2>/dev/null || true
+			sleep 0.1
+			! kill -STOP "$pid" 2>/dev/null || runs=yes
+		done
+	done
+	pids=${pids#"$both"}
+	for pid in $both; do wait "$pid" || fail 69 "pgbench failed: $(cat "$work"/*.said | grep -m 1 -iE 'error|fatal')"; done
+	for side in $(sides); do
+		read_pgbench "$work/$side.said" 2
+		result "$1" "$2" per_second "$side" "$tps" "$failed"
+	done
 }
 measure_pgbench() {
 	for run in select:1 select:8 select:64 update:1 update:8 update:64 tpcb:1 tpcb:8 tpcb:64 shop:8; do
 		wanted "$run" || continue
 		workload=${run%:*} clients=${run#*:}
+		if [ -n "$sliced" ]; then
+			run_sliced "$workload" "$clients"
+			continue
+		fi
 		for side in $(sides); do
 			run_pgbench "$side" "$clients" "$(script "$workload")"
 			result "$workload" "$clients" per_second "$side" "$tps" "$failed" "$p99"
