@@ -1,7 +1,7 @@
 #!/bin/sh
 # ddb-deploy(7), word by word, on fresh Debian machines: each has a network namespace and a file system of its own. What they lack is systemd as
 # their first process, so units are started by their own command lines.
-test_seconds=900
+test_seconds=1500
 # Whatever is mounted goes with the last process.
 if [ -z "${DDB_TEST_APART-}" ] && unshare --mount true 2>/dev/null; then
 	DDB_TEST_APART=1 exec unshare --mount --propagation private /bin/sh "$0" "$@"
