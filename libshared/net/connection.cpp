@@ -17,6 +17,7 @@
 
 #include "base/assert.hpp"
 #include "codec/frame.hpp"
+#include "net/input_watch.hpp"
 #include "net/keys.hpp"
 #include "net/output.hpp"
 #include "net/send_ring.hpp"
@@ -114,7 +115,10 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
     peer = to_string(address_of(socket.remote_endpoint(ignored)));
   }
 
+  std::span<char> room();
   void read();
+  void read_plain();
+  void has_read(const boost::system::error_code& error, size_t size);
   void received(size_t size);
   void flush();
   void flush_secured();
@@ -144,6 +148,8 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   bool finishing = false;
   bool paused = false;
   bool reading = false;
+  bool drained = false;             // the last read has taken all that had arrived
+  std::optional<InputWatch> input;  // of an unencrypted socket, once it is read
   Timer linger;
   Timer watch;
   std::unique_ptr<Secured> secured;  // null: not encrypted
@@ -182,25 +188,43 @@ void Departures::send_together() {
   }
 }
 
+std::span<char> Connection::Impl::room() {
+  if (options.framed) return reader.prepare();
+  piece.resize(stream_piece_max);
+  return piece;
+}
+
 void Connection::Impl::read() {
+  reading = true;
   if (has_twin) {
-    reading = true;
     if (const auto other = twin.lock(); other && (other->output.size() > 0 || other->finishing)) other->flush_soon();
     return;
   }
-  if (!options.framed) piece.resize(stream_piece_max);
-  const auto room = options.framed ? reader.prepare() : std::span<char>{piece};
-  reading = true;
-  auto done = [self = shared_from_this()](const boost::system::error_code& error, size_t size) {
-    self->reading = false;
-    if (!self->open) return;
-    if (error) return self->broken(loss(self->peer, error));
-    if (self->secured) self->secured->traffic.used();
-    self->received(size);
-  };
-  const auto into = boost::asio::buffer(room.data(), room.size());
-  if (secured) secured->renew_traffic_keys();
-  secured ? secured->stream.async_read_some(into, std::move(done)) : socket.async_read_some(into, std::move(done));
+  const auto into = room();  // now, so that an idle connection has let go of a large buffer
+  if (!secured) {
+    if (!input) input.emplace(loop, socket);
+    return input->wait(drained, [self = shared_from_this()] { self->read_plain(); });
+  }
+  secured->renew_traffic_keys();
+  secured->stream.async_read_some(boost::asio::buffer(into.data(), into.size()),
+                                  [self = shared_from_this()](const boost::system::error_code& error, size_t size) { self->has_read(error, size); });
+}
+
+void Connection::Impl::read_plain() {
+  if (!open) return;
+  const auto into = room();
+  boost::system::error_code error;
+  const size_t size = socket.read_some(boost::asio::buffer(into.data(), into.size()), error);
+  drained = size < into.size();
+  error == boost::asio::error::would_block ? read() : has_read(error, size);
+}
+
+void Connection::Impl::has_read(const boost::system::error_code& error, size_t size) {
+  reading = false;
+  if (!open) return;
+  if (error) return broken(loss(peer, error));
+  if (secured) secured->traffic.used();
+  received(size);
 }
 
 void Connection::Impl::received(size_t size) {
