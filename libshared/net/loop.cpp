@@ -3,7 +3,9 @@
 #include <sched.h>
 #include <time.h>
 
+#include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -21,6 +23,8 @@ namespace ddb::net {
 
 namespace asio = boost::asio;
 
+/// Of the loop that this thread runs: what it posts there needs no lock.
+static thread_local const asio::io_context* running = nullptr;
 /// Of the loop whose event runs on this thread, if the tasks that it posts are to follow at once; else null.
 static thread_local const asio::io_context* hurried = nullptr;
 
@@ -40,10 +44,12 @@ struct Loop::Impl {
   Spinning spinning;
   Duration spun{};
 
-  std::mutex mutex;  // for the next two
+  std::mutex mutex;           // for the next two
+  std::vector<Task> foreign;  // posted by other threads, or while the loop does not run
+  std::atomic<bool> has_foreign = false;
+
   std::vector<Task> posted;
   bool has_turn = false;  // or waits for it
-
   std::vector<Task> due;
   size_t next_due = 0;
   bool in_turn = false;
@@ -55,16 +61,34 @@ struct Loop::Impl {
   /// Tasks may own what posts as it goes.
   ~Impl() {
     due.clear();
-    while (!posted.empty()) std::exchange(posted, {});
+    for (adopt(); !posted.empty(); adopt()) std::exchange(posted, {});
   }
 
-  void post(Task task) {
-    std::unique_lock lock{mutex};
+  void post(Task&& task) {
+    if (running != &io) return post_foreign(std::move(task));
+    adopt();
     posted.push_back(std::move(task));
     if (std::exchange(has_turn, true)) return;
-    lock.unlock();
     if (hurried == &io) turn_follows = true;
     else await_turn();
+  }
+
+  void post_foreign(Task&& task) {
+    std::unique_lock lock{mutex};
+    foreign.push_back(std::move(task));
+    if (has_foreign.exchange(true)) return;
+    lock.unlock();
+    asio::post(io, [this] {
+      if (!has_turn) begin_turn();
+    });
+  }
+
+  void adopt() {
+    if (!has_foreign) return;
+    const std::lock_guard lock{mutex};
+    std::ranges::move(foreign, std::back_inserter(posted));
+    foreign.clear();
+    has_foreign = false;
   }
 
   void await_turn() {
@@ -83,13 +107,11 @@ struct Loop::Impl {
   void take_posted(bool begins) {
     due.clear();
     next_due = 0;
-    std::unique_lock lock{mutex};
+    adopt();
     has_turn = !posted.empty();
     in_turn = has_turn && (begins || now() < turn_ends);
     if (in_turn) due.swap(posted);
-    if (in_turn || !has_turn) return;
-    lock.unlock();
-    await_turn();
+    else if (has_turn) await_turn();
   }
 
   void run_one() {
@@ -138,10 +160,14 @@ Instant Loop::now() {
 }
 
 void Loop::run() {
-  while (!impl_->stopped) impl_->run_one();
+  run_until([] { return false; });
 }
 
 void Loop::run_until(const std::function<bool()>& done) {
+  struct Restore {
+    const asio::io_context* outer;
+    ~Restore() { running = outer; }
+  } const restore{std::exchange(running, &impl_->io)};
   while (!done() && !impl_->stopped) impl_->run_one();
 }
 

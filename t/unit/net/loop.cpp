@@ -26,6 +26,35 @@ TEST_CASE("tasks run in order, from any thread, until the loop is stopped") {
   CHECK(loop.stopped());
 }
 
+TEST_CASE("a task of the loop's own thread does not overtake one of another thread") {
+  Loop loop;
+  std::string order;
+  loop.post([&] {
+    loop.post([&] { order += 'a'; });
+    std::thread{[&] { loop.post([&] { order += 'b'; }); }}.join();
+    loop.post([&] { order += 'c'; });
+  });
+  run_until(loop, [&] { return order.size() == 3; });
+  CHECK(order == "abc");
+}
+
+TEST_CASE("two loops that post to each other and to themselves lose no task") {
+  Loop one, two;
+  int left = 20'000;
+  std::function<void(Loop&, Loop&)> pass = [&](Loop& here, Loop& there) {
+    if (--left == 0) return here.stop(), there.stop();
+    there.post([&] { pass(there, here); });
+    here.post([&] { here.post([] {}); });
+  };
+  std::thread other{[&] { two.run(); }};
+  Timer limit{one};
+  limit.after(std::chrono::seconds{60}, [&] { one.stop(), two.stop(); });
+  one.post([&] { pass(one, two); });
+  one.run();
+  other.join();
+  CHECK(left == 0);
+}
+
 TEST_CASE("a timer fires once, not when cancelled, restarted or destroyed") {
   Loop loop;
   int fired = 0;
