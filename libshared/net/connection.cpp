@@ -156,6 +156,8 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   std::optional<proto::Party> party;
   bool has_twin = false;      // in place of a socket
   std::weak_ptr<Impl> twin;
+  std::vector<proto::Packet> packets;  // for the twin
+  std::vector<proto::Packet> passing;  // those that it is being given; a member for its memory
 };
 
 void Departures::add(std::shared_ptr<Connection::Impl> connection) {
@@ -197,7 +199,7 @@ std::span<char> Connection::Impl::room() {
 void Connection::Impl::read() {
   reading = true;
   if (has_twin) {
-    if (const auto other = twin.lock(); other && (other->output.size() > 0 || other->finishing)) other->flush_soon();
+    if (const auto other = twin.lock(); other && (!other->packets.empty() || other->finishing)) other->flush_soon();
     return;
   }
   const auto into = room();  // now, so that an idle connection has let go of a large buffer
@@ -267,16 +269,19 @@ void Connection::Impl::flush() {
   if (open && finishing) finished();
 }
 
-/// A piece at a time, so that a large message lets others have their turn. The twin's read() asks for the next one.
+/// The twin's read() asks for what is sent meanwhile.
 void Connection::Impl::flush_to_twin() {
   const auto other = twin.lock();
   if (!open || !other || !other->open || !other->reading) return;
-  if (output.size() == 0) return finishing ? shut() : void();
-  const auto room = other->reader.prepare();
-  const size_t size = output.next().copy(room.data(), room.size());
-  output.drop(size);
+  if (packets.empty()) return finishing ? shut() : void();
+  const auto listener = other->events;
+  passing.swap(packets);
+  for (proto::Packet& packet : passing) {
+    if (other->open && other->events) listener->packet(std::move(packet));
+  }
+  passing.clear();
   other->reading = false;
-  other->received(size);
+  if (other->open && !other->paused) other->read();
 }
 
 /// The peer's end of stream closes it then: see read().
@@ -379,6 +384,7 @@ void Connection::Impl::shut() {
   boost::system::error_code ignored;
   socket.close(ignored);
   output = {};
+  packets.clear();
   if (const auto other = twin.lock()) other->broken({Code::unavailable, other->peer + ": " + reason_of(boost::asio::error::eof), {}, {}});
 }
 
@@ -420,7 +426,7 @@ void Connection::start(Events events) {
 
 bool Connection::Impl::may_send(size_t payload) {
   if (!open || finishing) return false;
-  DDB_ASSERT(payload <= options.frame_bytes_max);
+  DDB_ASSERT(!has_twin && payload <= options.frame_bytes_max);
   if (output.size() <= options.output_bytes_max) return true;
   broken({Code::try_again, peer + " does not read what it is sent", {}, {}});
   return false;
@@ -436,6 +442,15 @@ void Connection::send(BytesView payload) {
 void Connection::send_frame(Bytes frame) {
   if (!impl_->may_send(frame.size() - codec::frame_header_bytes)) return;
   impl_->output.add(std::move(frame));
+  impl_->flush_soon();
+}
+
+bool Connection::in_process() const { return impl_->has_twin; }
+
+void Connection::send_packet(proto::Packet&& packet) {
+  DDB_ASSERT(impl_->has_twin);
+  if (!impl_->open || impl_->finishing) return;
+  impl_->packets.push_back(std::move(packet));
   impl_->flush_soon();
 }
 

@@ -40,6 +40,7 @@ class Connection {
     std::function<void(BytesView payload)> frame;      // `payload` lives until the callback returns; of a stream, a piece
     std::function<void(const Error& reason)> closed;   // once; unavailable: broken, bad_data: garbage arrived,
                                                        // try_again: the peer does not read
+    std::function<void(proto::Packet&&)> packet{};     // in place of `frame`, if it is in_process()
   };
   struct Impl;
 
@@ -59,6 +60,10 @@ class Connection {
   void send(BytesView payload);
   /// The same of a whole frame (codec::make_frame), which is not copied if it is large.
   void send_frame(Bytes frame);
+
+  /// Both ends are on one loop (ListenOptions::in_process). It carries no frames then, but packets, which are neither encoded nor copied.
+  bool in_process() const;
+  void send_packet(proto::Packet&& packet);
 
   /// Closes now; what is queued is lost. Callbacks are dropped.
   void close();

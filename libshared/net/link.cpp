@@ -34,21 +34,29 @@ struct Link::Impl : std::enable_shared_from_this<Impl> {
     connection->limit_frames(hello_bytes_max);
     silence.after(hello_timeout, [this] { end({Code::bad_data, connection->peer() + " does not say Hello", {}, {}}); });
     connection->start({.frame = [self = shared_from_this()](BytesView payload) { self->received(payload); },
-                       .closed = [self = shared_from_this()](const Error& reason) { self->ended(reason); }});
+                       .closed = [self = shared_from_this()](const Error& reason) { self->ended(reason); },
+                       .packet = [self = shared_from_this()](proto::Packet&& packet) { self->take(std::move(packet)); }});
   }
 
-  void send(const proto::Packet& packet) { connection->send_frame(codec::make_frame([&](Bytes& out) {
+  void send(proto::Packet&& packet) {
+    if (connection->in_process()) return connection->send_packet(std::move(packet));
+    connection->send_frame(codec::make_frame([&](Bytes& out) {
       codec::Packer packer{out};
       codec::pack(packer, packet);
-    })); }
+    }));
+  }
 
   void received(BytesView payload) {
     auto packet = codec::decode<proto::Packet>(payload);
     if (!packet) return end({packet.error().code, connection->peer() + ": " + packet.error().message, {}, {}});
-    const auto* hello = std::get_if<proto::Hello>(&*packet);
+    take(*std::move(packet));
+  }
+
+  void take(proto::Packet&& packet) {
+    const auto* hello = std::get_if<proto::Hello>(&packet);
     if ((hello != nullptr) == greeted) return end({Code::bad_data, connection->peer() + ": a packet out of order", {}, {}});
     if (hello != nullptr) return greet(*hello);
-    events.packet(std::move(*packet));
+    events.packet(std::move(packet));
   }
 
   void greet(const proto::Hello& hello) {
@@ -95,7 +103,7 @@ Link::~Link() {
   if (!impl_->closed) close();
 }
 
-void Link::send(const proto::Packet& packet) { impl_->send(packet); }
+void Link::send(proto::Packet&& packet) { impl_->send(std::move(packet)); }
 void Link::close() { impl_->close(); }
 void Link::finish() {
   impl_->closed = true;

@@ -34,7 +34,7 @@ class Link {
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
 
-  void send(const proto::Packet& packet);
+  void send(proto::Packet&& packet);
   void close();
   void finish();  // after what is queued has left
   bool open() const;
@@ -71,7 +71,7 @@ class PeerLink {
   PeerLink(const PeerLink&) = delete;
   PeerLink& operator=(const PeerLink&) = delete;
 
-  bool send(const proto::Packet& packet);  // false: down, dropped
+  bool send(proto::Packet&& packet);  // false: down, dropped
   bool up() const;
   void retry_now();  // skips what is left of a back-off
   void redial();     // gives up the present connection and dials anew, without `down`: the peer is hung

@@ -78,8 +78,8 @@ PeerLink::PeerLink(Loop& loop, const Identity& identity, const Address& address,
 
 PeerLink::~PeerLink() { impl_->stop(); }
 
-bool PeerLink::send(const proto::Packet& packet) {
-  if (impl_->up) impl_->link->send(packet);
+bool PeerLink::send(proto::Packet&& packet) {
+  if (impl_->up) impl_->link->send(std::move(packet));
   return impl_->up;
 }
 

@@ -17,7 +17,7 @@ using Stream = boost::asio::generic::stream_protocol;  // TCP, or a local socket
 
 ConnectionPtr make_connection(Loop& loop, Stream::socket socket, const ConnectionOptions& options);
 
-/// Both ends of a framed connection without a socket: what one sends is copied to the other.
+/// Both ends of a connection without a socket: see Connection::in_process().
 std::pair<ConnectionPtr, ConnectionPtr> make_twins(Loop& loop, const ConnectionOptions& first, const ConnectionOptions& second);
 
 /// A connection to the listener of this very loop that has this local socket and takes such (ListenOptions::in_process), or see in_process.hpp; null: there is none.

@@ -29,7 +29,8 @@ struct Log {
             .closed = [this](const Error& reason) {
               CHECK(!closed);
               closed = reason;
-            }};
+            },
+            .packet = [this](proto::Packet&& packet) { frames.push_back(std::get<proto::ClientReply>(std::move(packet)).body); }};
   }
 };
 
@@ -296,7 +297,7 @@ TEST_CASE("a connection within the process behaves as one with a socket") {
   Log client, server;
   std::vector<Bytes> sent;
   for (const size_t size : {1, 3'000'000, 10, 65'528, 65'536, 200'000}) sent.emplace_back(size, static_cast<char>('a' + sent.size()));
-  for (const auto& payload : sent) pair.client->send(payload);
+  for (const auto& payload : sent) pair.client->send_packet(proto::ClientReply{1, payload});
   pair.client->start(client.events());
   run_for(loop, std::chrono::milliseconds{2});
   pair.server->start(server.events());
@@ -305,9 +306,11 @@ TEST_CASE("a connection within the process behaves as one with a socket") {
   SUBCASE("a pause holds the sender back") {
     pair.server->pause(true);
     run_for(loop, std::chrono::milliseconds{2});
-    CHECK(pair.client->output_bytes() > 3'000'000);
+    pair.client->send_packet(proto::ClientReply{1, sent.emplace_back("late")});
+    run_for(loop, std::chrono::milliseconds{2});
+    CHECK(server.frames.size() < sent.size());
     pair.server->pause(false);
-    pair.server->send("back");
+    pair.server->send_packet(proto::ClientReply{1, "back"});
     run_until(loop, [&] { return server.frames.size() == sent.size() && !client.frames.empty(); });
     CHECK(server.frames == sent);
   }
@@ -317,6 +320,13 @@ TEST_CASE("a connection within the process behaves as one with a socket") {
     run_until(loop, [&] { return server.closed.has_value(); });
     CHECK(server.frames == sent);
     CHECK(server.closed->code == Code::unavailable);
+  }
+  SUBCASE("a packet is not copied") {
+    Bytes body(1000, 'z');
+    const void* const place = body.data();
+    pair.server->send_packet(proto::ClientReply{1, std::move(body)});
+    run_until(loop, [&] { return !client.frames.empty(); });
+    CHECK(static_cast<const void*>(client.frames[0].data()) == place);
   }
   SUBCASE("the other side hears of the end") {
     pair.server.reset();
