@@ -45,15 +45,15 @@ template <class T, class Start>
 auto begin_wait(Scheduler& scheduler, Start start) {
   struct Slot {
     std::optional<Result<T>> result;
-    std::shared_ptr<Scheduler::Parking> parking = std::make_shared<Scheduler::Parking>();
+    Scheduler::Parking parking;
   };
   auto slot = std::make_shared<Slot>();
-  start(Done<T>{[slot](Result<T> result) {
+  start(Done<T>{[slot](Result<T>&& result) {
     slot->result = std::move(result);
-    slot->parking->wake();
+    slot->parking.wake();
   }});
-  return [slot, &scheduler]() -> Result<T> {
-    if (!slot->result && !scheduler.park(slot->parking)) return fail(Code::unknown_outcome, "the program is stopping");
+  return [slot = std::move(slot), &scheduler]() -> Result<T> {
+    if (!slot->result && !scheduler.park({slot, &slot->parking})) return fail(Code::unknown_outcome, "the program is stopping");
     return std::move(*slot->result);
   };
 }
