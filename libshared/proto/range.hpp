@@ -186,9 +186,10 @@ struct SettleRequest {
 
 struct SettleReply {
   std::optional<Timestamp> commit_ts;  // nullopt: aborted
+  bool resolved = false;               // this very DecideRequest has taken effect, so its keys have no lock of the attempt (P9)
 
   bool operator==(const SettleReply&) const = default;
-  static constexpr auto fields() { return FieldList<&SettleReply::commit_ts>{}; }
+  static constexpr auto fields() { return FieldList<&SettleReply::commit_ts, &SettleReply::resolved>{}; }
 };
 
 /// What a prepare at the anchor leaves as the transaction's record. Numbers are on the wire and on disk.

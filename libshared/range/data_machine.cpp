@@ -95,7 +95,7 @@ proto::RangeReply reply_to(const proto::RangeRequestBody& request, const Command
                                [](const PrepareCommand& c) -> proto::RangeReply { return proto::PrepareReply{c.min_commit_ts, c.tentative}; },
                                [&](const DecideCommand& c) -> proto::RangeReply {
                                  if (std::holds_alternative<proto::RecoverRequest>(request)) return proto::RecoverReply{};
-                                 return proto::SettleReply{c.commit_ts};
+                                 return proto::SettleReply{c.commit_ts, c.commit_ts && !c.keys.empty()};
                                },
                                [](const SplitCommand& c) -> proto::RangeReply { return proto::SplitReply{c.right}; },
                                [](const AbsorbCommand& c) -> proto::RangeReply { return proto::SplitReply{c.merged}; },

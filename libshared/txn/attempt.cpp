@@ -58,9 +58,12 @@ void Attempt::decide(Timestamp commit_ts) {
   deciding_ = true;
   proto::DecideRequest request = decision(commit_ts);
   request.certain = told_ || !DDB_KEEPS("K17");
-  calls_.call(anchor(), std::move(request), [self = shared_from_this(), commit_ts](Answer answer) {
+  std::vector<Bytes> keys = request.keys;
+  calls_.call(anchor(), std::move(request), [self = shared_from_this(), commit_ts, keys = std::move(keys)](Answer answer) mutable {
     const auto* error = std::get_if<Error>(&answer.reply);
     if (error != nullptr && error->code == Code::wrong_range && self->reroute()) return self->decide(commit_ts);
+    const auto* verdict = std::get_if<proto::SettleReply>(&answer.reply);
+    if (verdict != nullptr && verdict->resolved) self->resolved_ = std::move(keys);
     self->decided(answer.reply);
   });
 }

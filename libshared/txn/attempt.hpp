@@ -89,6 +89,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   bool deciding_ = false;  // COMMITTED was asked for
   bool over_ = false;      // the verdict is out, or somebody else's matter
   int reroutes_ = 0;
+  std::vector<Bytes> resolved_;  // keys whose locks have gone with the decision
 
  private:
   void refresh(Timestamp at);

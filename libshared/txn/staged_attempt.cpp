@@ -106,7 +106,10 @@ proto::DecideRequest StagedAttempt::decision(Timestamp commit_ts) const {
 }
 
 void StagedAttempt::resolve_locks(std::optional<Timestamp> commit_ts, std::function<void(bool)> done) {
-  resolve(calls_, ranges_, plan_.attempt, commit_ts, keys_of(writes()), std::move(done));
+  std::vector<Bytes> keys = keys_of(writes());
+  std::ranges::sort(resolved_);
+  std::erase_if(keys, [&](const Bytes& key) { return std::ranges::binary_search(resolved_, key); });
+  resolve(calls_, ranges_, plan_.attempt, commit_ts, keys, std::move(done));
 }
 
 }  // namespace ddb::txn

@@ -210,7 +210,9 @@ TEST_CASE("P7, P9: a decision is the record's, once and for all; the range's own
   const auto txn = put_k(group);
   group.ask<proto::PrepareReply>(staging(txn));
   const Timestamp c = group.next_timestamp();
-  CHECK(group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", c, {"k"}}).commit_ts == c);
+  CHECK(group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", c, {"k"}}) == proto::SettleReply{c, true});
+  // Whoever comes second has resolved nothing.
+  CHECK(group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", c, {"k", "l"}}) == proto::SettleReply{c, false});
   CHECK(group.value("k", c) == "v");
   CHECK(group.value("k", c.prev()) == std::nullopt);
   CHECK(group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", group.next_timestamp(), {}}).commit_ts == c);

@@ -34,6 +34,20 @@ TEST_CASE("P2, P7: all locks at C0: the client hears of the commit at once; reco
   CHECK(world.coordinator.idle());
 }
 
+TEST_CASE("P9: only the locks that have not gone with the decision are resolved, also if the ranges have merged since") {
+  SeveralRanges world;
+  world.begin({}, {put("b"), put("a"), put("z")});
+  world.prepared("b");
+  world.prepared("z");
+  SUBCASE("as they were") {}
+  SUBCASE("merged") { world.cuts.at = {}; }
+  world.answer<proto::DecideRequest>(SettleReply{Timestamp{c0}, true});
+  CHECK(!world.has<proto::ForgetRequest>());
+  CHECK(world.answer<proto::ResolveRequest>(proto::Done{}).keys == std::vector<Bytes>{"z"});
+  world.answer<proto::ForgetRequest>(proto::Done{});
+  CHECK(world.coordinator.idle());
+}
+
 TEST_CASE("K17: a decision is only called certain after the client has heard of the commit") {
   for (const bool at_c0 : {true, false}) {
     SeveralRanges world;
