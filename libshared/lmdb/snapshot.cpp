@@ -35,7 +35,7 @@ class LmdbSnapshot final : public Snapshot {
         span.start = at.key();
         return false;
       }
-      chunk.put(span.table, Bytes{at.key()}, Bytes{at.value()});
+      chunk.put(span.table, at.key(), at.value());
       bytes += at.key().size() + at.value().size();
     }
     if (at.damaged() != 0) return damaged_page(at.damaged());

@@ -1,5 +1,6 @@
 #include "mvcc/gc.hpp"
 
+#include <cstring>
 #include <memory>
 
 #include "mvcc/key.hpp"
@@ -22,17 +23,18 @@ class Finder {
 
   /// The garbage among the versions of the key that the cursor is at, newest first. Leaves the cursor behind them all; false:
   /// amid them, the bound is reached.
-  bool look_at(const Bytes& encoded) {
+  bool look_at(const Bytes& encoded, Timestamp newest) {
     // Most keys have a version or two, and a step costs a fraction of a seek.
-    for (int step = 0; at(encoded) && split_version_key(cursor_->key())->ts > threshold_; ++step) {
-      step < 4 ? cursor_->next() : cursor_->seek(version_key(encoded, threshold_));
+    for (int step = 0; newest > threshold_; ++step) {
+      const bool on = step < 4 ? cursor_->next() : cursor_->seek(version_key(encoded, threshold_));
+      if (!on || !at(encoded)) return true;
+      newest = split_version_key(cursor_->key())->ts;
     }
-    if (!at(encoded)) return true;
     const auto visible = decode_version(cursor_->key(), cursor_->value());
     if (!visible) return cursor_->seek(version_key(encoded, Timestamp{})), true;
     std::optional<env::KeyValue> last;  // to go after all that it hides
     if (visible->tombstone || whole_) last = {Bytes{cursor_->key()}, Bytes{cursor_->value()}};
-    for (cursor_->next(); at(encoded); cursor_->next()) {
+    while (cursor_->next() && at(encoded)) {
       if (full()) return false;
       found_.versions.push_back({Bytes{cursor_->key()}, Bytes{cursor_->value()}});
     }
@@ -45,8 +47,10 @@ class Finder {
   }
 
  private:
+  /// The cursor is valid.
   bool at(const Bytes& encoded) const {
-    return cursor_->valid() && cursor_->key().size() == encoded.size() + timestamp_bytes && cursor_->key().starts_with(encoded);
+    const BytesView key = cursor_->key();
+    return key.size() == encoded.size() + timestamp_bytes && std::memcmp(key.data(), encoded.data(), encoded.size()) == 0;
   }
 
   std::unique_ptr<env::Cursor> cursor_;
@@ -62,16 +66,16 @@ Garbage find_garbage(env::State& state, const env::KeySpan& span, Timestamp thre
   const env::KeySpan stored = stored_span(span);
   Finder finder{state, stored.end, threshold, bounds};
   bool valid = finder.cursor().seek(stored.start);
+  Bytes user_key, encoded;  // their memory serves all keys
   for (uint32_t keys = 0; valid; ++keys) {
     const auto parts = split_version_key(finder.cursor().key());
-    const auto user_key = parts ? decode_key(parts->encoded) : Result<Bytes>{std::unexpected(Error{})};
-    if (!user_key) {  // damaged: kept
+    if (!parts || !decode_key_into(user_key, parts->encoded)) {  // damaged: kept
       valid = finder.cursor().next();
       continue;
     }
-    const Bytes encoded{parts->encoded};
-    if (finder.full() || keys == bounds.keys_max || !finder.look_at(encoded)) {
-      finder.stop_at(*user_key);
+    encoded = parts->encoded;
+    if (finder.full() || keys == bounds.keys_max || !finder.look_at(encoded, parts->ts)) {
+      finder.stop_at(std::move(user_key));
       break;
     }
     valid = finder.cursor().valid();
