@@ -145,7 +145,7 @@ endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 
 # The servers with their code laid out by a profile (scripts/tune). When one is linked again, it is plain until the next `make tuned`.
-TUNED := ddb-route ddb-node
+TUNED := ddb-route ddb-node ddb-oracle
 tuned: all $(BUILD)/tune/done
 
 $(BUILD)/tune/ddb-%: $(BIN)/ddb-%

@@ -12,9 +12,9 @@ export TMPDIR
 
 # The servers are as they were, and nothing else is left.
 is_untouched() {
-	test "$(cat to/ddb-route to/ddb-node)" = plainplain && test -z "$(find tmp from -mindepth 1 -type d)"
+	test "$(cat to/ddb-route to/ddb-node to/ddb-oracle)" = plainplainplain && test -z "$(find tmp from -mindepth 1 -type d)"
 }
-printf plain | tee to/ddb-route >to/ddb-node
+printf plain | tee to/ddb-route to/ddb-oracle >to/ddb-node
 
 test_expect_success 'a program that BOLT refuses is one line' '
 	echo text >from/ddb-route &&
@@ -29,7 +29,7 @@ mock ddb-bench 'echo "$DDB_PG ${PGHOSTADDR-}" >>asked; [ "$1 $2" != "tpcc check"
 for name in merge-fdata psql ddb-split; do mock "$name" :; done
 
 test_expect_success 'servers that fail a check replace nothing, and the workloads ignore the cluster of the environment' '
-	ln -sf "$(command -v ddb-route)" "$(command -v ddb-node)" from && ln -s "$(command -v ddb-oracle)" to &&
+	ln -sf "$(command -v ddb-route)" "$(command -v ddb-node)" "$(command -v ddb-oracle)" from &&
 	test_expect_code 70 env DDB_BASEPORT="$(cluster_free_base)" DDB_PG=elsewhere DDB_CERTS=elsewhere PGHOSTADDR=elsewhere \
 		"$top/scripts/tune" from to 2>err &&
 	cat err && grep "ddb-bench failed.*sums differ" err && is_untouched && grep -q postgresql asked && ! grep elsewhere asked
