@@ -42,7 +42,7 @@ class InputWatch::Ends final : public asio::execution_context::service {
     const int made = ::epoll_create1(EPOLL_CLOEXEC);
     if (made < 0) return false;
     boost::system::error_code error;
-    epoll_.assign(made, error);
+    (void)epoll_.assign(made, error);
     error ? void(::close(made)) : wait();
     return !error;
   }
@@ -60,7 +60,7 @@ class InputWatch::Ends final : public asio::execution_context::service {
     if (!ended) return;
     ended.mapped()->hears_end_ = false;
     boost::system::error_code ignored;  // it is closed already
-    ended.mapped()->socket_.cancel(ignored);
+    (void)ended.mapped()->socket_.cancel(ignored);
   }
 
   asio::posix::stream_descriptor epoll_;
