@@ -115,11 +115,11 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
     peer = to_string(address_of(socket.remote_endpoint(ignored)));
   }
 
-  std::span<char> room();
   void read();
-  void read_plain();
-  void has_read(const boost::system::error_code& error, size_t size);
-  void received(size_t size);
+  void read_stream();
+  void read_plain(std::span<char> into);
+  void has_read(const boost::system::error_code& error, BytesView bytes);
+  void received(BytesView bytes);
   void flush();
   void flush_secured();
   void flush_to_twin();
@@ -143,7 +143,8 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   codec::FrameReader reader;
   Output output;
   bool flush_queued = false;   // a flush is posted, or waits for the socket to be writable
-  Bytes piece;                 // of a stream
+  Bytes piece;                 // of an encrypted stream
+  std::span<char> room;        // for the read under way, in `reader` or `piece`
   bool open = true;
   bool finishing = false;
   bool paused = false;
@@ -190,51 +191,53 @@ void Departures::send_together() {
   }
 }
 
-std::span<char> Connection::Impl::room() {
-  if (options.framed) return reader.prepare();
-  piece.resize(stream_piece_max);
-  return piece;
-}
-
 void Connection::Impl::read() {
   reading = true;
   if (has_twin) {
     if (const auto other = twin.lock(); other && (!other->packets.empty() || other->finishing)) other->flush_soon();
     return;
   }
-  const auto into = room();  // now, so that an idle connection has let go of a large buffer
+  if (secured && !options.framed) piece.resize(stream_piece_max);
+  room = options.framed ? reader.prepare() : std::span<char>{piece};
   if (!secured) {
     if (!input) input.emplace(loop, socket);
-    return input->wait(drained, [self = shared_from_this()] { self->read_plain(); });
+    return input->wait(drained, [self = shared_from_this()] { self->options.framed ? self->read_plain(self->room) : self->read_stream(); });
   }
   secured->renew_traffic_keys();
-  secured->stream.async_read_some(boost::asio::buffer(into.data(), into.size()),
-                                  [self = shared_from_this()](const boost::system::error_code& error, size_t size) { self->has_read(error, size); });
+  secured->stream.async_read_some(boost::asio::buffer(room.data(), room.size()),
+                                  [self = shared_from_this()](const boost::system::error_code& error, size_t size) {
+                                    self->has_read(error, {self->room.data(), size});
+                                  });
 }
 
-void Connection::Impl::read_plain() {
+/// On the stack, so that a waiting client has no buffer. Not inlined: threads of other programs, whose stacks may be small, read frames.
+[[gnu::noinline]] void Connection::Impl::read_stream() {
+  std::array<char, stream_piece_max> bytes;
+  read_plain(bytes);
+}
+
+void Connection::Impl::read_plain(std::span<char> into) {
   if (!open) return;
-  const auto into = room();
   boost::system::error_code error;
   const size_t size = socket.read_some(boost::asio::buffer(into.data(), into.size()), error);
   drained = size < into.size();
-  error == boost::asio::error::would_block ? read() : has_read(error, size);
+  error == boost::asio::error::would_block ? read() : has_read(error, {into.data(), size});
 }
 
-void Connection::Impl::has_read(const boost::system::error_code& error, size_t size) {
+void Connection::Impl::has_read(const boost::system::error_code& error, BytesView bytes) {
   reading = false;
   if (!open) return;
   if (error) return broken(loss(peer, error));
   if (secured) secured->traffic.used();
-  received(size);
+  received(bytes);
 }
 
-void Connection::Impl::received(size_t size) {
+void Connection::Impl::received(BytesView bytes) {
   const auto listener = events;
   if (!options.framed) {
-    if (listener) listener->frame(BytesView{piece}.substr(0, size));
+    if (listener) listener->frame(bytes);
   } else {
-    reader.commit(size);
+    reader.commit(bytes.size());
     while (open && events) {
       const auto payload = reader.next();
       if (!payload) return broken({payload.error().code, peer + ": " + payload.error().message, {}, {}});
