@@ -224,29 +224,26 @@ void Connection::Impl::read_plain(std::span<char> into) {
   error == boost::asio::error::would_block ? read() : has_read(error, {into.data(), size});
 }
 
+/// It counts as reading until the callbacks have returned: a read that one of them began would move the bytes that it was given.
 void Connection::Impl::has_read(const boost::system::error_code& error, BytesView bytes) {
-  reading = false;
   if (!open) return;
   if (error) return broken(loss(peer, error));
   if (secured) secured->traffic.used();
-  received(bytes);
+  if (events) received(bytes);  // else it is finishing, and they are thrown away
+  reading = false;
+  if (open && !paused) read();
 }
 
 void Connection::Impl::received(BytesView bytes) {
   const auto listener = events;
-  if (!options.framed) {
-    if (listener) listener->frame(bytes);
-  } else {
-    reader.commit(bytes.size());
-    while (open && events) {
-      const auto payload = reader.next();
-      if (!payload) return broken({payload.error().code, peer + ": " + payload.error().message, {}, {}});
-      if (!*payload) break;
-      listener->frame(**payload);
-    }
-    if (!events) reader = codec::FrameReader{options.frame_bytes_max};  // finishing: what still comes is thrown away
+  if (!options.framed) return listener->frame(bytes);
+  reader.commit(bytes.size());
+  while (open && events) {
+    const auto payload = reader.next();
+    if (!payload) return broken({payload.error().code, peer + ": " + payload.error().message, {}, {}});
+    if (!*payload) break;
+    listener->frame(**payload);
   }
-  if (open && !paused && !reading) read();
 }
 
 void Connection::Impl::flush_soon() {

@@ -334,3 +334,21 @@ TEST_CASE("a connection within the process behaves as one with a socket") {
     CHECK(client.closed->message.ends_with("closed by the other side"));
   }
 }
+
+TEST_CASE("a connection that is finished within a callback throws away what still comes") {
+  Loop loop;
+  Pair pair{loop};
+  std::vector<Bytes> frames;
+  const auto refuse = [&](BytesView payload) {
+    pair.server->finish();
+    frames.emplace_back(payload);
+  };
+  pair.server->start({.frame = refuse, .closed = [](const Error&) {}});
+  pair.client->send("first");
+  pair.client->send("second");
+  run_until(loop, [&] { return !frames.empty(); });
+  pair.client->send(Bytes(200'000, 'x'));
+  pair.client->finish();
+  run_until(loop, [&] { return !pair.server->open(); });
+  CHECK(frames == std::vector<Bytes>{"first"});
+}
