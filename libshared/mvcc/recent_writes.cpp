@@ -59,10 +59,10 @@ void RecentWrites::sort(Generation& generation) {
 const Bytes* RecentWrites::find(Generation& generation, const env::KeySpan& span, Timestamp ts) {
   if (generation.highest <= ts) return nullptr;
   sort(generation);
-  const auto end = span.end.empty() ? generation.newest.end() : generation.newest.lower_bound(span.end);
-  const auto found = std::find_if(generation.newest.lower_bound(span.start), end,
-                                  [&](const auto& write) { return write.second > ts; });
-  return found == end ? nullptr : &found->first;
+  for (auto at = generation.newest.lower_bound(span.start); at != generation.newest.end() && contains(span, at->first); ++at) {
+    if (at->second > ts) return &at->first;
+  }
+  return nullptr;
 }
 
 }  // namespace ddb::mvcc
