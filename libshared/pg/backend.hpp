@@ -247,6 +247,7 @@ class Backend {
   std::shared_ptr<const sql::Schema> known(std::shared_ptr<const sql::Schema> all);
   /// Before SQL is planned: see table_functions.hpp.
   SqlResult<void> add_functions_for(std::string_view sql);
+  SqlResult<void> add_functions_for(const Statement& statement);
   sql::SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                                    sql::RowSink& rows);
   SqlResult<void> describe_statement(Statement& statement);

@@ -160,8 +160,12 @@ void reword(SqlError& error, bool& late) {
   if (error.sqlstate == "HY000") error.sqlstate = sqlstate_of(error.error.message);
 }
 
+SqlResult<void> Backend::add_functions_for(const Statement& statement) {
+  return add_functions_for(statement.has_table_functions ? statement.sql() : std::string_view{});
+}
+
 SqlResult<void> Backend::add_functions_for(std::string_view sql) {
-  bool added = table_functions_->add_for(sql);
+  bool added = sql.empty() || table_functions_->add_for(sql);
   if (auto schema = this->schema(); schema != known_views_) {
     materialized_ = false;
     fires_ = std::ranges::any_of(schema->triggers, [](const auto& entry) { return entry.second.sql.contains("pg_fires("); }) || !temporary_triggers_.empty();
@@ -197,7 +201,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
     for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
     return execute_sql(*Statement::of(statement.text, {.sql = ordered->sql, .lock_mode = statement.written.lock_mode}), values, rows);
   }
-  if (auto added = add_functions_for(statement.sql()); !added) return std::unexpected(added.error());
+  if (auto added = add_functions_for(statement); !added) return std::unexpected(added.error());
   if (materialized_ && statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase) {
     const std::string table = sql::parse_statement(statement.sql()).head.dml.table;
     if (find_query(*known_views_, table) != nullptr) return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
@@ -258,7 +262,7 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   }
   if (!planned || !statement.is_sql()) return {};
   if (auto readied = ready_session(); !readied) return readied;
-  if (auto added = add_functions_for(statement.sql()); !added) return added;
+  if (auto added = add_functions_for(statement); !added) return added;
   std::string sql = statement.sql();
   if (const auto changing = ChangingWith::of(sql)) {
     auto rest = changing->rest([&](const std::string& part) -> SqlResult<ChangedRows> {
@@ -402,7 +406,7 @@ Backend::Tag Backend::perform_sql(const Statement& statement, std::span<const sq
   if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
   const auto changing = ChangingWith::of(statement.sql());
   const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
-  if (changes && add_functions_for(statement.sql()) && fires_)
+  if (changes && add_functions_for(statement) && fires_)
     return in_transaction(alone, [&] { return run_sql(statement, parameters, rows, false); }, &rows);
   return changing ? run_changing(*changing, parameters, rows, alone) : run_sql(statement, parameters, rows, alone);
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/table_functions.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -19,7 +20,11 @@ sql::StatementKind kind_of_statement(std::string_view sql) {
 }  // namespace
 
 Statement::Statement(std::string_view source, queries::Written made, Command what)
-    : text{source}, written{std::move(made)}, command{std::move(what)}, kind{kind_of_statement(sql())} {}
+    : text{source},
+      written{std::move(made)},
+      command{std::move(what)},
+      kind{kind_of_statement(sql())},
+      has_table_functions{TableFunctions::any_in(sql())} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
   return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};

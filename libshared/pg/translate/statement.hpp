@@ -41,7 +41,8 @@ struct Statement {
   const std::string text;  // empty: no statement
   const queries::Written written;
   const Command command;
-  const sql::StatementKind kind;  // of sql()
+  const sql::StatementKind kind;   // of sql()
+  const bool has_table_functions;  // in sql(): see table_functions.hpp
   std::vector<uint32_t> parameter_types;
   std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet

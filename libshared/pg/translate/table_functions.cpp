@@ -11,6 +11,8 @@
 
 namespace ddb::pg {
 
+bool TableFunctions::any_in(std::string_view sql) { return sql.contains(unnest_prefix) || sql.contains(lateral_prefix); }
+
 bool TableFunctions::add_for(std::string_view sql) {
   const std::array kinds{std::pair{unnest_prefix, &unnest_module()}, std::pair{lateral_prefix, &lateral_module()}};
   for (const auto& [prefix, module] : kinds) {

@@ -13,6 +13,7 @@ namespace ddb::pg {
 class TableFunctions {
  public:
   explicit TableFunctions(sqlite3* db) : db_{db} {}
+  static bool any_in(std::string_view sql);
   /// False: there are too many.
   bool add_for(std::string_view sql);
 

@@ -83,13 +83,21 @@ std::optional<int64_t> take_time(Cutter& in) {
   if (!s || *s > 60) return std::nullopt;
   total += *s * 1'000'000;
   if (!in.accept('.')) return total;
-  std::string digits = "0.";
+  int64_t fraction = 0;
+  for (int64_t worth = 100'000; worth > 0 && in.at_digit(); worth /= 10) fraction += worth * *in.digits(1);
+  if (!in.at_digit()) return total + fraction;
+  std::string digits = fmt::format("0.{:06}", fraction);
   while (in.at_digit()) digits += static_cast<char>('0' + *in.digits(1));
   return total + std::llrint(std::strtod(digits.c_str(), nullptr) * 1e6);  // as PostgreSQL rounds them
 }
 
 /// As "{:0width}", at a quarter of its cost.
 void put_digits(std::string& out, int64_t number, size_t width) {
+  if (width == 2 && number >= 0 && number < 100) {
+    out += static_cast<char>('0' + number / 10);
+    out += static_cast<char>('0' + number % 10);
+    return;
+  }
   const fmt::format_int digits{number};
   for (size_t size = digits.size(); size < width; ++size) out += '0';
   out.append(digits.data(), digits.size());

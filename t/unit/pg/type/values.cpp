@@ -141,6 +141,9 @@ TEST_CASE("dates and timestamps are numbers and text") {
     CHECK(timestamp_text(*microseconds, false) == text);
   }
   CHECK(timestamp_number("2000-01-01T01:00+01:00") == 0);
+  CHECK(timestamp_number("2000-01-01 00:00:00.05") == 50'000);
+  CHECK(timestamp_number("2000-01-01 00:00:00.0000126") == 13);
+  CHECK(timestamp_number("2000-01-01 00:00:00.9999996") == 1'000'000);
   CHECK(timestamp_number("2000-01-01 01:00:00+01") == 0);
   CHECK(timestamp_number("2000-01-02") == 86'400'000'000);
   CHECK(timestamp_number("2000-01-01 25:00") == std::nullopt);
