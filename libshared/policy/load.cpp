@@ -30,12 +30,16 @@ struct Shares {
   double most() const { return std::max(left, right); }
 };
 
-/// By requests a scan that is cut counts on both sides; by work each side has what it holds of the rows.
+/// By requests a scan that is cut counts on both sides, and a commit twice on both, because it takes two phases then. By work each side
+/// has what it holds of the rows.
 Shares divide(const std::vector<TouchedRows>& sample, const Bytes& key, bool by_requests) {
   Shares shares;
   for (const TouchedRows& rows : sample) {
-    shares.left += by_requests ? rows.first < key : rows.drawn < key;
-    shares.right += by_requests ? rows.last >= key : rows.drawn >= key;
+    const bool left = (by_requests ? rows.first : rows.drawn) < key;
+    const bool right = (by_requests ? rows.last : rows.drawn) >= key;
+    const double requests = left && right && rows.writes ? 2 : 1;
+    shares.left += left ? requests : 0;
+    shares.right += right ? requests : 0;
   }
   shares.left /= static_cast<double>(sample.size());
   shares.right /= static_cast<double>(sample.size());
@@ -44,13 +48,14 @@ Shares divide(const std::vector<TouchedRows>& sample, const Bytes& key, bool by_
 
 bool is_good(const Shares& shares) { return shares.least() >= share_min && shares.most() <= 1 - share_min; }
 
-std::optional<std::pair<Bytes, double>> hottest_key(const std::vector<TouchedRows>& sample) {
+/// The key that more than half of the sample is for, and its share.
+std::optional<std::pair<Bytes, double>> hot_key(const std::vector<TouchedRows>& sample) {
   std::map<Bytes, size_t> requests;
   for (const TouchedRows& rows : sample) {
     if (rows.first == rows.last) ++requests[rows.first];
   }
   const auto most = std::ranges::max_element(requests, {}, [](const auto& entry) { return entry.second; });
-  if (most == requests.end()) return std::nullopt;
+  if (most == requests.end() || 2 * most->second <= sample.size()) return std::nullopt;
   return std::pair{most->first, static_cast<double>(most->second) / static_cast<double>(sample.size())};
 }
 
@@ -81,6 +86,13 @@ bool has_doubled(const std::vector<LoadStep>& steps) {
 }
 
 uint64_t per_second(uint64_t in_step) { return static_cast<uint64_t>(std::llround(static_cast<double>(in_step) / step_seconds)); }
+
+size_t steps_above(const std::vector<LoadStep>& steps, const Thresholds& limits, double Load::*kind) {
+  const auto below = std::ranges::find_if(steps, [&](const LoadStep& step) { return load_of(step, limits).*kind < 1; });
+  return static_cast<size_t>(below - steps.begin());
+}
+
+size_t seconds(size_t steps) { return steps * static_cast<size_t>(step_seconds); }
 
 }  // namespace
 
@@ -114,6 +126,12 @@ Load mean_load(const std::vector<LoadStep>& steps, const Thresholds& limits) {
   return {sum.requests / count, sum.core / count, sum.network / count};
 }
 
+double requests_of_minute(const std::vector<LoadStep>& steps) {
+  double sum = 0;
+  for (size_t i = 0; i < std::min(steps.size(), steps_to_split); ++i) sum += static_cast<double>(steps[i].requests);
+  return sum;
+}
+
 void KnownLoad::add(const Load& load) {
   constexpr uint32_t hour = 360;      // rounds
   constexpr double other_load = 1.5;  // by that factor: it has changed, and what was is over
@@ -127,30 +145,31 @@ void KnownLoad::add(const Load& load) {
 }
 
 std::optional<Excess> find_excess(const std::vector<LoadStep>& steps, const Thresholds& limits, bool is_old) {
-  const auto steps_above = [&](double Load::*kind) {
-    const auto below = std::ranges::find_if(steps, [&](const LoadStep& step) { return load_of(step, limits).*kind < 1; });
-    return static_cast<size_t>(below - steps.begin());
-  };
-  const auto seconds = [](size_t count) { return count * static_cast<size_t>(step_seconds); };
-  if (const size_t count = steps_above(&Load::requests);
+  if (const size_t count = steps_above(steps, limits, &Load::requests);
       count >= (is_old && !has_doubled(steps) ? steps_to_merge : steps_to_split)) {
     return Excess{true, fmt::format("{} requests/s for {} s", per_second(steps.front().requests), seconds(count))};
   }
-  if (const size_t count = steps_above(&Load::core); count >= steps_to_merge) {
+  return find_excess_work(steps, limits);
+}
+
+std::optional<Excess> find_excess_work(const std::vector<LoadStep>& steps, const Thresholds& limits) {
+  if (const size_t count = steps_above(steps, limits, &Load::core); count >= steps_to_merge) {
     return Excess{false, fmt::format("{:.0f} % of a core for {} s",
                                      static_cast<double>(steps.front().core_us) / step_seconds / 1e4, seconds(count))};
   }
-  if (const size_t count = steps_above(&Load::network); count >= steps_to_merge) {
+  if (const size_t count = steps_above(steps, limits, &Load::network); count >= steps_to_merge) {
     return Excess{
         false, fmt::format("{} bytes/s for {} s", per_second(steps.front().bytes_in + steps.front().bytes_out), seconds(count))};
   }
   return std::nullopt;
 }
 
+bool has_hot_key(const std::vector<TouchedRows>& sample) { return sample.size() >= sample_min && hot_key(sample); }
+
 LoadCut find_cut(const std::vector<TouchedRows>& sample, const env::KeySpan& span, bool by_requests,
                  const std::vector<Bytes>& known) {
   if (sample.size() < sample_min) return {{}, 0, "too few of its requests were looked at so far"};
-  if (const auto hot = hottest_key(sample); hot && hot->second > 0.5) return isolate(sample, span, hot->first, hot->second);
+  if (const auto hot = hot_key(sample)) return isolate(sample, span, hot->first, hot->second);
 
   for (const Bytes& key : known) {
     if (!is_inside(span, key)) continue;
@@ -174,7 +193,7 @@ LoadCut find_cut(const std::vector<TouchedRows>& sample, const env::KeySpan& spa
     shares = here;
   }
   if (best == nullptr)
-    return {{}, 0, "no key shares it out: what is asked for goes over most of the range, or is next to its end"};
+    return {{}, 0, "no key shares it out: scans or transactions go over most of the range, or the load is next to its end"};
   return {{*best}, shares.right, fmt::format("{:.0f} % of it go to one side", 100 * shares.right)};
 }
 

@@ -29,6 +29,9 @@ Load load_of(const proto::LoadStep& step, const Thresholds& limits);
 /// The mean of all steps.
 Load mean_load(const std::vector<proto::LoadStep>& steps, const Thresholds& limits);
 
+/// The sum of the newest six steps.
+double requests_of_minute(const std::vector<proto::LoadStep>& steps);
+
 /// What a range has had to do for the last hour, about: figures that are wrong by chance come to nothing in so long a time.
 class KnownLoad {
  public:
@@ -49,6 +52,11 @@ struct Excess {
   std::string text;          // "14200 requests/s for 60 s"
 };
 std::optional<Excess> find_excess(const std::vector<proto::LoadStep>& steps, const Thresholds& limits, bool is_old);
+/// The same without the threshold for requests.
+std::optional<Excess> find_excess_work(const std::vector<proto::LoadStep>& steps, const Thresholds& limits);
+
+/// U7: most of the sample is for one key.
+bool has_hot_key(const std::vector<proto::TouchedRows>& sample);
 
 /// Where to cut a range for its load; no keys: nowhere.
 struct LoadCut {

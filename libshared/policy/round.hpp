@@ -64,6 +64,8 @@ const NodeView* find_doubtful(const Round& round);
 Place idlest_heir(const Round& round, const RangeView& range, const Load& load);
 /// How long the range, or its leader, stays where it was brought, by these notes; zero: it may go.
 Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, const RangeView& range);
+/// U16: prepares a minute in `range` whose anchors are in `other`; zero if they are too few to tie the two.
+double tying_prepares(const RangeView& range, const RangeView& other);
 /// U17: the range, which is one of the picture's, is about to be merged with a neighbour, if it stays as quiet as it is.
 bool awaits_merge(const Round& round, const RangeView& range);
 

@@ -25,7 +25,7 @@ enum class Job : uint8_t {
   readers,  // of what is read too much, and cannot be cut (U10)
   apart,    // Y1
   balance,  // U9, U16
-  merge,    // U8
+  merge,    // U8, U18
 };
 constexpr std::array<Job, 10> jobs = {Job::repair, Job::place,   Job::room,  Job::drain,   Job::size,
                                       Job::load,   Job::readers, Job::apart, Job::balance, Job::merge};

@@ -51,7 +51,11 @@ std::optional<Hot> find_hot(const Round& round, const RangeView& range) {
   for (const auto* figures : {range.figures, range.busiest}) {
     auto excess = figures == nullptr ? std::nullopt : find_excess(figures->steps, round.limits, is_old(round, range));
     if (!excess) continue;
-    auto cut = find_cut(figures->sample, range.range.span, excess->by_requests, cuts_before(round.memory, range.range.span));
+    const auto known = cuts_before(round.memory, range.range.span);
+    auto cut = find_cut(figures->sample, range.range.span, excess->by_requests, known);
+    // A cut that adds requests is still better than a node that has no time left.
+    if (auto work = find_excess_work(figures->steps, round.limits); work && excess->by_requests && cut.keys.empty())
+      return Hot{figures, *std::move(work), find_cut(figures->sample, range.range.span, false, known)};
     return Hot{figures, *std::move(excess), std::move(cut)};
   }
   return std::nullopt;

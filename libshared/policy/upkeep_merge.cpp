@@ -1,4 +1,4 @@
-// Neighbours that are small and cold (U8, U17).
+// Neighbours that are small and cold, or written together (U8, U17, U18).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,15 +13,17 @@ namespace ddb::policy {
 
 namespace {
 
-constexpr double share_max = 0.25;  // of every threshold, of both together
+// Of a threshold, for both together.
+constexpr double share_max = 0.25;
+constexpr double tied_share_max = 0.8;
 
-/// Both together, at their highest.
-double peak(const std::vector<proto::LoadStep>& left, const std::vector<proto::LoadStep>& right, const Thresholds& limits) {
-  double most = 0;
+/// Both together, each figure at its highest.
+Load peak(const std::vector<proto::LoadStep>& left, const std::vector<proto::LoadStep>& right, const Thresholds& limits) {
+  Load most;
   for (size_t i = 0; i < std::min(left.size(), right.size()); ++i) {
     Load both = load_of(left[i], limits);
     both += load_of(right[i], limits);
-    most = std::max(most, both.most());
+    most = {std::max(most.requests, both.requests), std::max(most.core, both.core), std::max(most.network, both.network)};
   }
   return most;
 }
@@ -45,6 +47,43 @@ bool any_full(const Round& round, const RangeView& range) {
   });
 }
 
+/// U8.
+std::string why_not_quiet(const Round& round, const proto::RangeFigures& a, const proto::RangeFigures& b, size_t steps_min) {
+  if (std::min(a.steps.size(), b.steps.size()) < steps_min) return "their figures go back less than 5 min";
+  if (const double most = peak(a.steps, b.steps, round.limits).most(); most >= share_max)
+    return fmt::format("in the last 5 min they had up to {:.0f} % of what one range is to have, and 25 % is too much",
+                       100 * most);
+  if ((a.bytes + b.bytes) * 4 >= round.picture.range_bytes)
+    return fmt::format("they have {}, and a quarter of {} is too much", text_of_bytes(a.bytes + b.bytes),
+                       text_of_bytes(round.picture.range_bytes));
+  return grows(a) || grows(b) ? "rows are being added there" : "";
+}
+
+/// A minute's commits that write both.
+double joint_commits(const RangeView& one, const RangeView& other) {
+  return tying_prepares(one, other) + tying_prepares(other, one);
+}
+
+bool are_tied(const RangeView& left, const RangeView& right) { return joint_commits(left, right) > 0; }
+
+/// U18: why one range could not take the place of two tied ones.
+std::string why_too_much(const Round& round, const RangeView& left, const RangeView& right) {
+  constexpr double requests_saved = 3;  // by a commit in one phase, at least
+  const auto &a = *left.figures, &b = *right.figures;
+  if (std::min(a.steps.size(), b.steps.size()) < steps_to_split) return "their figures go back less than a minute";
+  if ((a.bytes + b.bytes) * 2 >= round.picture.range_bytes)
+    return fmt::format("transactions write both, but they have {}, and half of {} is too much", text_of_bytes(a.bytes + b.bytes),
+                       text_of_bytes(round.picture.range_bytes));
+  Load load = peak(a.steps, b.steps, round.limits);
+  // U6 does not repeat a split that causes half of what it takes off a range, but U7 would.
+  const double quieter = std::min(requests_of_minute(a.steps), requests_of_minute(b.steps));
+  if (2 * requests_saved * joint_commits(left, right) >= quieter && !has_hot_key(a.sample) && !has_hot_key(b.sample))
+    load.requests = 0;
+  if (load.most() < tied_share_max) return {};
+  return fmt::format("transactions write both, but they had up to {:.0f} % of what one range is to have, and 80 % is too much",
+                     100 * load.most());
+}
+
 /// Empty: they are to be merged, once they are on the same nodes. `steps_min`: of the figures of each.
 std::string why_not(const Round& round, const RangeView& left, const RangeView& right, size_t steps_min = steps_to_merge) {
   if (round.places.border(right.range.span.start) != nullptr) return "a rule of ddb-split place ends between them";
@@ -53,15 +92,9 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
   const Duration age = time_since(cut->second.made, round.now), hold = hold_of(cut->second.times);
   if (age < hold) return fmt::format("they were split {} ago, and stay so for {}", text_of(age), text_of(hold));
   if (left.figures == nullptr || right.figures == nullptr) return "their leaders do not report their load";
-  const auto &a = *left.figures, &b = *right.figures;
-  if (std::min(a.steps.size(), b.steps.size()) < steps_min) return "their figures go back less than 5 min";
-  if (const double most = peak(a.steps, b.steps, round.limits); most >= share_max)
-    return fmt::format("in the last 5 min they had up to {:.0f} % of what one range is to have, and 25 % is too much",
-                       100 * most);
-  if ((a.bytes + b.bytes) * 4 >= round.picture.range_bytes)
-    return fmt::format("they have {}, and a quarter of {} is too much", text_of_bytes(a.bytes + b.bytes),
-                       text_of_bytes(round.picture.range_bytes));
-  if (grows(a) || grows(b)) return "rows are being added there";
+  std::string why =
+      are_tied(left, right) ? why_too_much(round, left, right) : why_not_quiet(round, *left.figures, *right.figures, steps_min);
+  if (!why.empty()) return why;
   if (!all_answer(round, left) || !all_answer(round, right)) return "a merge needs all their nodes, and one is silent";
   if (any_full(round, left)) return "a merge needs all their nodes, and the disk of one is nearly full";
   return {};
@@ -109,7 +142,8 @@ bool bring_together(Round& round, const RangeView& left, RangeView& right) {
     round.tell(Job::merge, left, fmt::format("with range {}, once that has moved to the same nodes", right.range.id.value));
   if (round.can_copy(right, move->to.node) && round.is_free(Job::merge, right)) {
     round.act(Job::merge, right,
-              fmt::format("it and range {} are small and quiet, and a merge needs them on the same nodes", left.range.id.value),
+              fmt::format("it and range {} are small and {}, and a merge needs them on the same nodes", left.range.id.value,
+                          are_tied(left, right) ? "written together" : "quiet"),
               MoveAction{move->from, move->to});
   }
   return true;
@@ -148,7 +182,8 @@ void merge_ranges(Round& round) {
       if (moving == &left) tell_not(round, left, right, "they are on different nodes, and it goes to its left neighbour first");
       else if (bring_together(round, left, right)) moving = &right;
     } else if (round.is_free(Job::merge, left) && round.is_free(Job::merge, right)) {
-      round.act(Job::merge, left, fmt::format("it and range {} are small, and were quiet for 5 min", right.range.id.value),
+      const char* const gain = are_tied(left, right) ? "transactions write both" : "were quiet for 5 min";
+      round.act(Job::merge, left, fmt::format("it and range {} are small, and {}", right.range.id.value, gain),
                 MergeAction{right.range.id, right.range.epoch, right.range.span.start});
     }
   }

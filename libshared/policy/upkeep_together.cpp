@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <set>
 #include <vector>
 
 #include "env/span.hpp"
@@ -22,23 +23,15 @@ constexpr double keep_core_max = 1.0;
 using Group = std::vector<RangeView*>;
 
 /// Places in `ranges` of those that have the anchors of enough of this range's transactions.
-std::vector<size_t> partners_of(const std::vector<RangeView>& ranges, const RangeView& range) {
-  const proto::RangeFigures* const said = range.figures;
-  if (said == nullptr || said->steps.size() < steps_to_split || said->joint < joint_min) return {};
-  std::map<size_t, double> prepares;
-  for (const Bytes& anchor : said->anchors) {
+std::set<size_t> partners_of(const std::vector<RangeView>& ranges, const RangeView& range) {
+  std::set<size_t> partners;
+  if (range.figures == nullptr) return partners;
+  for (const Bytes& anchor : range.figures->anchors) {
     const auto next =
         std::ranges::upper_bound(ranges, anchor, {}, [](const RangeView& one) -> const Bytes& { return one.range.span.start; });
-    if (next == ranges.begin() || !env::contains(std::prev(next)->range.span, anchor)) continue;
-    prepares[static_cast<size_t>(next - ranges.begin()) - 1] +=
-        static_cast<double>(said->joint) / static_cast<double>(said->anchors.size());
+    if (next != ranges.begin()) partners.insert(static_cast<size_t>(next - ranges.begin()) - 1);
   }
-  double requests = 0;
-  for (size_t i = 0; i < steps_to_split; ++i) requests += static_cast<double>(said->steps[i].requests);
-  std::vector<size_t> partners;
-  for (const auto& [other, count] : prepares) {
-    if (count >= joint_share_min * requests) partners.push_back(other);
-  }
+  std::erase_if(partners, [&](size_t other) { return tying_prepares(range, ranges[other]) == 0; });
   return partners;
 }
 
@@ -92,6 +85,15 @@ NodeId find_host(const Round& round, const Group& group) {
 }
 
 }  // namespace
+
+double tying_prepares(const RangeView& range, const RangeView& other) {
+  const proto::RangeFigures* const said = range.figures;
+  if (said == nullptr || said->steps.size() < steps_to_split || said->joint < joint_min || said->anchors.empty()) return 0;
+  const auto there = std::ranges::count_if(said->anchors, [&](const Bytes& key) { return env::contains(other.range.span, key); });
+  const double prepares =
+      static_cast<double>(said->joint) * static_cast<double>(there) / static_cast<double>(said->anchors.size());
+  return prepares >= joint_share_min * requests_of_minute(said->steps) ? prepares : 0;
+}
 
 void gather_leaders(Round& round) {
   for (const auto& [root, group] : find_groups(round)) {

@@ -283,6 +283,24 @@ TEST_CASE("where load is shared out (U6)") {
   CHECK(find_cut(reads, all, false, {}).keys == std::vector<Bytes>{"n"});
 }
 
+TEST_CASE("U6: a range is not cut through its transactions for requests, but for processor time") {
+  ModelCluster cluster{3};
+  cluster.add_keys(90, 150);
+  const auto cuts = [&](bool writes) {
+    for (int step = 0; step < 30; ++step) cluster.pass();
+    Figures figures = cluster.figures();
+    // Three reads, and one request for rows at both ends.
+    auto& sample = figures.said.front().ranges.front().sample;
+    for (size_t i = 0; i < sample.size(); i += 4)
+      sample[i] = {cluster.keys.front().name, cluster.keys.back().name, sample[i].drawn, writes};
+    return std::ranges::any_of(Upkeep{}.decide(figures, cluster.limits, cluster.now), &Decision::acts);
+  };
+  CHECK(cuts(false));
+  CHECK(!cuts(true));
+  cluster.limits.split_cpu = 60;
+  CHECK(cuts(true));
+}
+
 TEST_CASE("a key with most of the load gets a range of its own, which is never cut (U7)") {
   std::vector<TouchedRows> reads(80, {"k", "k", "k", true});
   for (char c = 'a'; c <= 't'; ++c) reads.push_back({{c}, {c}, {c}, false});

@@ -1,4 +1,4 @@
-// Ranges that are written together get one leader, as long as its node has the time (U16).
+// Ranges that are written together get one leader, as long as its node has the time (U16), or become one (U18).
 #include <set>
 
 #include "policy/upkeep.hpp"
@@ -34,6 +34,20 @@ struct JointCluster : ModelCluster {
       }
     }
     return moves;
+  }
+  /// With all that upkeep decides, as if it had made the splits just now.
+  void run_after_own_splits(int minutes) {
+    upkeep.cut({keys[10].name, keys[20].name, keys[30].name}, now);
+    for (int step = 0; step < 6 * minutes; ++step) {
+      pass();
+      for (const Decision& decision : upkeep.decide(joint_figures(), limits, now)) {
+        if (decision.acts()) take(decision, upkeep);
+      }
+    }
+  }
+  std::string why_no_merge() {
+    const auto said = upkeep.decide(joint_figures(), limits, now, RangeId{1});
+    return std::ranges::find(said, Job::merge, &Decision::job)->reason;
   }
   Figures joint_figures() {
     Figures all = figures();
@@ -87,4 +101,51 @@ TEST_CASE("U16: they part when their load outgrows the node, and when they are n
   SUBCASE("apart") { cluster.share = 0; }
   CHECK(cluster.run(180) <= 3);
   CHECK(cluster.leaders_of_three() > 1);
+}
+
+TEST_CASE("U18: busy neighbours that are written together are merged, and stay so") {
+  JointCluster cluster{200};
+  cluster.run_after_own_splits(15);
+  REQUIRE(cluster.ranges.size() == 2);
+  CHECK(cluster.ranges.front().descriptor.span.end == cluster.keys[30].name);
+  CHECK(std::ranges::count(cluster.log, "merge 1: it and range 3 are small, and transactions write both") == 1);
+  cluster.run_after_own_splits(180);
+  CHECK(cluster.ranges.size() == 2);
+  CHECK(cluster.cuts == 3);
+}
+
+TEST_CASE("U18: requests that their split causes do not keep them apart") {
+  JointCluster cluster{450};
+  cluster.run_after_own_splits(15);
+  CHECK(cluster.ranges.size() == 3);
+}
+
+TEST_CASE("U18: what keeps neighbours apart that are written together") {
+  JointCluster cluster{450};
+  const auto stay_apart = [&](int minutes, const std::string& why) {
+    cluster.run_after_own_splits(minutes);
+    CHECK(cluster.ranges.size() == 4);
+    CHECK_MESSAGE(cluster.why_no_merge().find(why) != std::string::npos, cluster.why_no_merge());
+  };
+  SUBCASE("a split by hand") {
+    cluster.run(30);
+    CHECK(cluster.why_no_merge().ends_with("they were split by hand, and stay so"));
+  }
+  SUBCASE("a recent split") { stay_apart(9, "stay so for 10 min"); }
+  SUBCASE("size") {
+    for (auto& key : cluster.keys) key.bytes = 2'000'000;
+    stay_apart(30, "they have 40 MB, and half of 67 MB is too much");
+  }
+  SUBCASE("other requests") {
+    cluster.share = 0.1;
+    stay_apart(30, "up to 90 %");
+  }
+  SUBCASE("processor time") {
+    cluster.limits.split_cpu = 45;
+    stay_apart(30, "up to 100 %");
+  }
+  SUBCASE("a hot key") {
+    for (size_t i = 0; i < 10; ++i) cluster.keys[i].rate = i == 3 ? 4500 : 0;
+    stay_apart(30, "up to 90 %");
+  }
 }
