@@ -765,7 +765,8 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
   int64_t changed = 0;
   stages_.forget_noted();
   const bool follows = foreign_keys && bound.plan->table != 0 && checks_.acts_at_once(bound.plan->table);
-  if (bound.plan->in_pieces && !follows) stages_.page_at_most(piece_rows);
+  const bool by_keys = bound.plan->plain_erase && stages_.note_keys(bound.plan->table, foreign_keys);
+  if (bound.plan->in_pieces && !follows && !by_keys) stages_.page_at_most(piece_rows);
   do {
     if (auto begun = stages_.begin_run(bound.plan->claims, foreign_keys); !begun) {
       return std::unexpected(to_sql_error(begun.error()));

@@ -254,6 +254,11 @@ Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
   return done;
 }
 
+bool ForeignKeyChecks::involves(uint64_t table) {
+  read_keys();
+  return by_table_[0].contains(table);
+}
+
 bool ForeignKeyChecks::acts_at_once(uint64_t parent) {
   read_keys();
   return at_once_.contains(parent);

@@ -54,6 +54,9 @@ class ForeignKeyChecks {
   /// of a migration, where Schema::beyond has the table.
   void on_change(uint64_t table, const RowView* before, const RowView* after, bool beyond = false);
 
+  /// False: on_change() ignores the table.
+  bool involves(uint64_t table);
+
   /// Rows of this parent show when its children follow (key_order.hpp): act_now() is due behind each that has changed.
   bool acts_at_once(uint64_t parent);
   /// What acts when a row of the parent changes, and then of the children, and theirs.

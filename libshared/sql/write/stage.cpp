@@ -411,6 +411,25 @@ Result<void> Stages::create_claims(Stage& stage) {
   return {};
 }
 
+bool Stages::note_keys(uint64_t table, bool foreign_keys) {
+  constexpr size_t paged_max = 32;  // these cost less than a second piece, which may need a request for locks
+  const Table& known = schema_->tables.at(table);
+  notes_keys_ = watcher_ == nullptr && std::ranges::none_of(known.indexes, &Index::has_entries) && known.second.empty() &&
+                !(foreign_keys && foreign_keys_.involves(table));
+  if (!notes_keys_) return false;
+  rows_left_ = paged_max;
+  noted_ = NotedRows{0};
+  return true;
+}
+
+Result<size_t> Stages::erase_keys(const std::vector<env::KeyValue>& rows) {
+  written_.insert(noted_stage_->table->id);
+  for (const env::KeyValue& row : rows) buffer_->erase(row.key);
+  if (auto fits = check_size(); !fits) return std::unexpected(fits.error());
+  paged_rows_ -= std::ssize(rows);
+  return rows.size();
+}
+
 Result<size_t> Stages::page_noted(size_t rows, bool erases) {
   std::vector<env::KeyValue> piece = noted_.take(rows);
   std::vector<Bytes> keys;
@@ -418,6 +437,7 @@ Result<size_t> Stages::page_noted(size_t rows, bool erases) {
     std::ranges::transform(piece, std::back_inserter(keys), &env::KeyValue::key);
     if (auto locked = reader_->lock(std::exchange(keys, {}), found_lock_); !locked) return std::unexpected(locked.error());
   }
+  if (notes_keys_) return erase_keys(piece);
   for (const env::KeyValue& row : piece)
     if (row.value.empty()) keys.push_back(row.key);
   auto values = reader_->get(keys);
@@ -447,6 +467,7 @@ Result<void> Stages::lock_now() { return reader_->lock(std::exchange(found_, {})
 
 void Stages::forget_noted() {
   rows_left_ = SIZE_MAX;
+  notes_keys_ = false;
   std::exchange(noted_, NotedRows{});  // an assignment would keep the memory
 }
 

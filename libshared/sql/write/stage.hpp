@@ -95,6 +95,8 @@ class Stages {
   void page_at_most(size_t rows) { rows_left_ = rows; }
   /// Some were. They are those of one table.
   bool has_noted() const { return !noted_.empty(); }
+  /// Instead of that, for a DELETE on a plain stage: only keys are noted. False: something needs the values of deleted rows.
+  bool note_keys(uint64_t table, bool foreign_keys);
   /// Pages the next of them in. `erases`: but deletes those at once that a plain stage would keep as they are, and says how many.
   Result<size_t> page_noted(size_t rows, bool erases);
   void forget_noted();
@@ -148,6 +150,7 @@ class Stages {
   Result<void> create_claims(Stage& stage);
   Result<void> create_actions(const Table& table, std::vector<std::string>& writes);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
+  Result<size_t> erase_keys(const std::vector<env::KeyValue>& rows);
   Result<bool> erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value);
   void note_drawn(Stage& stage, const RowView& row);
   Result<int64_t> draw_rowid(Stage& stage);
@@ -171,6 +174,7 @@ class Stages {
   DeferredUnique& deferred_unique_;
   TemporaryKeys* temporary_keys_ = nullptr;
   RowWatcher* watcher_ = nullptr;
+  bool notes_keys_ = false;
   const Schema* schema_ = nullptr;
   Reader* reader_ = nullptr;
   WriteBuffer* buffer_ = nullptr;

@@ -302,8 +302,12 @@ TEST_CASE("a long plain insert lets other sessions run, and hears an interrupt")
 }
 
 TEST_CASE_FIXTURE(BothPaths, "BK1: a DELETE of many rows needs the stage for its first piece alone") {
+  SUBCASE("indexes") { setup("CREATE TABLE t (k int PRIMARY KEY, v text UNIQUE, r real); CREATE INDEX tr ON t (r);"); }
+  SUBCASE("a key alone") { setup("CREATE TABLE t (k int PRIMARY KEY, v text, r real);"); }
+  SUBCASE("a rowid alone") { setup("CREATE TABLE t (k INTEGER PRIMARY KEY, v text, r real);"); }
+  SUBCASE("no rowid") { setup("CREATE TABLE t (k real PRIMARY KEY DESC, v text, r real) WITHOUT ROWID;"); }
   setup(
-      "CREATE TABLE t (k int PRIMARY KEY, v text UNIQUE, r real); CREATE INDEX tr ON t (r); CREATE TABLE c (t REFERENCES t);"
+      "CREATE TABLE c (t REFERENCES t);"
       "INSERT INTO t SELECT value, 'v' || value, value % 7 FROM generate_series(1, 9000); INSERT INTO c VALUES (8999);");
   const auto counts = [](Observed& side, const std::string& text) {
     Rows rows;
@@ -317,8 +321,11 @@ TEST_CASE_FIXTURE(BothPaths, "BK1: a DELETE of many rows needs the stage for its
     return result;
   };
   CHECK(erase("DELETE FROM t").starts_with("FOREIGN KEY"));
-  setup("BEGIN; UPDATE t SET v = 'own' WHERE k = 8000;");
-  CHECK(erase("DELETE FROM t WHERE k % 10 <> 9").starts_with("8100 "));
+  setup("DROP TABLE c; BEGIN; UPDATE t SET v = 'own' WHERE k = 8000; INSERT INTO t VALUES (9001, 'new', 0); SAVEPOINT s;");
+  CHECK(erase("DELETE FROM t WHERE k > 8900 OR k > 8950").starts_with("101 "));
+  setup("ROLLBACK TO s;");
+  CHECK(erase("DELETE FROM t WHERE k % 10 <> 9").starts_with("8101 "));
+  setup("UPDATE t SET r = r + 1;");
   setup("COMMIT;");
   CHECK((short_path.database.kv.all() == long_path.database.kv.all()));
 }
