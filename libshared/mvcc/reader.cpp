@@ -96,8 +96,8 @@ env::Cursor& Reader::cursor() {
 }
 
 Result<std::optional<Version>> Reader::at(BytesView user_key, Timestamp ts) {
-  const Bytes encoded = encode_key(user_key);
-  if (!cursor().seek_version(version_key(encoded, ts))) return std::nullopt;
+  version_key_into(sought_, user_key, ts);
+  if (!cursor().seek_version(sought_)) return std::nullopt;
   const auto version = here();
   if (!version) return std::unexpected(version.error());
   return *version;

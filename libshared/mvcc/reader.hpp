@@ -60,6 +60,7 @@ class Reader {
   env::State& state_;
   Passed* const passed_;
   std::unique_ptr<env::Cursor> cursor_;
+  Bytes sought_;  // its memory serves key after key
 };
 
 }  // namespace ddb::mvcc

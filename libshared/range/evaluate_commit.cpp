@@ -72,10 +72,20 @@ bool are_on_new_ground(env::State& state, env::Table table, const std::vector<en
   return !state.cursor(table, stored.end)->seek(stored.start);
 }
 
+/// T1: the pieces of a large transaction come in order, so each is mostly beyond the versions of those before it.
+bool are_beside_pending(const mvcc::Tentatives& tentatives, const std::vector<env::Write>& writes) {
+  if (writes.empty() || !tentatives.any(mvcc::Tentative::State::pending)) return true;
+  const auto [first, last] = std::ranges::minmax_element(writes, {}, &env::Write::key);
+  const env::KeySpan stored = mvcc::stored_span({first->key, last->key + '\0'});
+  return std::ranges::none_of(tentatives.all(), [&](const mvcc::Tentative& entry) {
+    return entry.state == mvcc::Tentative::State::pending && env::overlap(entry.span, stored);
+  });
+}
+
 /// One look may spare one for each key.
 mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env::Write>& writes) {
   static const mvcc::Tentatives none;
-  const bool is_pending = context.record.tentatives.any(mvcc::Tentative::State::pending) && !are_on_new_ground(context.state, env::Table::data, writes);
+  const bool is_pending = !are_beside_pending(context.record.tentatives, writes) && !are_on_new_ground(context.state, env::Table::data, writes);
   return {context.state, context.record.locks > 0 && !are_on_new_ground(context.state, env::Table::lock, writes),
           is_pending ? context.record.tentatives : none};
 }
