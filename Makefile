@@ -78,6 +78,7 @@ needs_wal    := $(needs_proto) wal
 needs_lmdb   := $(needs_wal) lmdb
 needs_net    := $(needs_proto) net
 needs_client := $(needs_txn) policy keeper net client
+needs_server := $(needs_client) $(needs_range) $(needs_lmdb) oracle server
 needs_sql    := $(needs_policy) sql
 needs_migrate := $(needs_sql) migrate
 needs_cli    := $(needs_net) cli
