@@ -183,23 +183,42 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
   return true;
 }
 
+/// U19: those that share a range with the node.
+std::set<NodeId> partner_nodes(const Picture& picture, NodeId node) {
+  std::set<NodeId> partners;
+  for (const RangeView& range : picture.ranges) {
+    if (!range.has(node)) continue;
+    for (const auto& replica : range.range.replicas) partners.insert(replica.node);
+  }
+  return partners;
+}
+
 bool even_out_weight(Round& round, const Pool& pool) {
   const Gap gap = find_gap(round, pool, weight_of, 0, [](const NodeView& node) { return takes_replicas(node.store); });
   if (!has_lasted(round, pool.of("replicas"), gap.uneven)) return false;
   const NodeId from = gap.from->store.place.node;
   const Place to = gap.to->store.place;
-  // Followers first: nobody notices when they go.
-  const auto fits = [&](bool leads) {
-    return [&round, from, to, leads](const RangeView& range) {
-      return votes_on(range, from) && !range.has(to.node) && (range.led_by() == from) == leads && round.can_copy(range, to.node);
-    };
+  // The fewest new partners first (U19), and then followers: nobody notices when they go.
+  const auto cost = [from, partners = partner_nodes(round.picture, to.node)](const RangeView& range) {
+    const auto is_new = [&](const auto& replica) { return replica.node != from && !partners.contains(replica.node); };
+    return std::pair{std::ranges::count_if(range.range.replicas, is_new), range.led_by() == from};
+  };
+  const auto fits = [&](const RangeView& range) {
+    return votes_on(range, from) && !range.has(to.node) && round.can_copy(range, to.node);
   };
   const auto suits = [&round, stays_apart = apart(round, gap.from->store.place, to)](const RangeView& range) {
     return stays_apart(range) && !awaits_merge(round, range);
   };
   const double mean = gap.from->weight / static_cast<double>(std::max<uint64_t>(gap.from->store.replicas, 1));
-  RangeView* range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, fits(false), suits);
-  if (range == nullptr) range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, fits(true), suits);
+  std::set<std::pair<std::ptrdiff_t, bool>> costs;
+  for (const RangeView& one : round.picture.ranges) {
+    if (fits(one)) costs.insert(cost(one));
+  }
+  RangeView* range = nullptr;
+  for (auto least = costs.begin(); range == nullptr && least != costs.end(); ++least) {
+    const auto is_cheapest = [&](const RangeView& one) { return fits(one) && cost(one) == *least; };
+    range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, is_cheapest, suits);
+  }
   if (range == nullptr) return false;
   round.act(Job::balance, *range,
             fmt::format("node {} keeps as much as {:.1f} full ranges, node {} {:.1f}", from.value, gap.from->weight,

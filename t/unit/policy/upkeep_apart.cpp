@@ -108,3 +108,19 @@ TEST_CASE("Y5: the replicas of a lost process are not copied to the others, and 
   CHECK(groups.replicas_on(NodeId{3}) == 0);
   CHECK(groups.are_apart());
 }
+
+TEST_CASE("U19: data spreads from three stores to 48, and each shares ranges with few of the others") {
+  constexpr size_t stores = 48;
+  ModelCluster cluster{stores};
+  for (auto& node : cluster.nodes) node.locality = "ddb-node=" + std::to_string(node.node.value % 3);
+  cluster.add_keys(40 * stores, 0, 16'000'000);
+  Upkeep upkeep;
+  cluster.run(upkeep, 2h);
+  std::set<std::pair<NodeId, NodeId>> pairs;
+  for (const auto& range : cluster.ranges) {
+    for (const auto& one : range.descriptor.replicas)
+      for (const auto& other : range.descriptor.replicas) pairs.emplace(one.node, other.node);
+  }
+  CHECK(pairs.size() < 21 * stores);  // 25 if partners do not count
+  for (const auto& node : cluster.nodes) CHECK(cluster.replicas_on(node.node) >= 2 * cluster.ranges.size() / stores);
+}

@@ -79,7 +79,7 @@ TEST_CASE_FIXTURE(Spread, "U17: a table that has shrunk becomes one range again,
   run(upkeep, 8h, [&](Duration) { REQUIRE(standings() == standing); });
   CHECK(ranges.size() == 1 + 2 * upkeep.rules.size());
   CHECK(done("apart") == 0);
-  CHECK(log.size() < 5 * before);  // three moves and a merge for each, about
+  CHECK(log.size() < 6 * before);  // three moves and a merge for each, and some move twice
   CHECK(run(upkeep, 5h) == 0);
 }
 
