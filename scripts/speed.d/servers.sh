@@ -40,7 +40,7 @@ start_cluster() {
 	)
 }
 
-# cut_accounts SIDE: as after a while under ddb-split auto.
+# cut_accounts SIDE: by hand, so that ddb-split auto does not merge them again.
 cut_accounts() {
 	eval "split=\$programs_$1/ddb-split oracle=\$oracle_$1"
 	"$split" even -o "$oracle" pgbench_accounts 4 >/dev/null

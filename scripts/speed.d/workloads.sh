@@ -159,15 +159,23 @@ prepare_instructions() {
 	done
 	client "$1" pgbench --no-vacuum --transactions=20 "$(script select)"
 }
+# count_run SIDE WORKLOAD PROTOCOL TRANSACTIONS: sets instructions.
+count_run() {
+	eval "gateway=\$gateway_$1"
+	callgrind_control --zero "$gateway" >/dev/null 2>&1
+	client "$1" pgbench --no-vacuum --protocol="$3" --transactions="$4" "$(script "${2%-*}")"
+	rm -f "$work/$1.count".*
+	callgrind_control --dump "$gateway" >/dev/null 2>&1
+	instructions=$(awk '/^totals:/ { print $2 }' "$work/$1.count".*)
+}
+# A run of one transaction is subtracted: pgbench's connections and first queries cost as much as 300 statements.
 counted() { # WORKLOAD PROTOCOL STATEMENTS-PER-TRANSACTION TRANSACTIONS
 	wanted "$1:1" || return 0
 	for side in $(sides); do
-		eval "gateway=\$gateway_$side"
-		callgrind_control --zero "$gateway" >/dev/null 2>&1
-		client "$side" pgbench --no-vacuum --protocol="$2" --transactions="$4" "$(script "${1%-*}")"
-		rm -f "$work/$side.count".*
-		callgrind_control --dump "$gateway" >/dev/null 2>&1
-		result "$1" 1 instructions "$side" "$(awk -v statements=$(($3 * $4)) '/^totals:/ { printf "%.0f", $2 / statements }' "$work/$side.count".*)"
+		count_run "$side" "$1" "$2" 1
+		start=$instructions
+		count_run "$side" "$1" "$2" $(($4 + 1))
+		result "$1" 1 instructions "$side" $(((instructions - start) / ($3 * $4)))
 	done
 }
 measure_instructions() {
