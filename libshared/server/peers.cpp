@@ -44,7 +44,8 @@ void Peers::dial(StoreId store, Peer& peer) {
     down_(store);
   };
   peer.waiting.emplace();
-  peer.link = std::make_unique<net::PeerLink>(loop_, identity_, peer.address, net::PeerLink::Events{up, down, [](proto::Packet&&) {}});
+  peer.link =
+      std::make_unique<net::PeerLink>(loop_, identity_, peer.address, net::PeerLink::Events{up, down, [](proto::Packet&&) {}});
   if (!sweep_.pending()) sweep_.after(linger_, [this] { close_unused(); });
 }
 
