@@ -68,16 +68,15 @@ bool are_tied(const RangeView& left, const RangeView& right) { return joint_comm
 
 /// U18: why one range could not take the place of two tied ones.
 std::string why_too_much(const Round& round, const RangeView& left, const RangeView& right) {
-  constexpr double requests_saved = 3;  // by a commit in one phase, at least
+  constexpr double requests_per_commit_max = 4;  // above 4.5, U6 would split two equal halves again
   const auto &a = *left.figures, &b = *right.figures;
   if (std::min(a.steps.size(), b.steps.size()) < steps_to_split) return "their figures go back less than a minute";
   if ((a.bytes + b.bytes) * 2 >= round.picture.range_bytes)
     return fmt::format("transactions write both, but they have {}, and half of {} is too much", text_of_bytes(a.bytes + b.bytes),
                        text_of_bytes(round.picture.range_bytes));
   Load load = peak(a.steps, b.steps, round.limits);
-  // U6 does not repeat a split that causes half of what it takes off a range, but U7 would.
   const double quieter = std::min(requests_of_minute(a.steps), requests_of_minute(b.steps));
-  if (2 * requests_saved * joint_commits(left, right) >= quieter && !has_hot_key(a.sample) && !has_hot_key(b.sample))
+  if (quieter <= requests_per_commit_max * joint_commits(left, right) && !has_hot_key(a.sample) && !has_hot_key(b.sample))
     load.requests = 0;
   if (load.most() < tied_share_max) return {};
   return fmt::format("transactions write both, but they had up to {:.0f} % of what one range is to have, and 80 % is too much",

@@ -137,7 +137,7 @@ TEST_CASE("U18: what keeps neighbours apart that are written together") {
     stay_apart(30, "they have 40 MB, and half of 67 MB is too much");
   }
   SUBCASE("other requests") {
-    cluster.share = 0.1;
+    cluster.share = 0.2;
     stay_apart(30, "up to 90 %");
   }
   SUBCASE("processor time") {
