@@ -19,6 +19,9 @@ namespace ddb::shell {
 
 namespace {
 
+constexpr size_t literal_bytes_max = 256'000'000;      // four times the longest row, written in hexadecimal
+constexpr size_t statement_bytes_max = 1'000'000'000;  // SQLite's limit
+
 size_t first_token(std::string_view statement) { return sql::Lexer{statement}.next().offset; }
 
 /// What a statement means for a batch; told by its first word.
@@ -90,6 +93,10 @@ Result<void> Script::run_text(const ReadText& read) {
       if (!done) break;
       more = may_go_on(*done);
     }
+    if (auto fine = more ? check_length() : Result<void>{}; !fine) {
+      may_go_on(fine);
+      break;
+    }
     if (more && ended) {
       if (may_go_on(run_rest(text_.splitter.rest()))) may_go_on(end_waiting());
       break;
@@ -113,6 +120,16 @@ Result<void> Script::look_at(std::string_view text) {
   if (const size_t line = text_.encoding.first_bad_line(); line > 0 && options_.note)
     options_.note(fmt::format("{}:{}: text that is not UTF-8 is stored as it is: iconv -f WINDOWS-1252 -t UTF-8 makes it so, if that is what it is", text_.name, line));
   return {};
+}
+
+/// Of the statement in hand, which may never end. Nothing behind it can be run.
+Result<void> Script::check_length() {
+  const std::string_view text = text_.splitter.rest();
+  const bool literal = text_.splitter.unfinished_bytes() > literal_bytes_max;
+  if (!literal && text.size() <= statement_bytes_max) return {};
+  const Place place = ahead(text.substr(0, literal ? text.size() - text_.splitter.unfinished_bytes() : 0));
+  if (literal) return complain(place, Error{Code::too_long, "the literal or comment that begins here is longer than 256 MB", "close it if its end is missing; a row may have 32 MB", {}});
+  return complain(place, Error{Code::too_long, "the statement that begins here is longer than 1 GB", "cut it into several", {}});
 }
 
 /// nullopt: there is none in what was read.

@@ -99,6 +99,7 @@ class Script {
   Place ahead(std::string_view text) const;
   Result<void> run_text(const ReadText& read);
   Result<void> look_at(std::string_view text);
+  Result<void> check_length();
   Result<void> look_behind_rollback(std::string_view text);
   std::optional<Result<void>> run_next(bool ended);
   Result<void> run_command(std::string_view text);

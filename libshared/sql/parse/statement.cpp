@@ -1,6 +1,7 @@
 #include "sql/parse/statement.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
 
@@ -11,6 +12,7 @@ void StatementSplitter::feed(std::string_view text) {
   text_.erase(0, begin_);
   end_ -= begin_;
   scanned_ -= begin_;
+  opened_ -= std::min(opened_, begin_);
   begin_ = 0;
   text_ += text;
 }
@@ -22,12 +24,18 @@ void StatementSplitter::pass() {
 }
 
 std::optional<bool> StatementSplitter::next_command(std::string_view& command, bool ended) {
-  const size_t dot = Lexer{text_, end_}.next().offset;
-  if (dot >= text_.size() || (text_[dot] != '.' && text_[dot] != '#') || (dot == 0 ? before_ : text_[dot - 1]) != '\n') return false;
-  const size_t newline = text_.find('\n', dot);
-  if (newline == std::string::npos && !ended) return std::nullopt;
+  if (has_token_ || !skip_blanks()) return false;
+  const size_t dot = scanned_;
+  if ((text_[dot] != '.' && text_[dot] != '#') || (dot == 0 ? before_ : text_[dot - 1]) != '\n') return false;
+  const size_t newline = text_.find('\n', dot + command_bytes_);
+  if (newline == std::string::npos && !ended) {
+    opened_ = dot;
+    command_bytes_ = text_.size() - dot;
+    return std::nullopt;
+  }
   pass();
   end_ = scanned_ = newline == std::string::npos ? text_.size() : newline + 1;
+  restart();
   command = std::string_view{text_}.substr(begin_, end_ - begin_);
   return true;
 }
@@ -35,20 +43,74 @@ std::optional<bool> StatementSplitter::next_command(std::string_view& command, b
 void StatementSplitter::skip(size_t bytes) {
   pass();
   end_ = scanned_ = begin_ + bytes;
+  restart();
+}
+
+void StatementSplitter::restart() {
   state_ = State::start;
+  closer_ = {};
+  command_bytes_ = 0;
+  has_token_ = false;
+}
+
+void StatementSplitter::open(std::string_view closer, size_t opener_bytes) {
+  closer_ = closer;
+  opened_ = scanned_;
+  scanned_ += opener_bytes;
+}
+
+/// False: the text ends first.
+bool StatementSplitter::skip_to_closer() {
+  const bool doubles = closer_ == "'" || closer_ == "\"" || closer_ == "`";  // twice, it stands for itself
+  for (size_t at = 0; (at = text_.find(closer_, scanned_)) != std::string::npos; scanned_ = at + 2) {
+    scanned_ = at;
+    if (doubles && at + 1 == text_.size()) return false;
+    if (doubles && text_[at + 1] == text_[at]) continue;
+    scanned_ += std::exchange(closer_, {}).size();
+    return true;
+  }
+  scanned_ = std::max(scanned_, text_.size() + 1 - closer_.size());
+  return false;
+}
+
+/// Up to the next token. False: the text ends first. Unlike the lexer, it can go on in the next piece.
+bool StatementSplitter::skip_blanks() {
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+  while (closer_.empty() || skip_to_closer()) {
+    scanned_ = std::min(text_.find_first_not_of(" \n\t\r\f", scanned_), text_.size());
+    const std::string_view ahead = std::string_view{text_}.substr(scanned_);
+    if (ahead.starts_with("--")) open("\n", 2);
+    else if (ahead.starts_with("/*")) open("*/", 2);
+    else if (ahead.starts_with(byte_order_mark)) scanned_ += byte_order_mark.size();
+    else return !ahead.empty();
+  }
+  return false;
+}
+
+/// `token` touches the end of the text. It is read again with the next piece only if it is short.
+void StatementSplitter::suspend(const Token& token) {
+  constexpr size_t word_bytes_max = 256;  // a longer one is no keyword, and its two parts mean the same as the whole
+  constexpr std::string_view openers = "'\"`[", closers = "'\"`]";
+  if (!skip_blanks()) return;
+  const size_t quote = token.offset + (token.size > 1 && lower(text_[token.offset]) == 'x' && text_[token.offset + 1] == '\'' ? 1 : 0);
+  const size_t kind = openers.find(text_[quote]);
+  if (kind == std::string_view::npos && token.size <= word_bytes_max) return;
+  ends_statement(token);
+  if (kind == std::string_view::npos) scanned_ = token.end();
+  else open(closers.substr(kind, 1), quote + 1 - token.offset);
 }
 
 bool StatementSplitter::next(std::string_view& statement) {
   pass();
+  if (!skip_blanks()) return false;
   Lexer lexer{text_, scanned_};
   for (;;) {
     const Token token = lexer.next();
     // A token that touches the end of the text may go on in the next piece.
-    const bool open = lexer.unfinished() || (token.end() == text_.size() && token.kind != TokenKind::semicolon);
-    if (token.kind == TokenKind::end || open) return false;
+    if (token.end() == text_.size() && token.kind != TokenKind::semicolon) return suspend(token), false;
     scanned_ = token.end();
     if (!ends_statement(token)) continue;
-    state_ = State::start;
+    restart();
     end_ = scanned_;
     statement = std::string_view{text_}.substr(begin_, end_ - begin_);
     return true;
@@ -56,6 +118,7 @@ bool StatementSplitter::next(std::string_view& statement) {
 }
 
 bool StatementSplitter::ends_statement(const Token& token) {
+  has_token_ = true;
   const bool semicolon = token.kind == TokenKind::semicolon;
   const std::string_view word =
       token.kind == TokenKind::word ? std::string_view{text_}.substr(token.offset, token.size) : std::string_view{};

@@ -12,7 +12,7 @@ namespace ddb::sql {
 struct Token;
 
 /// Cuts a script into statements as it arrives, as the sqlite3 shell does: semicolons inside strings,
-/// comments and trigger bodies do not count.
+/// comments and trigger bodies do not count. It takes linear time, however the text is cut into pieces.
 class StatementSplitter {
  public:
   /// Adds text. It is kept until the statements in it have been taken.
@@ -27,6 +27,8 @@ class StatementSplitter {
   void skip(size_t bytes);
   /// What is left when the input ends: an unfinished statement, or white space and comments.
   std::string_view rest() const { return std::string_view{text_}.substr(end_); }
+  /// Bytes so far of the literal, quoted name, comment or command that rest() ends in; zero: it ends in none.
+  size_t unfinished_bytes() const { return closer_.empty() && command_bytes_ == 0 ? 0 : text_.size() - opened_; }
   /// Line on which the text last returned by next() begins, or by rest() when next() returned false; from 1.
   size_t line() const { return line_; }
 
@@ -38,12 +40,21 @@ class StatementSplitter {
   enum class State : uint8_t { start, create, plain, body, body_semi, body_end };
   bool ends_statement(const Token& token);
   void pass();  // what was returned last
+  void open(std::string_view closer, size_t opener_bytes);
+  bool skip_to_closer();
+  bool skip_blanks();
+  void suspend(const Token& token);
+  void restart();
 
   std::string text_;
   size_t begin_ = 0;    // of the statement that next() returned last
   size_t end_ = 0;      // of that statement: the one in hand begins here
   size_t scanned_ = 0;  // tokens up to here have passed through state_
   size_t line_ = 1;     // of begin_
+  std::string_view closer_;   // what ends the comment or quoted token that scanned_ is in; empty: it is between tokens
+  size_t opened_ = 0;         // where that began
+  size_t command_bytes_ = 0;  // of an unfinished command, which have no newline
+  bool has_token_ = false;    // the statement in hand, before scanned_
   State state_ = State::start;
   char before_ = '\n';   // the character before text_
 };

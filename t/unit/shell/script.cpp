@@ -420,3 +420,14 @@ TEST_CASE("a name that is nearly right, and a column that takes integers only, a
   CHECK(console.errors == "x.sql:1:57: no such table: custmer: perhaps customer [42P01]\nx.sql:1:87: no such column: adress: perhaps address [42703]\n"
                           "x.sql:1:109: datatype mismatch: t.a takes integers only [22018]\n");
 }
+
+TEST_CASE("a literal or a comment without an end is refused at its limit, in linear time") {
+  const std::string piece(1 << 16, 'x');
+  for (const std::string_view start : {"SELECT 1;\nSELECT '", "SELECT 1;\nSELECT /*"}) {
+    Console console{true};
+    size_t pieces = 0;
+    const auto read = [&]() -> Result<std::string_view> { return pieces++ == 0 ? start : piece; };
+    CHECK_FALSE(console.script->run("x.sql", read, Script::Ending::whole));
+    CHECK(console.errors.starts_with("x.sql:2:8: the literal or comment that begins here is longer than 256 MB"));
+  }
+}

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <random>
 #include <vector>
 
 using namespace ddb::sql;
@@ -83,5 +84,18 @@ TEST_CASE("a line that begins with a dot is a command, where a statement could b
       }
     }
     CHECK(parts == expected);
+  }
+}
+
+TEST_CASE("a text is split alike however it is cut into pieces") {
+  const std::string long_word(300, 'x');
+  const std::string_view parts[] = {"'", "''", "\"", "`", "[", "]", "x'", ";", ";", "--", "-", "/*", "*/", "*", "/", "\n", " ", "a",
+                                    " END", " CREATE TRIGGER ", "\xef\xbb\xbf", long_word};
+  std::mt19937 random{1};
+  for (int round = 0; round < 2000; ++round) {
+    std::string text;
+    for (int i = 0; i < 12; ++i) text += parts[random() % std::size(parts)];
+    CAPTURE(text);
+    for (const size_t piece : {1, 2, 3, 7}) REQUIRE(split(text, piece) == split(text, text.size()));
   }
 }
