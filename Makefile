@@ -39,7 +39,7 @@ COLD := $(addprefix libshared/,policy keeper sql/catalog sql/access migrate cli 
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
 SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
-SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd \
+SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd -lz -lzstd \
   $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
 LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
 # Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++.

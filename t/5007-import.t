@@ -61,7 +61,8 @@ test_expect_success 'files as spreadsheets and people leave them' '
 	ddb-route -c "CREATE TABLE price (id INTEGER PRIMARY KEY, name TEXT, price REAL, day DATE)" &&
 	printf "1|Zoë|1234.5|2024-01-02\n2|a, b|0.5|01.02.2024\n" >expected &&
 	same() { ddb-route import "$@" price >out 2>err && ddb-route --list -c "SELECT id, name, price, day FROM price" >actual && test_cmp expected actual && ddb-route -c "DELETE FROM price"; } &&
-	printf "id,name,price,day\n1,Zoë,1234.5,2024-01-02\n2,\"a, b\",.5,01.02.2024\n" >p.csv && same p.csv && test_cmp /dev/null err &&
+	printf "id,name,price,day\n1,Zoë,1234.5,2024-01-02\n2,\"a, b\",.5,01.02.2024\n" >p.csv && same p.csv && grep "p.csv:3: column day: \"01.02.2024\" goes in as it is" err &&
+	gzip -k p.csv && same p.csv.gz && zstd <p.csv | same --csv - &&
 	cp p.csv UPPER.CSV && same UPPER.CSV && { printf "Prices,,,\n\n" && cat p.csv && printf ",,,\n\n\n"; } >title.csv && same title.csv &&
 	grep "title.csv:1: what stands above" err && printf "id, name, price, day\n1, Zoë, 1234.5, 2024-01-02\n2, \"a, b\", .5, 01.02.2024\n" >blanks.csv && same blanks.csv &&
 	tr "\n" "\r" <p.csv >mac.csv && same mac.csv && { printf "\377\376" && iconv -f UTF-8 -t UTF-16LE p.csv; } >wide.csv && same wide.csv &&
@@ -73,8 +74,14 @@ test_expect_success 'files as spreadsheets and people leave them' '
 test_expect_success 'what may mean two things is no row, and another kind of file is named, with the remedy' '
 	test_expect_code 65 ddb-route import german.csv price >out 2>err && grep "german.csv:2: column price: \"1.234,5\" may mean two numbers: .* --decimal" err &&
 	iconv -f UTF-8 -t WINDOWS-1252 p.csv >old.csv && test_expect_code 65 ddb-route import old.csv price >out 2>err && grep "old.csv:2: it is not UTF-8: iconv" err &&
-	gzip -k p.csv && test_expect_code 65 ddb-route import --csv p.csv.gz price >out 2>err && grep "p.csv.gz: it is compressed by gzip: zcat p.csv.gz" err &&
+	gzip <big.csv | head -c -4 >cut.csv.gz && test_expect_code 65 ddb-route import --create cut.csv.gz cut >out 2>err && grep "cut.csv.gz: its gzip data is cut off" err && grep -x "cut	0	0	1" out &&
 	test "$(rows price)" -eq 0 && printf "id,price\n1,\$5\n" >dollar.csv && ddb-route import dollar.csv price >out 2>err && grep "dollar.csv:2: column price: \"\$5\" is no number" err
+'
+
+test_expect_success 'types are inferred from all of a pipe, and an endless record is refused' '
+	{ echo "a,b" && seq 20000 | sed "s/.*/&,&/" && echo "0.5,007"; } | gzip | ddb-route import --infer-types --csv - late >out 2>err &&
+	grep "stdin:20002: column b is TEXT" err && ddb-route --list -c "SELECT sum(a), min(b), typeof(a) FROM late" >actual && echo "200010000.5|007|real" | test_cmp - actual &&
+	{ printf "{\"name\":\"" && tr "\0" x </dev/zero; } | test_expect_code 65 ddb-route import --json - t >out 2>err && grep "stdin:1: it is longer than 16 MB" err
 '
 
 cat >exact.sql <<'EOS'

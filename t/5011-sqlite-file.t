@@ -72,7 +72,21 @@ test_expect_success 'killed or interrupted at any moment, the same command goes 
 test_expect_success 'a database, a compressed file or a spreadsheet given as SQL is named, with what to do' '
 	test_expect_code 65 route shop.any 2>err && grep "shop.any:1:1: it is a SQLite database, not text: ddb-route import shop.any takes it" err &&
 	test_expect_code 65 route <shop.any 2>err && grep "ddb-route import FILE takes it" err &&
-	gzip -c shop.sql | test_expect_code 65 route 2>err && grep "compressed by gzip" err
+	printf "BZh91AY&SY" | test_expect_code 65 route 2>err && grep "compressed by bzip2" err
+'
+
+test_expect_success 'databases and dumps load compressed, from files and pipes, and not at all if they are cut off' '
+	sqlite3 packed.db "PRAGMA journal_mode = WAL; CREATE TABLE p (x); INSERT INTO p SELECT randomblob(99) FROM generate_series(1, 2000)" >out &&
+	sqlite3 packed.db .dump >packed.sql && mkdir copies && export TMPDIR="$PWD/copies" &&
+	loaded() { test "$(ddb-route --data unpacked --no-header -c "SELECT count(*) FROM p" -c "DROP TABLE p")" -eq 2000; } &&
+	ddb-route import --data unpacked - <packed.db >out && loaded &&
+	for pack in gzip zstd; do
+		$pack <packed.db >db.packed && ddb-route import --data unpacked db.packed >out && loaded &&
+		$pack <packed.sql | tee sql.packed | ddb-route --data unpacked && loaded &&
+		head -c -1 db.packed | test_expect_code 65 ddb-route import --data unpacked - 2>err && grep "stdin: its $pack data is cut off" err &&
+		head -c -1 sql.packed >cut && test_expect_code 65 ddb-route --data unpacked cut 2>err && grep "its $pack data is cut off" err &&
+		test_expect_code 1 ddb-route --data unpacked -c "SELECT * FROM p" 2>err || return 1
+	done && unset TMPDIR && rmdir copies
 '
 
 test_expect_success 'SQL with a byte order mark, in UTF-16, joined from several files' '

@@ -40,6 +40,17 @@ Result<uint64_t> count_rows(sql::Session& session, const sql::Table& table) {
   return done ? Result<uint64_t>{count.value} : std::unexpected(done.error().error);
 }
 
+/// A collation decides which rows are equal, so only the user may choose another.
+Result<void> check_collation(const SqliteTable& table, const std::string& substitute, const DatabaseImportOptions& options) {
+  if (table.own_collation.empty()) return {};
+  if (substitute.empty())
+    return fail(
+        Code::failed, fmt::format("table {} uses the collation {}, which only its program has", table.name, table.own_collation),
+        "ddb-route import takes it with --collation NOCASE or --collation BINARY instead, or the other tables if you name them");
+  options.report(fmt::format("table {}: collation {} takes the place of {}", table.name, substitute, table.own_collation));
+  return {};
+}
+
 }  // namespace
 
 bool DatabaseImport::wanted(std::string_view name) const {
@@ -99,6 +110,8 @@ Result<void> DatabaseImport::plan(sql::Session& session) {
   }
   for (SqliteTable& table : *found)
     if (wanted(table.name)) tables_.push_back({std::move(table)});
+  for (const Table& table : tables_)
+    if (auto known = check_collation(table.from, file_.substitute(), options_); !known) return known;
   // The longest first, so that none is left alone at the end.
   std::ranges::stable_sort(tables_, std::greater{}, [](const Table& table) { return table.from.rows; });
   for (Table& table : tables_) {

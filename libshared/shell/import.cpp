@@ -20,12 +20,10 @@ constexpr size_t beginning_bytes = 64 << 10;  // that tell the layout
 std::vector<std::string> members_of(std::string_view beginning) {
   RecordReader reader{{.format = RecordFormat::json}};
   reader.feed(beginning);
-  std::vector<std::string> found;
+  FileColumns columns;
   for (auto record = reader.next(); record; record = reader.next())
-    for (auto& name : record->names)
-      if (std::ranges::none_of(found, [&](const auto& one) { return sql::same_name(one, name); }))
-        found.push_back(std::move(name));
-  return found;
+    if (record->trouble.empty()) columns.see(*record, {}, true);
+  return columns.members();
 }
 
 }  // namespace
@@ -38,6 +36,35 @@ Import::Import(sql::Session& load, sql::Session& careful, ImportOptions options)
 
 Result<void> Import::run(std::string_view name, const ReadText& read, ImportCounts& counts) {
   name_ = name;
+  auto done = options_.create && options_.rewind ? infer_types(read) : Result<void>{};
+  if (done) done = read_all(read, [this](Record record) { return take(std::move(record)); });
+  if (done) done = flush();
+  counts = counts_;
+  return done;
+}
+
+/// A first reading, which changes nothing.
+Result<void> Import::infer_types(const ReadText& read) {
+  const auto schema = load_.schema();
+  if (!schema) return std::unexpected(schema.error());
+  if ((*schema)->find_table(options_.table) != nullptr) return {};
+  surveying_ = true;
+  const bool json = format_ == RecordFormat::json;
+  bool header = options_.header && !json;
+  FileColumns columns;
+  auto done = read_all(read, [&](const Record& record) -> Result<void> {
+    if (record.astray) return stop_at(record);
+    if (record.blank || std::exchange(header, false) || !record.trouble.empty()) return {};
+    columns.see(record, number_style(), json);
+    return {};
+  });
+  surveying_ = false;
+  surveyed_ = std::move(columns);
+  format_ = options_.format;
+  return done ? options_.rewind() : done;
+}
+
+Result<void> Import::read_all(const ReadText& read, const Take& take) {
   std::string beginning;
   std::optional<RecordReader> records;
   Result<void> done;
@@ -55,13 +82,11 @@ Result<void> Import::run(std::string_view name, const ReadText& read, ImportCoun
       if (done = settle(beginning); !done) break;
       records.emplace(RecordStyle{format_, layout_.separator, options_.row_end, layout_.padded, options_.as_shell});
       if (!beginning.empty()) records->feed(beginning);
-      if (done = take_all(*records); !done || more) continue;
+      if (done = take_all(*records, take); !done || more) continue;
     }
     records->feed(*text);
-    done = take_all(*records);
+    done = take_all(*records, take);
   }
-  if (done) done = flush();
-  counts = counts_;
   return done;
 }
 
@@ -71,7 +96,7 @@ Result<void> Import::settle(std::string_view beginning) {
   skip_ = options_.skip;
   layout_.separator = options_.separator.value_or(layout_.separator);
   if (format_ == RecordFormat::json) {
-    if (options_.create) members_ = members_of(beginning);
+    if (options_.create) members_ = surveyed_ ? surveyed_->members() : members_of(beginning);
     return {};
   }
   if (options_.as_shell) {
@@ -105,14 +130,35 @@ bool Import::has_quoted_names(std::string_view beginning) const {
   return record && std::ranges::any_of(record->fields, quoted);
 }
 
-Result<void> Import::take_all(RecordReader& records) {
+Result<void> Import::take_all(RecordReader& records, const Take& take) {
   for (auto record = records.next(); record; record = records.next()) {
     numbers_ = records.numbers();
     if (skip_ > 0) --skip_;
     else if (auto taken = take(*std::move(record)); !taken) return taken;
   }
-  return {};
+  numbers_ = records.numbers();
+  return refuse_oversized(records);
 }
+
+/// A record that will end the import does so at once: the rest of it may be endless.
+Result<void> Import::refuse_oversized(const RecordReader& records) {
+  auto record = records.oversized();
+  if (!record || skip_ > 0) return {};
+  const bool may_be_bad = record->line < options_.from_line || counts_.bad + batch_.bad() < options_.bad_max;
+  if (may_be_bad && !record->astray) return {};
+  if (surveying_) return stop_at(*record);
+  auto taken = take(*std::move(record));
+  return taken ? flush() : taken;
+}
+
+std::unexpected<Error> Import::stop_at(const Record& record) const {
+  const char* const hint = !record.astray                  ? "correct it, or allow bad rows with --bad-max"
+                           : format_ == RecordFormat::json ? "the file is cut off or damaged there"
+                                                           : "correct its quotes: they make the rows after it part of a text";
+  return stop({Code::bad_data, fmt::format("{}:{}: {}", name_, record.line, record.trouble), hint, {}});
+}
+
+NumberStyle Import::number_style() const { return {.decimal = options_.decimal, .semicolons = layout_.separator == ';'}; }
 
 Result<void> Import::take(Record record) {
   const bool json = format_ == RecordFormat::json;
@@ -120,19 +166,17 @@ Result<void> Import::take(Record record) {
   if (options_.header && !json && !columns_) return take_header(record);
   if (record.astray) {
     if (auto done = flush(); !done) return done;
-    return stop({Code::bad_data,
-                 fmt::format("{}:{}: {}", name_, record.line, record.trouble),
-                 json ? "the file is cut off or damaged there" : "correct its quotes: they make the rows after it part of a text",
-                 {}});
+    return stop_at(record);
   }
   if (record.line < options_.from_line) {
     counts_.next_line = record.line + 1;
     return {};
   }
-  if (!columns_ && json && record.trouble.empty())
-    if (auto created = create_table(members_.empty() ? record.names : members_); !created) return created;
-  if (!columns_)
+  if (!columns_ && (record.trouble.empty() || !options_.create)) {
+    const auto names = !json ? std::vector<std::string>(record.fields.size()) : members_.empty() ? record.names : members_;
+    if (auto created = create_table(names); !created) return created;
     if (auto found = find_columns({}); !found) return found;
+  }
   if (record.trouble.empty() && !columns_->read(record, reading_)) return {};
   batch_.add(std::move(record));
   return batch_.size() < options_.batch && batch_.bytes() < batch_bytes_max ? Result<void>{} : flush();
@@ -163,7 +207,7 @@ Result<void> Import::find_columns(const std::vector<std::string>& names) {
   const sql::Table* table = (*schema)->find_table(options_.table);
   if (table == nullptr) return stop({Code::not_found, "there is no table " + options_.table, "create it first", {}});
   reading_ = {.format = format_,
-              .numbers = {.decimal = options_.decimal, .semicolons = layout_.separator == ';'},
+              .numbers = number_style(),
               .as_shell = options_.as_shell,
               .tell = [this](size_t line, std::string_view what) { tell(line, what); }};
   columns_.emplace(*table);
@@ -173,7 +217,13 @@ Result<void> Import::find_columns(const std::vector<std::string>& names) {
 Result<void> Import::create_table(const std::vector<std::string>& names) {
   if (!options_.create) return {};
   std::string ddl = "CREATE TABLE IF NOT EXISTS " + sql::quote_name(options_.table) + "(";
-  for (size_t i = 0; i < names.size(); ++i) ddl += (i == 0 ? "\n" : ", ") + sql::quote_name(names[i]) + " TEXT";
+  for (size_t i = 0; i < names.size(); ++i) {
+    const std::string name = names[i].empty() && format_ != RecordFormat::json ? unnamed_column(i) : names[i];
+    const ColumnType type = surveyed_ ? surveyed_->type(i) : ColumnType{};
+    ddl += fmt::format("{}{} {}", i == 0 ? "\n" : ", ", sql::quote_name(name), type.declaration());
+    if (const auto first = type.exception(); first.line > 0)
+      tell(first.line, fmt::format("column {} is TEXT, to keep \"{}\" as it is", name, first.text));
+  }
   const auto made = load_.execute(ddl + ")");
   return made ? Result<void>{} : stop(made.error().error);
 }
@@ -205,7 +255,7 @@ Result<void> Import::flush() {
 
 /// `line` zero: of the whole file.
 void Import::tell(size_t line, std::string_view what) const {
-  if (options_.report)
+  if (options_.report && !surveying_)
     options_.report(line == 0 ? fmt::format("{}: {}", name_, what) : fmt::format("{}:{}: {}", name_, line, cli::one_line(what)));
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "shell/file_columns.hpp"
 #include "shell/import_batch.hpp"
 #include "shell/import_columns.hpp"
 #include "shell/layout.hpp"
@@ -25,6 +26,8 @@ struct ImportOptions {
   char decimal = '\0';
   bool header = true;            // csv, tsv: the first record names the columns; else they come in the table's order
   bool create = false;           // the table, where there is none, with columns of type TEXT
+  /// With `create`: columns get the type that fits all their values (ColumnType). The text is read twice, and this is called in between.
+  std::function<Result<void>()> rewind = {};
   /// As the sqlite3 shell's .import: an empty field is an empty text, missing ones are NULL, fields too many go, text stays text.
   bool as_shell = false;
   Existing existing = Existing::bad;
@@ -52,13 +55,19 @@ class Import {
   Result<void> run(std::string_view name, const ReadText& read, ImportCounts& counts);
 
  private:
+  using Take = std::function<Result<void>(Record)>;
+  Result<void> read_all(const ReadText& read, const Take& take);
+  Result<void> infer_types(const ReadText& read);
   Result<void> settle(std::string_view beginning);
   bool has_quoted_names(std::string_view beginning) const;
-  Result<void> take_all(RecordReader& records);
+  Result<void> take_all(RecordReader& records, const Take& take);
   Result<void> take(Record record);
   Result<void> take_header(const Record& record);
   Result<void> find_columns(const std::vector<std::string>& names);
   Result<void> create_table(const std::vector<std::string>& names);
+  Result<void> refuse_oversized(const RecordReader& records);
+  std::unexpected<Error> stop_at(const Record& record) const;
+  NumberStyle number_style() const;
   Result<void> flush();
   void tell(size_t line, std::string_view what) const;
   std::string_view places() const;
@@ -72,6 +81,8 @@ class Import {
   RecordFormat format_;
   Layout layout_;
   std::vector<std::string> members_;  // of JSON objects at the beginning, for a table that is yet to be made
+  std::optional<FileColumns> surveyed_;  // by a first reading, if types are inferred
+  bool surveying_ = false;
   ImportReading reading_;
   std::optional<ImportColumns> columns_;  // once they are known
   bool numbers_ = false;                  // objects have numbers, and no lines (RecordReader)

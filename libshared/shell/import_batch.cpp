@@ -70,16 +70,17 @@ class Whole {
 
 void ImportBatch::add(Record record) {
   bytes_ += bytes_of(record);
+  if (!record.trouble.empty()) ++bad_;
   records_.push_back(std::move(record));
 }
 
 void ImportBatch::clear() {
   records_.clear();
-  bytes_ = 0;
+  bytes_ = bad_ = 0;
 }
 
 sql::SqlResult<uint64_t> ImportBatch::insert(uint64_t bad_max, std::vector<Trouble>& troubles) {
-  const bool whole = std::ranges::all_of(records_, [](const Record& record) { return record.trouble.empty(); });
+  const bool whole = bad_ == 0;
   const bool inside = load_.in_transaction();  // which a conflict ends
   sql::SqlResult<uint64_t> done = std::unexpected(sql::SqlError{{}, "23000", {}});
   for (int attempt = 0; attempt < attempts_max; ++attempt) {

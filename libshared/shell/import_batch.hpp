@@ -28,6 +28,8 @@ class ImportBatch {
   bool empty() const { return records_.empty(); }
   size_t size() const { return records_.size(); }
   size_t bytes() const { return bytes_; }
+  /// Records that are known to be bad before they are tried.
+  size_t bad() const { return bad_; }
   size_t first_line() const { return records_.front().line; }
   size_t last_line() const { return records_.back().line; }
   void clear();
@@ -48,6 +50,7 @@ class ImportBatch {
   const Existing existing_;
   std::vector<Record> records_;
   size_t bytes_ = 0;
+  size_t bad_ = 0;
 };
 
 }  // namespace ddb::shell

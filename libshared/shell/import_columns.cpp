@@ -22,6 +22,8 @@ bool is_in_quotes(std::string_view text) { return text.size() > 1 && text.starts
 
 }  // namespace
 
+std::string unnamed_column(size_t place) { return fmt::format("column{}", place + 1); }
+
 ImportColumns::ImportColumns(const sql::Table& table) : table_{table.name} {
   for (const sql::Column& column : table.columns) {
     const bool key = std::ranges::any_of(table.primary_key, [&](const auto& part) { return part.column == column.id; });
@@ -41,8 +43,20 @@ size_t ImportColumns::place_of(std::string_view name) const {
 
 Result<void> ImportColumns::name(const std::vector<std::string>& names) {
   std::vector<Column> named;
-  for (const auto& name : names) {
+  const auto is_given = [&](const Column& column) {
+    return column.computed || std::ranges::any_of(names, [&](const auto& name) { return sql::same_name(name, column.name); });
+  };
+  const auto left = std::ranges::find_if_not(columns_, is_given);
+  for (const auto& given : names) {
+    const std::string name = given.empty() ? unnamed_column(named.size()) : given;
     const size_t place = place_of(name);
+    if (given.empty() && place == size()) {
+      if (left != columns_.end())
+        return fail(Code::bad_data, fmt::format("field {} has no name, and may be column {}", named.size() + 1, left->name),
+                    "name it in this line, or write the file without it");
+      named.push_back({.name = std::to_string(named.size() + 1), .absent = true});
+      continue;
+    }
     if (place == size()) {
       std::vector<std::string> known;
       for (const Column& one : columns_) known.push_back(one.name);
@@ -50,7 +64,7 @@ Result<void> ImportColumns::name(const std::vector<std::string>& names) {
       return fail(Code::bad_data, fmt::format("table {} has no column named \"{}\"", table_, name),
                   near.empty() ? "name columns in the first record, or say that it is data" : "perhaps it is " + near);
     }
-    if (std::ranges::any_of(named, [&](const Column& one) { return sql::same_name(one.name, name); }))
+    if (std::ranges::any_of(named, [&](const Column& one) { return !one.absent && sql::same_name(one.name, name); }))
       return fail(Code::bad_data, fmt::format("column \"{}\" is named twice", name));
     named.push_back(columns_[place]);
   }
@@ -59,12 +73,18 @@ Result<void> ImportColumns::name(const std::vector<std::string>& names) {
   return {};
 }
 
-bool ImportColumns::is_no_row(const Record& record) const {
+/// It says so once where the table would take the line as a row, which may have been meant.
+bool ImportColumns::is_no_row(const Record& record, const ImportReading& reading) {
   const auto& fields = record.fields;
   if (fields.size() < 2 || !std::ranges::all_of(fields, is_blank)) return false;
   for (size_t i = 0; i < columns_.size(); ++i)
     if (columns_[i].wanted && (i >= fields.size() || is_nothing(fields[i]) || !keeps_any_text(columns_[i].kind))) return true;
-  return false;
+  // TSV tells NULL from an empty text, which is all that such a table can have.
+  if (reading.format == RecordFormat::tsv &&
+      (std::ranges::any_of(fields, is_nothing) || std::ranges::all_of(columns_, &Column::wanted)))
+    return false;
+  if (!std::exchange(empty_lines_told_, true)) reading.tell(record.line, "lines without values are passed over");
+  return true;
 }
 
 /// As many fields as there are columns.
@@ -86,7 +106,7 @@ void ImportColumns::fit(Record& record, const ImportReading& reading) {
 
 bool ImportColumns::read(Record& record, const ImportReading& reading) {
   const bool json = reading.format == RecordFormat::json;
-  if (!json && !reading.as_shell && is_no_row(record)) return false;
+  if (!json && !reading.as_shell && is_no_row(record, reading)) return false;
   if (!json) fit(record, reading);
   ++records_;
   auto fields = std::exchange(record.fields, {});
@@ -103,6 +123,10 @@ bool ImportColumns::read(Record& record, const ImportReading& reading) {
     Column& column = columns_[at];
     if (std::exchange(column.record, records_) == records_) {
       record.trouble = fmt::format("it has {} twice", names[i]);
+    } else if (column.absent) {
+      if (fields[i].says_something() && !std::exchange(column.told, true))
+        reading.tell(record.line,
+                     fmt::format("field {} has no name, and no column is left for it: it is passed over", column.name));
     } else if (column.computed) {
       if (!std::exchange(column.told, true))
         reading.tell(record.line, fmt::format("column {} is computed: what the file has for it is passed over", column.name));
@@ -132,6 +156,7 @@ void ImportColumns::place(Record& record, Column& column, WrittenValue field, co
   }
   if (made.doubt == no_number) tell_of_text(record, column, *text, "no number", reading);
   if (made.doubt == no_boolean) tell_of_text(record, column, *text, "neither true nor false", reading);
+  if (made.doubt == no_date) tell_of_date(record, column, digits, reading);
   if (made.doubt == rounded && !std::exchange(column.digits_told, true))
     reading.tell(record.line,
                  fmt::format("column {}: {} has more digits than the column can store, and is rounded", column.name, digits));
@@ -144,6 +169,8 @@ void ImportColumns::place_as_shell(Record& record, Column& column, WrittenValue 
   const bool number = column.kind == ColumnKind::number || column.kind == ColumnKind::real;
   if (number && field.says_something() && value_in(column.kind, field, {}).doubt != ColumnValue::Doubt::none)
     tell_of_text(record, column, field.text, "no number", reading);
+  if (column.kind == ColumnKind::date && value_in(column.kind, field, {}).doubt != ColumnValue::Doubt::none)
+    tell_of_date(record, column, field.text, reading);
   record.names.push_back(column.name);
   record.values.push_back(value_in(ColumnKind::text, std::move(field), {}).value);
 }
@@ -152,6 +179,13 @@ void ImportColumns::tell_of_text(const Record& record, Column& column, std::stri
                                  const ImportReading& reading) {
   if (column.refuses || std::exchange(column.told, true)) return;
   reading.tell(record.line, fmt::format("column {}: \"{}\" is {}, and goes in as text", column.name, text, wanted));
+}
+
+void ImportColumns::tell_of_date(const Record& record, Column& column, std::string_view text, const ImportReading& reading) {
+  if (std::exchange(column.told, true)) return;
+  reading.tell(record.line, fmt::format("column {}: \"{}\" goes in as it is, but will not compare or compute as a date or time: "
+                                        "write those as 2024-01-31 and 23:59:00",
+                                        column.name, text));
 }
 
 }  // namespace ddb::shell

@@ -20,18 +20,22 @@ struct ImportReading {
   std::function<void(size_t line, std::string_view what)> tell;  // what is worth knowing about a record
 };
 
+/// The name for a field that has none, by its place from 0: column1, as in VALUES.
+std::string unnamed_column(size_t place);
+
 class ImportColumns {
  public:
   explicit ImportColumns(const sql::Table& table);
 
   /// The fields of each record, in their order. Without this they are the table's columns, in its own.
+  /// A field without a name goes into the column of unnamed_column(), or is passed over if all columns have a field.
   /// Errors: bad_data, a name that is no column's, or one that is there twice.
   Result<void> name(const std::vector<std::string>& names);
   /// Columns that a record has fields for.
   size_t size() const { return columns_.size(); }
 
   /// Gives the record names and values for its fields, or says what is wrong with it. False: it is no row, but a line of separators
-  /// alone, as spreadsheets leave them, where a row of NULLs cannot be meant.
+  /// alone, as spreadsheets leave them.
   bool read(Record& record, const ImportReading& reading);
 
  private:
@@ -40,6 +44,7 @@ class ImportColumns {
     ColumnKind kind = ColumnKind::any;
     bool wanted = false;    // a row without a value there is none
     bool computed = false;  // from others: it takes no values
+    bool absent = false;    // no column of the table, but a field without a name
     bool refuses = false;   // it takes no text for a number, and says so itself
     bool told = false;      // that it has got something else than it is for
     bool quotes_told = false;
@@ -47,16 +52,18 @@ class ImportColumns {
     size_t record = 0;  // the last one that had a value for it
   };
   size_t place_of(std::string_view name) const;
-  bool is_no_row(const Record& record) const;
+  bool is_no_row(const Record& record, const ImportReading& reading);
   void fit(Record& record, const ImportReading& reading);
   void place(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
   void place_as_shell(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
   void tell_of_text(const Record& record, Column& column, std::string_view text, std::string_view wanted,
                     const ImportReading& reading);
+  void tell_of_date(const Record& record, Column& column, std::string_view text, const ImportReading& reading);
 
   std::string table_;
   std::vector<Column> columns_;
   bool named_ = false;
+  bool empty_lines_told_ = false;
   size_t records_ = 0;
 };
 

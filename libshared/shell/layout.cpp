@@ -62,14 +62,49 @@ std::pair<size_t, size_t> regularity(const std::vector<Fields>& records) {
   return best;
 }
 
-/// The record that names the table's columns; for a new table the first one that has a text in each field.
+/// Fields up to the last one that has a text.
+size_t extent_of(const Fields& fields) {
+  size_t extent = fields.size();
+  while (extent > 0 && trimmed(fields[extent - 1]).empty()) --extent;
+  return extent;
+}
+
+/// Columns of the table in the records, without empty ones at its right side.
+size_t table_width(const std::vector<Fields>& records) {
+  const size_t fields = regularity(records).second;
+  size_t width = 1;
+  for (const Fields& record : records)
+    if (record.size() == fields) width = std::max(width, extent_of(record));
+  return width;
+}
+
+/// The next record with a text has one in each column, and none of these begins as a number or a date.
+bool names_follow(std::span<const Fields> later, size_t width) {
+  const auto next = std::ranges::find_if(later, [](const Fields& fields) { return texts_in(fields) > 0; });
+  const auto is_value = [](const std::string& field) { return trimmed(field).find_first_of("+-0123456789") == 0; };
+  return next != later.end() && texts_in(*next) >= width && std::ranges::none_of(*next, is_value);
+}
+
+/// Whether the first of the records names the columns of a new table, and is no title. Some columns may have no name: pandas and R
+/// write none above their index.
+bool names_new_columns(std::span<const Fields> records, size_t width) {
+  const Fields& fields = records.front();
+  const size_t texts = texts_in(fields);
+  if (texts == 0) return false;
+  const auto first = std::ranges::find_if(fields, [](const auto& field) { return !trimmed(field).empty(); });
+  const bool names_last = extent_of(fields) >= width;
+  const bool only_index_unnamed = names_last && static_cast<size_t>(first - fields.begin()) + texts == extent_of(fields);
+  const bool most = texts * 2 > width || (only_index_unnamed && texts * 2 == width);
+  if (most && names_last) return true;
+  return (most || only_index_unnamed) && !names_follow(records.subspan(1), width);
+}
+
+/// The record that names the table's columns.
 std::optional<size_t> find_header(const std::vector<Fields>& records, std::span<const std::string> columns) {
-  const size_t width = regularity(records).second;
-  for (size_t i = 0; i < std::min(records.size(), above_max); ++i) {
-    if (columns.empty() ? records[i].size() >= width && !records[i].empty() && texts_in(records[i]) == records[i].size()
-                        : columns_named(records[i], columns) > 0)
+  const size_t width = table_width(records);
+  for (size_t i = 0; i < std::min(records.size(), above_max); ++i)
+    if (columns.empty() ? names_new_columns(std::span{records}.subspan(i), width) : columns_named(records[i], columns) > 0)
       return i;
-  }
   return std::nullopt;
 }
 
@@ -107,8 +142,9 @@ Layout find_layout(std::string_view beginning, const LayoutWishes& wishes) {
   layout.separator = wishes.separator ? *wishes.separator
                      : declared       ? beginning[declaration.size()]
                                       : find_separator(beginning, wishes);
-  const auto records = first_records(beginning, layout.separator);
+  auto records = first_records(beginning, layout.separator);
   layout.above = declared ? 1 : 0;
+  if (declared && !records.empty()) records.front().clear();
   if (wishes.header) layout.above = find_header(records, wishes.columns).value_or(layout.above);
   const Fields& first = layout.above < records.size() ? records[layout.above] : Fields{};
   layout.padded = first.size() > 1 && std::all_of(first.begin() + 1, first.end(),

@@ -15,6 +15,7 @@ namespace {
 using Written = WrittenValue::Kind;
 
 constexpr size_t slack_bytes = 1 << 20;  // taken records in front of the buffer, until they are moved out
+constexpr const char* too_long = "it is longer than 16 MB";
 
 int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
@@ -140,13 +141,27 @@ bool RecordReader::cut() {
   return ended_ && (begin_ < scanned_ || oversized_);
 }
 
+/// Each try reads from the start, so the next one waits for twice as many bytes.
+bool RecordReader::find_json_layout() {
+  const bool last_try = ended_ || buffer_.size() > record_bytes_max;
+  if (!last_try && buffer_.size() < 2 * undecided_bytes_) return false;
+  const auto lines = has_objects_in_lines(buffer_, last_try);
+  undecided_bytes_ = buffer_.size();
+  numbers_ = lines && !*lines;
+  return layout_known_ = lines.has_value();
+}
+
+std::optional<Record> RecordReader::oversized() const {
+  if (!oversized_) return std::nullopt;
+  Record record;
+  record.line = numbers_ ? number_ + 1 : first_line_;
+  record.trouble = too_long;
+  record.astray = state_ == State::quoted && line_ > first_line_ + 1;
+  return record;
+}
+
 std::optional<Record> RecordReader::next() {
-  if (style_.format == RecordFormat::json && !layout_known_) {
-    const auto lines = has_objects_in_lines(buffer_, ended_);
-    if (!lines) return std::nullopt;
-    layout_known_ = true;
-    numbers_ = !*lines;
-  }
+  if (style_.format == RecordFormat::json && !layout_known_ && !find_json_layout()) return std::nullopt;
   if (numbers_) return next_object();
   if (!cut()) return std::nullopt;
   std::string_view text = std::string_view{buffer_}.substr(begin_, scanned_ - begin_);
@@ -157,10 +172,10 @@ std::optional<Record> RecordReader::next() {
   if (text.ends_with('\r') && !open && style_.end == '\n') text.remove_suffix(1);
   Record record;
   record.astray = open || oversized_;
-  if (std::exchange(oversized_, false)) record.trouble = "it is longer than 16 MB";
+  if (std::exchange(oversized_, false)) record.trouble = too_long;
   if (open) record.trouble = "a quote that begins a field is never closed";
   if (record.trouble.empty()) record = parse(text);
-  record.blank = text.find_first_not_of(' ') == std::string_view::npos;
+  record.blank = !record.astray && text.find_first_not_of(' ') == std::string_view::npos;
   record.line = first_line_;
   record.astray = record.astray && line_ > first_line_ + 1;
   return record;
@@ -191,7 +206,7 @@ std::optional<Record> RecordReader::next_object() {
     if (heard != JsonObjects::Heard::ends) continue;
     const std::string_view text = std::string_view{buffer_}.substr(begin_, ++scanned_ - begin_);
     begin_ = scanned_;
-    if (std::exchange(oversized_, false)) return bad_object("it is longer than 16 MB");
+    if (std::exchange(oversized_, false)) return bad_object(too_long);
     Record record = parse(text);
     record.line = ++number_;
     return record;

@@ -50,6 +50,8 @@ class RecordReader {
   void feed(std::string_view bytes);
   /// nullopt: more bytes are needed, or that was all.
   std::optional<Record> next();
+  /// After next() has asked for more: the record in hand, if it is known to be too long. next() gives it too, at its end.
+  std::optional<Record> oversized() const;
   /// Objects have numbers, from 1, in place of lines: several may be in one line, or one in several. Known with the first record.
   bool numbers() const { return numbers_; }
 
@@ -60,6 +62,7 @@ class RecordReader {
   /// What ends lines is known from the first on.
   enum class LineEnd : uint8_t { unknown, newline, carriage_return };
   bool cut();  // true: [begin_, scanned_) is a record with its newline, if it has one
+  bool find_json_layout();
   std::optional<Record> next_object();
   Record bad_object(std::string trouble);
   bool ends_line(char c);
@@ -81,6 +84,7 @@ class RecordReader {
   bool ended_ = false;
   // Of JSON:
   bool layout_known_ = false;
+  size_t undecided_bytes_ = 0;  // that did not tell the layout
   bool numbers_ = false;
   JsonObjects objects_;
   size_t number_ = 0;  // of the last object

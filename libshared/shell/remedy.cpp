@@ -85,6 +85,7 @@ void add_remedy(Error& error, std::string_view statement, const sql::Schema& sch
     if (table != nullptr) name_mismatch(error, *table);
     return;
   }
+  if (error.message.starts_with("no such collation sequence: ")) error.hint = "ddb has BINARY, NOCASE, RTRIM and decimal";
   std::string near;
   if (const auto table = name_behind(error.message, "no such table: "); !table.empty()) near = nearest(table, tables_in(schema));
   else if (const auto column = name_behind(error.message, "no such column: "); !column.empty())

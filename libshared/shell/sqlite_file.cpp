@@ -8,8 +8,10 @@
 
 #include <array>
 
+#include "shell/temporary_file.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::shell {
 
@@ -25,6 +27,27 @@ constexpr std::string_view not_plain =
     "WHERE name GLOB '*_content' AND rootpage > 0 AND sql NOT GLOB '*(id INTEGER PRIMARY KEY, c0*' AND sql NOT GLOB '*(docid "
     "INTEGER PRIMARY KEY, ?c0*'";
 
+/// SQLite opens no index without its collation. Tables are only read from end to end, which compares nothing.
+void add_unused_collation(void*, sqlite3* db, int, const char* name) {
+  sqlite3_create_collation(db, name, SQLITE_UTF8, nullptr, [](void*, int a_size, const void* a, int b_size, const void* b) {
+    return std::string_view(static_cast<const char*>(a), a_size).compare(std::string_view(static_cast<const char*>(b), b_size));
+  });
+}
+
+/// Finds the collations that ddb lacks, and puts `substitute` in their place unless that is empty.
+void find_own_collations(SqliteObject& object, const std::string& substitute) {
+  const sql::ParsedStatement s = sql::parse_statement(object.sql);
+  sql::Edits edits{object.sql};
+  for (size_t i = 1; i + 1 < s.tokens.size(); ++i) {
+    if (!s.is(i - 1, "COLLATE") || sql::collation_named(s.name(i))) continue;
+    if (object.own_collation.empty()) object.own_collation = s.name(i);
+    const bool bare = s.tokens[i].kind == sql::TokenKind::word;  // otherwise its neighbours may touch it
+    if (!substitute.empty())
+      edits.replace(s.tokens[i].offset, s.tokens[i].end(), bare ? substitute : sql::quote_name(substitute));
+  }
+  if (!edits.empty()) object.sql = edits.apply();
+}
+
 }  // namespace
 
 bool SqliteFile::is_one(const std::string& path) {
@@ -39,22 +62,63 @@ bool SqliteFile::is_one(const std::string& path) {
   return size == static_cast<ssize_t>(bytes.size()) && beginning == std::string_view{bytes.data(), bytes.size()};
 }
 
-Result<std::unique_ptr<SqliteFile>> SqliteFile::open(const std::string& path) {
+Result<std::unique_ptr<SqliteFile>> SqliteFile::connect(const std::string& name, const std::string& path) {
+  const sql::PrivateDb first;  // sets SQLite up, which must come before any other connection
   sqlite3* db = nullptr;
   const int rc = sqlite3_open_v2(path.c_str(), &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, nullptr);
-  std::unique_ptr<SqliteFile> file{new SqliteFile{path, db}};
+  std::unique_ptr<SqliteFile> file{new SqliteFile{name, db}};
   if (rc != SQLITE_OK) return std::unexpected(file->trouble());
   sqlite3_busy_timeout(db, 10'000);
+  sqlite3_collation_needed(db, nullptr, add_unused_collation);
+  return file;
+}
+
+Result<std::unique_ptr<SqliteFile>> SqliteFile::open(const std::string& path) {
+  auto file = connect(path, path);
+  if (!file) return file;
+  if (auto taken = (*file)->take_snapshot(); !taken) return std::unexpected(taken.error());
+  return file;
+}
+
+Result<std::unique_ptr<SqliteFile>> SqliteFile::open_copy(const std::string& name, const ReadBytes& read) {
+  constexpr size_t header_bytes = 100, write_version = 18, read_version = 19;
+  const auto named = [&](const Error& error) { return fail(error.code, name + ": " + error.message, error.hint); };
+  std::string first;
+  for (bool more = true; more && first.size() < header_bytes;) {
+    const auto bytes = read();
+    if (!bytes) return named(bytes.error());
+    more = !bytes->empty();
+    first += *bytes;
+    if (!beginning.starts_with(std::string_view{first}.substr(0, beginning.size()))) return nullptr;
+  }
+  if (first.size() < header_bytes) return nullptr;
+  first[write_version] = first[read_version] = 1;  // without a write-ahead log, which SQLite would look for beside the file
+  const auto copy = TemporaryFile::create();
+  if (!copy) return named(copy.error());
+  auto file = connect(name, (*copy)->path());
+  if (!file) return file;
+  (*copy)->unlink();
+  for (Result<std::string_view> bytes = first; !bytes || !bytes->empty(); bytes = read()) {
+    if (!bytes) return named(bytes.error());
+    if (auto written = (*copy)->append(*bytes); !written) return named(written.error());
+  }
+  if (auto taken = (*file)->take_snapshot(); !taken) return std::unexpected(taken.error());
+  return file;
+}
+
+Result<void> SqliteFile::take_snapshot() {
   // The first look takes the snapshot that BEGIN promises.
   for (const char* sql : {"PRAGMA trusted_schema = OFF", "BEGIN", "SELECT count(*) FROM sqlite_schema"})
-    if (sqlite3_exec(db, sql, nullptr, nullptr, nullptr) != SQLITE_OK) return std::unexpected(file->trouble());
+    if (sqlite3_exec(db_, sql, nullptr, nullptr, nullptr) != SQLITE_OK) return std::unexpected(trouble());
   // SQLite minds pages that are missing, and takes a part of one for zeros: rows that nobody wrote.
-  const auto page = file->setting("page_size");
+  const auto page = setting("page_size");
   if (!page) return std::unexpected(page.error());
-  struct stat status {};
-  if (::stat(path.c_str(), &status) == 0 && status.st_size % *page != 0)
-    return fail(Code::bad_data, path + " ends within a page: it is cut short", "copy it again");
-  return file;
+  sqlite3_file* disk = nullptr;
+  sqlite3_int64 bytes = 0;
+  sqlite3_file_control(db_, "main", SQLITE_FCNTL_FILE_POINTER, static_cast<void*>(&disk));
+  if (disk->pMethods->xFileSize(disk, &bytes) == SQLITE_OK && bytes % *page != 0)
+    return fail(Code::bad_data, path_ + " ends within a page: it is cut short", "copy it again");
+  return {};
 }
 
 SqliteFile::~SqliteFile() { sqlite3_close_v2(db_); }
@@ -86,6 +150,7 @@ Result<std::vector<SqliteObject>> SqliteFile::objects(const std::string& conditi
     if (!row) return std::unexpected(trouble());
     if (!*row) return found;
     found.push_back({rows->text(0), rows->text(1), rows->text(2)});
+    find_own_collations(found.back(), substitute_);
   }
 }
 
@@ -100,13 +165,17 @@ Result<std::vector<SqliteTable>> SqliteFile::tables(const std::vector<std::strin
   if (!indexes) return std::unexpected(indexes.error());
   std::vector<SqliteTable> tables;
   for (const auto& object : *plain) {
-    SqliteTable& table = tables.emplace_back(SqliteTable{.name = object.name, .sql = object.sql, .indexes = {}});
+    SqliteTable& table = tables.emplace_back(
+        SqliteTable{.name = object.name, .sql = object.sql, .indexes = {}, .own_collation = object.own_collation});
     auto count = query("SELECT count(*) FROM main." + sql::quote_name(object.name));
     if (!count) return std::unexpected(count.error());
     if (!count->next()) return std::unexpected(trouble());
     table.rows = static_cast<uint64_t>(count->integer(0));
-    for (const auto& index : *indexes)
-      if (sql::same_name(index.table, object.name)) table.indexes.push_back(index);
+    for (const auto& index : *indexes) {
+      if (!sql::same_name(index.table, object.name)) continue;
+      table.indexes.push_back(index);
+      if (table.own_collation.empty()) table.own_collation = index.own_collation;
+    }
   }
   if (auto found = find_last_ids(tables); !found) return std::unexpected(found.error());
   return tables;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "shell/decompressor.hpp"
 #include "sql/row/query.hpp"
 
 struct sqlite3;
@@ -18,6 +19,7 @@ struct SqliteObject {
   std::string name;
   std::string table;  // that it belongs to
   std::string sql;
+  std::string own_collation = {};  // the first one in the file's definition that only its program has
 };
 
 struct SqliteTable {
@@ -26,6 +28,7 @@ struct SqliteTable {
   uint64_t rows = 0;
   std::optional<int64_t> last_id = {};  // that AUTOINCREMENT has given
   std::vector<SqliteObject> indexes;
+  std::string own_collation = {};  // as in SqliteObject; of the table or one of its indexes
 };
 
 /// The names of the columns of a table in `main`; none if SQLite cannot read it, as for want of its module.
@@ -38,9 +41,16 @@ class SqliteFile {
 
   /// One snapshot, from now until the end. Errors: failed, in SQLite's words.
   static Result<std::unique_ptr<SqliteFile>> open(const std::string& path);
+  /// Of a database that comes as a stream, through a temporary file. `name` is for messages. nullptr: the bytes are no database.
+  /// Errors: those of open() and of `read`; io.
+  static Result<std::unique_ptr<SqliteFile>> open_copy(const std::string& name, const ReadBytes& read);
   ~SqliteFile();
   SqliteFile(const SqliteFile&) = delete;
   SqliteFile& operator=(const SqliteFile&) = delete;
+
+  /// From now on definitions have this collation in place of each that ddb lacks.
+  void substitute_collation(std::string name) { substitute_ = std::move(name); }
+  const std::string& substitute() const { return substitute_; }
 
   /// With their rows counted, which reads the file once. `owners`: virtual tables whose shadow tables are wanted, too.
   Result<std::vector<SqliteTable>> tables(const std::vector<std::string>& owners = {}) const;
@@ -58,11 +68,14 @@ class SqliteFile {
 
  private:
   SqliteFile(std::string path, sqlite3* db) : path_{std::move(path)}, db_{db} {}
+  static Result<std::unique_ptr<SqliteFile>> connect(const std::string& name, const std::string& path);
+  Result<void> take_snapshot();
   Result<std::vector<SqliteObject>> objects(const std::string& condition) const;
   Result<void> find_last_ids(std::vector<SqliteTable>& tables) const;
 
   std::string path_;
   sqlite3* db_;
+  std::string substitute_;
 };
 
 }  // namespace ddb::shell

@@ -10,6 +10,7 @@
 #include <span>
 #include <utility>
 
+#include "shell/written_date.hpp"
 #include "shell/written_number.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -132,8 +133,8 @@ bool WrittenValue::says_something() const {
 }
 
 ColumnKind kind_of(const sql::Column& column) {
-  constexpr std::string_view others[] = {"date", "time", "interval", "json", "uuid",  "guid", "inet",
-                                         "cidr", "mac",  "range",    "xml",  "point", "geom", "[]"};
+  constexpr std::string_view others[] = {"interval", "json",  "uuid", "guid",  "inet", "cidr",
+                                         "mac",      "range", "xml",  "point", "geom", "[]"};
   constexpr std::string_view texts[] = {"string", "enum"};
   const std::string type = sql::to_lower(column.type);
   if (sql::is_decimal_column(column) || type.starts_with("numeric text")) return ColumnKind::decimal;
@@ -141,6 +142,7 @@ ColumnKind kind_of(const sql::Column& column) {
   if (column.affinity == sql::Affinity::blob) return ColumnKind::any;
   if (type.contains("bool")) return ColumnKind::boolean;
   if (has_any(type, others)) return ColumnKind::other;
+  if (type.contains("date") || type.contains("time")) return ColumnKind::date;
   return column.affinity == sql::Affinity::real ? ColumnKind::real : ColumnKind::number;
 }
 
@@ -152,6 +154,10 @@ ColumnValue value_in(ColumnKind kind, WrittenValue written, const NumberStyle& s
   if (kind == ColumnKind::any) return any_value(std::move(written), style);
   const std::string_view text = without_blanks(written.text);
   if (text.empty()) return {};
+  if (kind == ColumnKind::date) {
+    const bool plain = is_plain_date_or_time(written.text);
+    return {value_in(ColumnKind::other, std::move(written), style).value, plain ? none : no_date};
+  }
   if (const auto truth = kind == ColumnKind::boolean ? any_truth(text)
                          : kind == ColumnKind::other ? std::nullopt
                                                      : plain_truth(text))

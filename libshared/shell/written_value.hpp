@@ -32,7 +32,8 @@ enum class ColumnKind : uint8_t {
   real,     // the same
   decimal,  // the same, kept as a text with all its digits
   boolean,  // as PostgreSQL reads it: t, yes, on and 1, in any letter case
-  other,    // dates, UUIDs, JSON and the like: SQLite's affinity decides
+  other,    // UUIDs, JSON and the like: SQLite's affinity decides
+  date,     // or a time: the same
 };
 ColumnKind kind_of(const sql::Column& column);
 
@@ -49,6 +50,7 @@ struct ColumnValue {
     no_number,    // the column is for numbers, and keeps a text
     no_boolean,
     rounded,  // the column cannot keep all its digits
+    no_date,  // date functions would misread it, or not read it at all
   };
   codec::Value value = {};
   Doubt doubt = Doubt::none;

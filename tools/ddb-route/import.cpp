@@ -1,6 +1,7 @@
 #include "import.hpp"
 
 #include <signal.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <utility>
@@ -20,7 +21,9 @@ using shell::RecordFormat;
 
 Result<RecordFormat> format_of(const ImportArguments& arguments) {
   if (arguments.csv + arguments.tsv + arguments.json > 1) return fail(Code::usage, "a file has one format", "choose one of --csv, --tsv and --json");
-  const std::string name = sql::to_lower(arguments.file);
+  std::string name = sql::to_lower(arguments.file);
+  for (const std::string_view end : {".gz", ".gzip", ".zst", ".zstd"})
+    if (name.ends_with(end)) name.resize(name.size() - end.size());
   const auto named = [&](std::string_view end) { return name.ends_with(end); };
   if (arguments.tsv) return RecordFormat::tsv;
   if (arguments.json) return RecordFormat::json;
@@ -37,10 +40,18 @@ Result<RecordFormat> format_of(const ImportArguments& arguments) {
   return fail(Code::usage, "the name of " + arguments.file + " does not tell its format", "say --csv, --tsv or --json");
 }
 
+/// In a pipe, or compressed: only reading tells.
+bool may_be_database(const ImportArguments& arguments) {
+  if (arguments.csv || arguments.tsv || arguments.json) return false;
+  std::error_code error;
+  return arguments.file == "-" ? isatty(STDIN_FILENO) == 0 : std::filesystem::exists(arguments.file, error) && !std::filesystem::is_directory(arguments.file, error);
+}
+
 Result<shell::ImportOptions> options_of(const ImportArguments& arguments) {
   const auto format = format_of(arguments);
   if (!format) return std::unexpected(format.error());
   if (arguments.tables.size() != 1) return fail(Code::usage, "rows go to one table", "name it after the file; only a SQLite database has several");
+  if (!arguments.collation.empty()) return fail(Code::usage, "--collation is for a SQLite database", "leave it out");
   shell::ImportOptions options;
   if (arguments.separator) {
     const std::string separator = *arguments.separator == "\\t" ? "\t" : *arguments.separator;
@@ -51,7 +62,7 @@ Result<shell::ImportOptions> options_of(const ImportArguments& arguments) {
   options.format = *format;
   options.decimal = arguments.decimal.empty() ? '\0' : arguments.decimal.front();
   options.header = !arguments.no_header;
-  options.create = arguments.create;
+  options.create = arguments.create || arguments.infer_types;
   if (arguments.existing == "skip") options.existing = shell::Existing::skip;
   if (arguments.existing == "replace") options.existing = shell::Existing::replace;
   options.from_line = arguments.from_line;
@@ -91,6 +102,10 @@ class Run {
   Result<void> import() {
     auto input = shell::FileInput::open(arguments_.file, loop_, source_.fibers());
     if (!input) return std::unexpected(input.error());
+    if (arguments_.infer_types) {
+      if (auto kept = (*input)->keep(); !kept) return kept;
+      options_.rewind = [&] { return (*input)->rewind(); };
+    }
     sql::SessionOptions load;
     load.unique_check = sql::UniqueCheck::at_commit;
     auto loading = source_.session(load);
@@ -135,6 +150,8 @@ class Run {
 
 Result<void> import(cli::Context& context, const gateway::Workplace& at, const ImportArguments& arguments) {
   if (shell::SqliteFile::is_one(arguments.file)) return import_database(context, at, arguments);
+  if (const auto format = format_of(arguments); !format && may_be_database(arguments))
+    return import_database(context, at, arguments, format.error());
   auto options = options_of(arguments);
   if (!options) return std::unexpected(options.error());
   return Run{context, at, arguments, *std::move(options)}.run();

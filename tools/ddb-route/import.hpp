@@ -21,6 +21,8 @@ struct ImportArguments {
   std::string decimal;
   bool no_header = false;
   bool create = false;
+  bool infer_types = false;
+  std::string collation;  // in place of those that ddb lacks
   std::string existing = "bad";
   uint64_t batch = 1000;
   uint64_t bad_max = 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "shell/database_import.hpp"
+#include "shell/file_input.hpp"
 
 namespace ddb::route {
 
@@ -18,9 +19,9 @@ class DatabaseRun {
   DatabaseRun(cli::Context& context, const gateway::Workplace& at, const ImportArguments& arguments)
       : context_{context}, arguments_{arguments}, loop_{at.loop}, source_{at.source}, meter_{"ddb-route", arguments.progress} {}
 
-  Result<void> run() {
+  Result<void> run(const std::optional<Error>& if_none) {
     loop_.on_signal({SIGINT, SIGTERM}, [this](int signal) { on_signal(signal); });
-    auto done = source_.run(loop_, [this] { return work(); });
+    auto done = source_.run(loop_, [&] { return work(if_none); });
     meter_.clear();
     if (signal_ == 0) return done;
     if (!done) context_.note(to_string(done.error()));
@@ -30,9 +31,22 @@ class DatabaseRun {
  private:
   using Session = std::unique_ptr<sql::Session>;
 
-  Result<void> work() {
+  Result<std::unique_ptr<shell::SqliteFile>> open_stream() {
+    const auto input = shell::FileInput::open(arguments_.file, loop_, source_.fibers());
+    if (!input) return std::unexpected(input.error());
+    input_ = input->get();
+    auto file = shell::SqliteFile::open_copy(input_->name(), [this] { return input_->read_contents(); });
+    input_ = nullptr;
+    return file;
+  }
+
+  Result<void> work(const std::optional<Error>& if_none) {
+    const auto file = if_none ? open_stream() : shell::SqliteFile::open(arguments_.file);
+    if (!file) return std::unexpected(file.error());
+    if (*file == nullptr) return std::unexpected(*if_none);
+    (*file)->substitute_collation(arguments_.collation);
     if (auto opened = source_.open(arguments_.database); !opened) return opened;
-    auto done = import();
+    auto done = import(**file);
     sessions_.clear();
     source_.close();
     return done;
@@ -48,12 +62,10 @@ class DatabaseRun {
     return sessions_.back().get();
   }
 
-  Result<void> import() {
-    const auto first = session();  // before the file is opened: SQLite is set up with it
+  Result<void> import(shell::SqliteFile& file) {
+    const auto first = session();
     if (!first) return std::unexpected(first.error());
-    auto file = shell::SqliteFile::open(arguments_.file);
-    if (!file) return std::unexpected(file.error());
-    shell::DatabaseImport import{**file,
+    shell::DatabaseImport import{file,
                                  {.tables = arguments_.tables,
                                   .report = [this](std::string_view line) { tell(line); },
                                   .progress = [this](const auto& done, const auto& all) { meter_.update(done, all); },
@@ -113,6 +125,7 @@ class DatabaseRun {
 
   void on_signal(int signal) {
     if (std::exchange(signal_, signal) != 0) context_.die_of(signal_);
+    if (input_ != nullptr) input_->cancel();
     if (import_ != nullptr) import_->stop();
     for (const auto& one : sessions_) one->interrupt();
   }
@@ -124,13 +137,15 @@ class DatabaseRun {
   std::vector<Session> sessions_;
   shell::Meter meter_;
   shell::DatabaseImport* import_ = nullptr;  // while it fills tables
+  shell::FileInput* input_ = nullptr;        // while it is copied
   int signal_ = 0;
 };
 
 }  // namespace
 
-Result<void> import_database(cli::Context& context, const gateway::Workplace& at, const ImportArguments& arguments) {
-  return DatabaseRun{context, at, arguments}.run();
+Result<void> import_database(cli::Context& context, const gateway::Workplace& at, const ImportArguments& arguments,
+                             const std::optional<Error>& if_none) {
+  return DatabaseRun{context, at, arguments}.run(if_none);
 }
 
 }  // namespace ddb::route

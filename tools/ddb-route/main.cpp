@@ -152,6 +152,8 @@ int main(int argc, char** argv) {
       .option("--decimal", import.decimal, "decimal separator of numbers; the other one is then allowed between thousands").one_of({".", ","})
       .flag("--no-header", import.no_header, "the first record is data, and fields are in the order of the table's columns")
       .flag("--create", import.create, "create the table if it does not exist, with text columns named as in the file")
+      .flag("--infer-types", import.infer_types, "as --create, with INTEGER and REAL columns where these keep every value; 007 stays text")
+      .option("--collation", import.collation, "for a SQLite database: use this collation in place of its program's own").one_of({"BINARY", "NOCASE", "RTRIM"})
       .option("--database", import.database, "database created by CREATE DATABASE; default: the main one")
       .option("--existing", import.existing, "what to do with a row whose key already exists: report it as bad, skip it, or replace the existing row").one_of({"bad", "skip", "replace"})
       .option("--batch", import.batch, "rows per transaction").between(1, 1'000'000)
@@ -159,7 +161,7 @@ int main(int argc, char** argv) {
       .option("--from", import.from_line, "start at this line of the file, to continue after an error")
       .flag("--progress", import.progress, "report the progress every ten seconds; on a terminal this is the default")
       .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
-      .option("file", import.file, "file to import; -: the standard input")
+      .option("file", import.file, "file to import, which may be compressed by gzip or zstd; -: the standard input")
       .required()
       .option("table", import.tables, "table for the rows; for a SQLite database: import only these tables")
       .action([&](cli::Context& context) {

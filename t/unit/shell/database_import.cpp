@@ -41,6 +41,7 @@ struct DatabaseImporter {
     told.clear();
     auto file = SqliteFile::open(path);
     if (!file) return to_string(file.error());
+    (*file)->substitute_collation(collation);
     DatabaseImport import{
         **file, {.tables = std::move(tables), .report = [this](std::string_view line) { told += std::string{line} + "\n"; }}};
     auto done = import.plan(*session);
@@ -67,6 +68,7 @@ struct DatabaseImporter {
   test::MemoryGateway memory;
   std::unique_ptr<sql::Session> session;
   std::string path;
+  std::string collation;
   std::string told;
   std::string standing;
 };
@@ -145,4 +147,21 @@ TEST_CASE("many rows, and rows that are long") {
       "SELECT i, i * 1.5, 'text ' || i, CASE WHEN i % 400 = 0 THEN zeroblob(700000) END FROM n;"};
   CHECK(importer.run() == "");
   CHECK(importer.session->execute("UPDATE t SET a = a WHERE a = id * 1.5 AND b = 'text ' || id")->changes == 1234);
+}
+
+TEST_CASE("a collation of the file's program stops only the tables that use it, until a substitute is chosen") {
+  DatabaseImporter importer{R"(
+CREATE TABLE tag(name TEXT PRIMARY KEY COLLATE NOCASE) WITHOUT ROWID; INSERT INTO tag VALUES('Verb'), ('noun');
+CREATE TABLE deck(name); CREATE INDEX by_name ON deck(name COLLATE"NOCASE"DESC); INSERT INTO deck VALUES('a');
+CREATE TABLE note(text DEFAULT 'COLLATE other'); INSERT INTO note VALUES('a');
+PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'NOCASE', 'unicase'))"};
+  CHECK(importer.run().starts_with("table tag uses the collation unicase, which only its program has: "));
+  CHECK(importer.run({"deck"}).starts_with("table deck uses the collation unicase"));
+  CHECK_FALSE(importer.dump().contains("note"));
+  CHECK(importer.run({"note"}) == "");
+  importer.collation = "NOCASE";
+  CHECK(importer.run() == "");
+  CHECK(importer.told.contains("table tag: collation NOCASE takes the place of unicase"));
+  CHECK(importer.session->execute("UPDATE tag SET name = name WHERE name = 'VERB'")->changes == 1);
+  CHECK(importer.run() == "");
 }

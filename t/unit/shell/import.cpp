@@ -243,7 +243,7 @@ TEST_CASE("a number that may mean two is bad until the user says what stands bef
     const auto sum = importer.load->execute("UPDATE p SET id = id WHERE price IN (1.5, 1234.5, 1234.0) AND typeof(price) = 'real'");
     return (done ? "" : done.error().message + ": ") + importer.troubles + std::to_string(sum->changes);
   };
-  const std::string german = "id;price;day\n1;1,5;01.02.2024\n2;1.234,5;2024-01-02\n3;1.234;x\n";
+  const std::string german = "id;price;day\n1;1,5;2024-02-01\n2;1.234,5;2024-01-02\n3;1.234;\n";
   CHECK(run({}, german) == "a row is bad: f:2: column price: \"1,5\" may mean two numbers: say what stands before decimals, --decimal , or --decimal .\n0");
   CHECK(run({.decimal = ','}, german) == "3");
   CHECK(run({}, "id,price\n1,1.5\n2,\"1,234.5\"\n").starts_with("a row is bad: f:3: column price: \"1,234.5\" may mean"));
@@ -302,4 +302,89 @@ TEST_CASE("rows that are put into an open transaction are part of it") {
   CHECK(importer.rows() == 0);
   REQUIRE(importer.careful->execute("COMMIT"));
   CHECK(importer.rows() == 2);
+}
+
+namespace {
+
+/// The definition of the table that is made of the text, its number of rows, and what is told.
+std::string created(const std::string& text, ImportOptions options = {}, bool infers = false) {
+  Importer importer;
+  std::string_view rest = text;
+  options.table = "u";
+  options.create = true;
+  options.report = [&](std::string_view line) { importer.troubles += "; " + std::string{line}; };
+  if (infers) options.rewind = [&] { return rest = text, Result<void>{}; };
+  Import import{*importer.load, *importer.careful, options};
+  const auto done = import.run("f", [&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, importer.counts);
+  std::string out;
+  if (const sql::Table* table = (*importer.load->schema())->find_table("u"))
+    for (const auto& column : table->columns) out += column.name + (infers ? " " + column.type : "") + ", ";
+  return out + (done ? std::to_string(importer.counts.rows) : done.error().message) + importer.troubles;
+}
+
+}  // namespace
+
+TEST_CASE("a line of names is no title because some columns have none") {
+  CHECK(created(",name,price\n0,lamp,20\n1,chair,45\n") == "column1, name, price, 2");
+  CHECK(created("\"\",\"name\"\n\"a\",\"lamp\"\n\"b\",\"chair\"\n") == "column1, name, 2");
+  CHECK(created("\tname\n0\tlamp\n", {.format = RecordFormat::tsv}) == "column1, name, 1");
+  CHECK(created(",,n\na,x,1\na,y,2\n") == "column1, column2, n, 2");
+  CHECK(created("a,,c\nx,y,z\n") == "a, column2, c, 1");
+  CHECK(created("a,b\nx,y,\nz,w,\n") == "a, b, 2");
+  CHECK(created("a,b,\n1,2,3\n") == "a, b, a row is bad; f:2: it has 3 fields, not 2");
+  CHECK(created("1,2\n3,4\n", {.header = false}) == "column1, column2, 2");
+  const std::string passed = "; f:1: what stands above the names of the columns is passed over";
+  for (const std::string title : {"Prices", "Prices,,", ",Prices,", ",,Page 1", "Exported,today,", "Prices\n"})
+    CHECK(created(title + "\na,b,c\n1,2,3\n4,5,6\n") == "a, b, c, 2" + passed);
+  CHECK(created("Prices,,\n,a,b\n0,2,3\n") == "column1, a, b, 1" + passed);
+}
+
+TEST_CASE("a field without a name is passed over only if no column is left for it") {
+  Importer importer;
+  REQUIRE(importer.run({}, ",id,name\n0,7,lamp\n1,8,desk\n"));
+  CHECK(importer.troubles == "f:2: field 1 has no name, and no column is left for it: it is passed over\n");
+  CHECK(importer.load->execute("UPDATE t SET id = id WHERE id > 6")->changes == 2);
+  const auto unclear = importer.run({}, ",name\n0,lamp\n");
+  REQUIRE_FALSE(unclear);
+  CHECK(unclear.error().message == "f:1: field 1 has no name, and may be column id");
+}
+
+TEST_CASE("lines without values are no rows of a table that would take them either") {
+  CHECK(created("a,b\n1,2\n,\n , \n\"\",\n") == "a, b, 2; f:3: lines without values are passed over");
+  CHECK(created("a\tb\n\t\n\\N\t\\N\n", {.format = RecordFormat::tsv}) == "a, b, 1; f:2: lines without values are passed over");
+}
+
+TEST_CASE("an inferred type keeps every value") {
+  const auto type = [](const std::string& values, char decimal = 0) {
+    const std::string all = created("a;b\n;x\n" + values, {.decimal = decimal}, true);
+    return all.substr(2, all.find(',') - 2);
+  };
+  CHECK(type("0;\n-5;\n\"7\";\n9223372036854775807;\n") == "INTEGER");
+  CHECK(type("1;\n1.50;\n0.30000000000000004;\n1e-05;\n-.5;\n") == "REAL");
+  CHECK(type("1,5;\n1.234,5;\n", ',') == "REAL");
+  for (const std::string kept : {"007", "-01", "00.5", "+4930123", "9223372036854775808", "100000000000000000000", "0.12345678901234567890",
+                                 "1e400", "1e-400", "1,5", "1.234", "true", "NaN", "0x10", "2024-01-02", "\\x00"})
+    CHECK_MESSAGE(type("1;\n" + kept + ";\n") == "TEXT", kept);
+  CHECK(type("9007199254740993;\n0.5;\n") == "TEXT");
+  CHECK(type("") == "TEXT");
+  CHECK(created("n\n1\n2\nNA\n", {}, true) == "n TEXT, 3; f:4: column n is TEXT, to keep \"NA\" as it is");
+  CHECK(created("{\"a\":1,\"s\":\"1\"}\n{\"r\":0.5,\"A\":null}\n", {.format = RecordFormat::json}, true) == "a INTEGER, s TEXT, r REAL, 2");
+  CHECK(created("a\n1\n\"open\n2\n", {}, true) == "f:3: a quote that begins a field is never closed");
+}
+
+TEST_CASE("a record that is too long ends the import before its own end") {
+  const std::string piece(1 << 16, 'x');
+  for (const auto& [format, start] : {std::pair{RecordFormat::json, "{\"name\":\""}, {RecordFormat::json, "[{\"name\":\""},
+                                      {RecordFormat::csv, "id,name\n1,\""}, {RecordFormat::tsv, ""}}) {
+    Importer importer;
+    Import import{*importer.load, *importer.careful, {.table = "t", .format = format}};
+    size_t pieces = 0;
+    const auto read = [&]() -> Result<std::string_view> {
+      REQUIRE(pieces < 260);
+      return pieces++ == 0 && *start != 0 ? std::string_view{start} : piece;
+    };
+    const auto done = import.run("f", read, importer.counts);
+    REQUIRE_FALSE(done);
+    CHECK(done.error().code == Code::bad_data);
+  }
 }

@@ -13,7 +13,7 @@ using Kind = WrittenValue::Kind;
 namespace {
 
 std::string show(const ColumnValue& made) {
-  constexpr const char* doubts[] = {"", " two_numbers", " no_number", " no_boolean", " rounded"};
+  constexpr const char* doubts[] = {"", " two_numbers", " no_number", " no_boolean", " rounded", " no_date"};
   std::string text = "NULL";
   if (const auto* value = std::get_if<std::string>(&made.value)) text = "'" + *value + "'";
   if (const auto* value = std::get_if<int64_t>(&made.value)) text = fmt::format("{}", *value);
@@ -45,8 +45,10 @@ TEST_CASE("a declaration tells what a column is for") {
   CHECK(kind_of_type("double precision", Affinity::real) == ColumnKind::real);
   CHECK(kind_of_type("numeric text", Affinity::text) == ColumnKind::decimal);
   CHECK(kind_of_type("Boolean", Affinity::numeric) == ColumnKind::boolean);
-  for (const char* type : {"DATE", "datetime", "uuid", "JSON", "interval", "point"})
+  for (const char* type : {"daterange", "date[]", "uuid", "JSON", "interval", "point"})
     CHECK(kind_of_type(type, Affinity::numeric) == ColumnKind::other);
+  for (const char* type : {"DATE", "datetime", "timestamptz", "TIME"})
+    CHECK(kind_of_type(type, Affinity::numeric) == ColumnKind::date);
 }
 
 TEST_CASE("nothing, and blanks alone, are NULL but where any text is kept") {
@@ -110,4 +112,17 @@ TEST_CASE("without a type a word is a number only where nobody could tell the di
   CHECK(show(value_in(ColumnKind::any, {Kind::text, "5"}, {})) == "'5'");
   CHECK(show(value_in(ColumnKind::any, {Kind::literal, "1.50"}, {})) == "r1.5");
   CHECK(show(value_in(ColumnKind::any, {Kind::literal, "12345678901234567891"}, {})) == "'12345678901234567891'");
+}
+
+TEST_CASE("dates that would be misread are doubted, and stay as they are") {
+  for (const std::string text :
+       {"2024-02-29", "2024-01-02 03:04", "2024-01-02T03:04:05.678Z", "2024-01-02 03:04:05+01:00", "23:59:00"})
+    CHECK(word(ColumnKind::date, text) == "'" + text + "'");
+  for (const std::string text : {"01/02/2024", "1.2.2024", "2024/01/02", "2024-1-2", "2023-02-29", "2024-13-01", "2 Jan 2024",
+                                 "3:04 PM", "2024-01-02 3:04", " 2024-01-02", "2024-01-02 03:04:05 +0100", "0000-00-00"})
+    CHECK(word(ColumnKind::date, text) == "'" + text + "' no_date");
+  for (const std::string text : {"20240102", "45293", "2024", "1704164645"})
+    CHECK(word(ColumnKind::date, text) == text + " no_date");
+  CHECK(word(ColumnKind::date, "2460311.5") == "r2460311.5");
+  CHECK(word(ColumnKind::date, " ") == "NULL");
 }

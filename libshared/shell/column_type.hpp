@@ -1,0 +1,35 @@
+// The type of a new column, from all the values that a file has for it.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "shell/written_value.hpp"
+
+namespace ddb::shell {
+
+/// INTEGER or REAL if that keeps every value, otherwise TEXT. So 007, +4930 and numbers with more digits than the type has are text.
+/// Zeros at the end of a fraction do not count: 1.50 is REAL.
+class ColumnType {
+ public:
+  /// `typed`: the format tells text from numbers, as JSON does.
+  void see(const WrittenValue& value, size_t line, const NumberStyle& style, bool typed);
+  std::string_view declaration() const;
+
+  /// The first value that makes text of a column whose other values are mostly numbers; line zero: there is none.
+  struct Exception {
+    size_t line = 0;
+    std::string text;
+  };
+  Exception exception() const;
+
+ private:
+  size_t numbers_ = 0;
+  size_t texts_ = 0;
+  bool fractions_ = false;
+  Exception text_;
+  Exception long_integer_;  // that a REAL would round
+};
+
+}  // namespace ddb::shell
