@@ -84,7 +84,7 @@ test_expect_success 'databases and dumps load compressed, from files and pipes, 
 		$pack <packed.db >db.packed && ddb-route import --data unpacked db.packed >out && loaded &&
 		$pack <packed.sql | tee sql.packed | ddb-route --data unpacked && loaded &&
 		head -c -1 db.packed | test_expect_code 65 ddb-route import --data unpacked - 2>err && grep "stdin: its $pack data is cut off" err &&
-		head -c -1 sql.packed >cut && test_expect_code 65 ddb-route --data unpacked cut 2>err && grep "its $pack data is cut off" err &&
+		head -c -1 sql.packed >short && test_expect_code 65 ddb-route --data unpacked short 2>err && grep "its $pack data is cut off" err &&
 		test_expect_code 1 ddb-route --data unpacked -c "SELECT * FROM p" 2>err || return 1
 	done && unset TMPDIR && rmdir copies
 '
