@@ -36,16 +36,16 @@ bool begins_as_code(std::string_view text) {
   return text.size() > 1 && text[0] == '0' && sql::is_digit(text[1]);
 }
 
-enum class Needs : uint8_t { integer, long_integer, real, text };
+enum class Needs : uint8_t { integer, long_integer, real, decimal_mark, text };
 
 Needs needs_of(const WrittenValue& value, const NumberStyle& style) {
   const std::string_view text = trimmed(value.text);
   if (text.size() > number_bytes_max || begins_as_code(text)) return Needs::text;
   const bool literal = value.kind == WrittenValue::Kind::literal;
   const auto number = number_of(text, literal || style.decimal == '\0' ? '.' : style.decimal);
-  if (!number) return Needs::text;
   const ColumnValue made = value_in(ColumnKind::number, value, style);
-  if (made.doubt != ColumnValue::Doubt::none) return Needs::text;
+  if (made.doubt == ColumnValue::Doubt::two_numbers && style.decimal == '\0') return Needs::decimal_mark;
+  if (!number || made.doubt != ColumnValue::Doubt::none) return Needs::text;
   if (const auto* const integer = std::get_if<int64_t>(&made.value))
     return real_keeps(static_cast<double>(*integer), *number) ? Needs::integer : Needs::long_integer;
   const auto* const real = std::get_if<double>(&made.value);
@@ -60,9 +60,11 @@ void ColumnType::see(const WrittenValue& value, size_t line, const NumberStyle& 
   const bool is_text = value.kind == Written::blob || (typed && value.kind == Written::text);
   if (!is_text && !value.says_something()) return;
   const Needs needs = is_text ? Needs::text : needs_of(value, style);
-  ++(needs == Needs::text ? texts_ : numbers_);
+  const bool ambiguous = needs == Needs::decimal_mark, text = ambiguous || needs == Needs::text;
+  ++(text ? texts_ : numbers_);
+  ambiguous_ += ambiguous ? 1 : 0;
   fractions_ = fractions_ || needs == Needs::real;
-  if (needs == Needs::text && text_.line == 0) text_ = {line, value.text.substr(0, shown_bytes_max)};
+  if (text && text_.line == 0) text_ = {line, value.text.substr(0, shown_bytes_max), ambiguous};
   if (needs == Needs::long_integer && long_integer_.line == 0) long_integer_ = {line, value.text};
 }
 
@@ -73,7 +75,7 @@ std::string_view ColumnType::declaration() const {
 }
 
 ColumnType::Exception ColumnType::exception() const {
-  if (numbers_ <= texts_ || declaration() != "TEXT") return {};
+  if (numbers_ + ambiguous_ <= texts_ - ambiguous_ || declaration() != "TEXT") return {};
   return texts_ > 0 ? text_ : long_integer_;
 }
 

@@ -17,16 +17,18 @@ class ColumnType {
   void see(const WrittenValue& value, size_t line, const NumberStyle& style, bool typed);
   std::string_view declaration() const;
 
-  /// The first value that makes text of a column whose other values are mostly numbers; line zero: there is none.
+  /// The first value that makes text of a column whose values are mostly numbers to people; line zero: there is none.
   struct Exception {
     size_t line = 0;
     std::string text;
+    bool ambiguous = false;  // it is one of two numbers
   };
   Exception exception() const;
 
  private:
   size_t numbers_ = 0;
   size_t texts_ = 0;
+  size_t ambiguous_ = 0;  // of these
   bool fractions_ = false;
   Exception text_;
   Exception long_integer_;  // that a REAL would round

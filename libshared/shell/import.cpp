@@ -112,6 +112,8 @@ Result<void> Import::settle(std::string_view beginning) {
     for (const auto& column : table->columns) known.push_back(column.name);
   const bool csv = format_ == RecordFormat::csv;
   layout_ = find_layout(beginning, {.separator = csv ? options_.separator : '\t', .header = options_.header, .columns = known});
+  const auto is_last = [&](const auto& name) { return sql::same_name(name, unnamed_column(layout_.width - 1)); };
+  if (!known.empty() && std::ranges::none_of(known, is_last)) layout_.width = 1;  // a field behind the names makes its row bad
   if (options_.skip == 0) skip_ = layout_.above;
   if (!csv && options_.header && has_quoted_names(beginning)) format_ = RecordFormat::csv;
   if (options_.skip == 0 && skip_ > 0 && options_.header) tell(1, "what stands above the names of the columns is passed over");
@@ -190,7 +192,8 @@ Result<void> Import::take_header(const Record& record) {
                  {}});
   std::vector<std::string> names;
   for (const auto& field : record.fields) names.emplace_back(trimmed(field.text));
-  while (!options_.as_shell && names.size() > 1 && names.back().empty()) names.pop_back();  // a separator at the end of each line
+  while (!options_.as_shell && names.size() > layout_.width && names.back().empty())
+    names.pop_back();  // a separator at the end of each line
   if (options_.as_shell) std::ranges::replace(names, "", "?");
   if (auto created = create_table(names); !created) return created;
   auto found = find_columns(names);
@@ -222,7 +225,8 @@ Result<void> Import::create_table(const std::vector<std::string>& names) {
     const ColumnType type = surveyed_ ? surveyed_->type(i) : ColumnType{};
     ddl += fmt::format("{}{} {}", i == 0 ? "\n" : ", ", sql::quote_name(name), type.declaration());
     if (const auto first = type.exception(); first.line > 0)
-      tell(first.line, fmt::format("column {} is TEXT, to keep \"{}\" as it is", name, first.text));
+      tell(first.line, fmt::format("column {} is TEXT, to keep \"{}\" as it is{}", name, first.text,
+                                   first.ambiguous ? ": --decimal , or --decimal . reads it as a number" : ""));
   }
   const auto made = load_.execute(ddl + ")");
   return made ? Result<void>{} : stop(made.error().error);

@@ -144,6 +144,7 @@ Layout find_layout(std::string_view beginning, const LayoutWishes& wishes) {
                                       : find_separator(beginning, wishes);
   auto records = first_records(beginning, layout.separator);
   layout.above = declared ? 1 : 0;
+  layout.width = table_width(records);
   if (declared && !records.empty()) records.front().clear();
   if (wishes.header) layout.above = find_header(records, wishes.columns).value_or(layout.above);
   const Fields& first = layout.above < records.size() ? records[layout.above] : Fields{};

@@ -12,6 +12,7 @@ struct Layout {
   char separator = ',';
   bool padded = false;  // a blank follows each separator
   size_t above = 0;     // records in front of the one that names the columns: titles and the like
+  size_t width = 1;     // columns up to the last one that has a text in the first records
 };
 
 struct LayoutWishes {

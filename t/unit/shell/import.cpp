@@ -331,7 +331,8 @@ TEST_CASE("a line of names is no title because some columns have none") {
   CHECK(created(",,n\na,x,1\na,y,2\n") == "column1, column2, n, 2");
   CHECK(created("a,,c\nx,y,z\n") == "a, column2, c, 1");
   CHECK(created("a,b\nx,y,\nz,w,\n") == "a, b, 2");
-  CHECK(created("a,b,\n1,2,3\n") == "a, b, a row is bad; f:2: it has 3 fields, not 2");
+  CHECK(created("a,b,,\n1,2,3,\n") == "a, b, column3, 1");
+  CHECK(created("a,b\n1,2,3\n") == "a, b, a row is bad; f:2: it has 3 fields, not 2");
   CHECK(created("1,2\n3,4\n", {.header = false}) == "column1, column2, 2");
   const std::string passed = "; f:1: what stands above the names of the columns is passed over";
   for (const std::string title : {"Prices", "Prices,,", ",Prices,", ",,Page 1", "Exported,today,", "Prices\n"})
@@ -367,6 +368,7 @@ TEST_CASE("an inferred type keeps every value") {
     CHECK_MESSAGE(type("1;\n" + kept + ";\n") == "TEXT", kept);
   CHECK(type("9007199254740993;\n0.5;\n") == "TEXT");
   CHECK(type("") == "TEXT");
+  CHECK(created("a;b\n1,5;x\n", {}, true).ends_with("\"1,5\" as it is: --decimal , or --decimal . reads it as a number"));
   CHECK(created("n\n1\n2\nNA\n", {}, true) == "n TEXT, 3; f:4: column n is TEXT, to keep \"NA\" as it is");
   CHECK(created("{\"a\":1,\"s\":\"1\"}\n{\"r\":0.5,\"A\":null}\n", {.format = RecordFormat::json}, true) == "a INTEGER, s TEXT, r REAL, 2");
   CHECK(created("a\n1\n\"open\n2\n", {}, true) == "f:3: a quote that begins a field is never closed");
