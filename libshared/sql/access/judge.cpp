@@ -136,9 +136,11 @@ struct Judge::Impl final : Examiner {
       return sqlite3_create_collation_v2(
                  db, name.c_str(), SQLITE_UTF8, nullptr, [](void*, int, const void*, int, const void*) { return 0; }, nullptr) ==
              SQLITE_OK;
-    if (const std::string name = named_by(said, "wrong number of arguments to function "); name.size() > 2)
-      return sqlite3_create_function_v2(db, name.substr(0, name.size() - 2).c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr,
-                                        nullptr, nullptr) == SQLITE_OK;
+    for (const char* words : {"wrong number of arguments to function ", "unknown function: "}) {  // the second: in a DEFAULT
+      if (const std::string name = named_by(said, words); name.size() > 2)
+        return sqlite3_create_function_v2(db, name.substr(0, name.size() - 2).c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr,
+                                          nullptr, nullptr) == SQLITE_OK;
+    }
     if (const size_t end = said.find("() may not be used as a window function"); end != said.npos)
       return sqlite3_create_window_function(db, std::string{said.substr(0, end)}.c_str(), -1, SQLITE_UTF8, nullptr, nothing,
                                             nothing_yet, nothing_yet, nothing, nullptr) == SQLITE_OK;
