@@ -28,7 +28,8 @@ Gateway::Gateway(net::Loop& loop, const client::ClusterOptions& options, std::fu
       cluster_{loop, options},
       fibers_{loop, stack_bytes},
       kv_{cluster_, fibers_},
-      meta_{cluster_.oracle(), fibers_},
+      oracle_meta_{cluster_.oracle(), fibers_},
+      meta_{oracle_meta_, kv_},
       others_{{cluster_, fibers_, kv_, meta_, [this] { return catalog_options(); }, trouble_}},
       looker_{loop} {}
 
@@ -62,7 +63,7 @@ Result<std::unique_ptr<OpenDatabase>> Gateway::find(const std::string& database)
       return std::make_unique<OpenDatabase>(cluster_, fibers_, std::move(meta), version_key, trouble_);
     }
   }
-  return std::make_unique<OpenDatabase>(cluster_, fibers_, std::make_unique<client::MetaClient>(cluster_.oracle(), fibers_),
+  return std::make_unique<OpenDatabase>(cluster_, fibers_, std::make_unique<sql::JournaledMeta>(oracle_meta_, kv_),
                                         sql::SchemaStore::version_key, trouble_);
 }
 

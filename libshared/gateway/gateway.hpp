@@ -12,6 +12,7 @@
 #include "gateway/other_databases.hpp"
 #include "gateway/timed_fibers.hpp"
 #include "sql/catalog/catalog.hpp"
+#include "sql/catalog/journal.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::gateway {
@@ -72,7 +73,8 @@ class Gateway {
   client::ClusterClient cluster_;
   TimedFibers fibers_;
   client::KvClient kv_;
-  client::MetaClient meta_;
+  client::MetaClient oracle_meta_;
+  sql::JournaledMeta meta_;
   std::string address_;
   std::unique_ptr<OpenDatabase> main_;
   OtherDatabases others_;

@@ -6,6 +6,7 @@
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "env/span.hpp"
+#include "proto/journal.hpp"
 #include "proto/meta_keys.hpp"
 
 namespace ddb::proto {
@@ -102,6 +103,8 @@ std::optional<Raise> raise_allowed(const CollectState& state, Timestamp to) {
   request.compares = {{allowed_key, state.allowed_seen}};
   if (DDB_KEEPS("H2.guard")) request.compares.push_back({guard_key, state.guard_seen});
   request.ops = {put(allowed_key, to)};
+  // J17: nobody asks when definitions changed once the rows of that time are gone.
+  if (const Timestamp start = journal_start(to)) request.ops.push_back({journal_prefix, std::nullopt, journal_key(start), {}});
   return Raise{to, std::move(request)};
 }
 

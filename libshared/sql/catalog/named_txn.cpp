@@ -93,6 +93,8 @@ Result<void> forget_outcome(env::Kv& kv, std::string_view name) {
   return erased ? Result<void>{} : std::unexpected(erased.error());
 }
 
+Bytes outcome_key(std::string_view name) { return marker_key(name); }
+
 env::Write committed_marker(std::string_view name, Timestamp since) {
   return insert_marker(name, {TxnOutcome::committed, since});
 }

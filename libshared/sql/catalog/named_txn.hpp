@@ -39,6 +39,8 @@ struct NameLookup {
 };
 // The errors of these: of env::KvTxn. Names were checked.
 
+/// The key of its marker.
+Bytes outcome_key(std::string_view name);
 /// What a transaction writes to be committed under the name, once: exists, if it has an outcome already.
 env::Write committed_marker(std::string_view name, Timestamp since);
 /// `refusal`, of a commit with that marker, says so.
