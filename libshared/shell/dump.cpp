@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "shell/portable_table.hpp"
 #include "shell/row_columns.hpp"
 #include "shell/text_dump.hpp"
 #include "sql/parse/lexer.hpp"
@@ -26,7 +27,7 @@ class Dump {
     if (auto found = find_all(); !found) return found;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      if (auto told = whole(table); !told) return told;
+      if (auto told = whole(as_dumped(table)); !told) return told;
     }
     if (auto told = sequences(); !told) return told;
     for (const char* name : {"user_version", "application_id"})
@@ -49,6 +50,13 @@ class Dump {
     return {};
   }
 
+  const sql::Table& as_dumped(const sql::Table& table) {
+    if (!options_.left_out) return table;
+    PortableTable portable = portable_table(table);
+    for (const std::string& lost : portable.lost) options_.left_out("left out, because SQLite cannot compute it: " + lost);
+    return portable_[table.id] = std::move(portable.table);
+  }
+
   bool wanted(std::string_view name) const {
     return options_.tables.empty() || std::ranges::any_of(options_.tables, [&](const auto& one) { return sql::same_name(one, name); });
   }
@@ -66,7 +74,8 @@ class Dump {
     std::map<uint64_t, std::string> found;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      for (const sql::Index& index : table.indexes)
+      const auto changed = portable_.find(id);
+      for (const sql::Index& index : (changed == portable_.end() ? table : changed->second).indexes)
         if (!index.sql.empty() && index.state == sql::IndexState::public_) found[index.id] = index.sql;
     }
     for (const auto& [id, view] : schema_->views)
@@ -148,6 +157,7 @@ class Dump {
   const DumpOptions& options_;
   DumpSink& sink_;
   const std::shared_ptr<const sql::Schema> schema_;
+  std::map<uint64_t, sql::Table> portable_;  // by id
   uint64_t rows_ = 0;
 };
 

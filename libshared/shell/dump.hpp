@@ -29,6 +29,8 @@ struct DumpOptions {
   std::string as_of;                // for AS OF SYSTEM TIME, as a literal; empty: `now`
   Timestamp now{};                  // fresh from the oracle
   std::function<void(uint64_t rows)> progress = {};  // after each row; may be empty
+  /// If it is set, the dump is for stock SQLite (portable_table.hpp), and this hears a line about each definition that is left out.
+  std::function<void(const std::string& line)> left_out = {};
 };
 
 /// Tables with their rows, then what AUTOINCREMENT has given, then indexes, triggers and views, so that triggers do not

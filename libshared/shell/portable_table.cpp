@@ -1,0 +1,113 @@
+#include "shell/portable_table.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::shell {
+
+namespace {
+
+/// Not a PrivateDb, which has ddb's functions.
+class StockSqlite {
+ public:
+  StockSqlite() { sqlite3_open(":memory:", &db_); }
+  ~StockSqlite() { sqlite3_close(db_); }
+  StockSqlite(const StockSqlite&) = delete;
+  StockSqlite& operator=(const StockSqlite&) = delete;
+
+  /// Runs the statement; true: it fails for want of a function or collation.
+  bool lacks_something_for(const std::string& statement) {
+    if (sqlite3_exec(db_, statement.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return false;
+    const std::string_view message = sqlite3_errmsg(db_);
+    return message.contains("no such function") || message.contains("no such collation") ||
+           message.contains("wrong number of arguments");
+  }
+
+ private:
+  sqlite3* db_ = nullptr;
+};
+
+/// Cuts out of CREATE TABLE what stock SQLite lacks.
+class TableCutter {
+ public:
+  TableCutter(const sql::Table& table, PortableTable& out)
+      : table_{table}, s_{sql::parse_statement(table.sql)}, edits_{table.sql}, out_{out} {
+    for (const sql::Column& column : table.columns) columns_ += (columns_.empty() ? "" : ", ") + sql::quote_name(column.name);
+  }
+
+  std::string run() {
+    size_t open = 0;
+    while (open < s_.tokens.size() && !s_.symbol(open, "(")) ++open;
+    const auto elements = sql::split_row(s_, {open + 1, sql::skip_parentheses(s_, open, s_.tokens.size()) - 1});
+    for (size_t i = 0; i < elements.size(); ++i) cut_element(elements[i], i);
+    return edits_.apply();
+  }
+
+ private:
+  /// A column's definition, if `position` is below their number, or else a constraint of the table.
+  void cut_element(sql::TokenSpan element, size_t position) {
+    const bool is_column = position < table_.columns.size();
+    for (size_t i = element.first + (is_column ? 1 : 0); i < element.last;) {
+      const bool has_expression = (s_.is(i, "CHECK") || s_.is(i, "AS")) && s_.symbol(i + 1, "(");
+      if (s_.is(i, "COLLATE") && lacks(fmt::format("'' = '' COLLATE {}", s_.at(i + 1)))) {
+        cut({i, i + 2}, position, "");
+      } else if (has_expression || (s_.is(i, "DEFAULT") && s_.symbol(i + 1, "("))) {
+        const size_t end = sql::skip_parentheses(s_, i + 1, element.last);
+        if (has_expression && lacks(s_.cut({i + 1, end}))) cut_expression({i, end}, position);
+        i = end;
+        continue;
+      }
+      ++i;
+    }
+  }
+
+  void cut_expression(sql::TokenSpan span, size_t position) {
+    if (s_.is(span.first, "CHECK")) return cut(span, position, "CHECK (1)");  // it may have a name, or be all of its element
+    if (s_.is(span.first - 1, "ALWAYS")) span.first -= 2;
+    if (s_.is(span.last, "STORED") || s_.is(span.last, "VIRTUAL")) ++span.last;
+    cut(span, position, "");
+    out_.table.columns[position].generated = sql::Generated::no;
+  }
+
+  void cut(sql::TokenSpan span, size_t position, std::string_view instead) {
+    const std::string column = position < table_.columns.size() ? "." + table_.columns[position].name : "";
+    out_.lost.push_back(fmt::format("{}{} {}", table_.name, column, s_.cut(span)));
+    edits_.replace(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end(), std::string{instead});
+  }
+
+  bool lacks(std::string_view expression) {
+    return StockSqlite{}.lacks_something_for(
+        fmt::format("CREATE TABLE {} ({}, CHECK ({}\n)); EXPLAIN INSERT INTO {} DEFAULT VALUES", sql::quote_name(table_.name),
+                    columns_, expression, sql::quote_name(table_.name)));
+  }
+
+  const sql::Table& table_;
+  const sql::ParsedStatement s_;
+  sql::Edits edits_;
+  PortableTable& out_;
+  std::string columns_;
+};
+
+}  // namespace
+
+PortableTable portable_table(const sql::Table& table) {
+  PortableTable portable{table, {}};
+  if (table.text) return portable;
+  portable.table.sql = TableCutter{table, portable}.run();
+  StockSqlite stock;
+  (void)stock.lacks_something_for(portable.table.sql);
+  std::erase_if(portable.table.indexes, [&](const sql::Index& index) {
+    const bool goes = !index.sql.empty() && stock.lacks_something_for(index.sql);
+    if (goes && index.state == sql::IndexState::public_) portable.lost.push_back(index.sql);
+    return goes;
+  });
+  return portable;
+}
+
+}  // namespace ddb::shell

@@ -1,0 +1,22 @@
+// A table as stock SQLite can have it: without the definitions that call ddb's own functions or collations, and with the same values.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
+
+namespace ddb::shell {
+
+struct PortableTable {
+  /// A generated column that SQLite cannot compute is an ordinary one; such a CHECK, COLLATE or index is left out. Only `sql`, `columns`
+  /// and `indexes` are changed, so it cannot decode stored rows.
+  sql::Table table;
+  /// What is left out, in the definition's own words.
+  std::vector<std::string> lost;
+};
+
+/// Asks the SQLite library that this program is linked with. A DEFAULT stays: SQLite looks at it only when a row needs it.
+PortableTable portable_table(const sql::Table& table);
+
+}  // namespace ddb::shell
