@@ -222,6 +222,39 @@ has_locks() {
 	! ddb-route --timeout 500ms -c "SELECT count(*) FROM near" >/dev/null 2>&1
 }
 
+test_expect_success 'a column that was dropped and added again, or renamed, has its table told anew' '
+	ddb-route --data columns -c "CREATE TABLE t (id INTEGER PRIMARY KEY, a, b); INSERT INTO t VALUES (1, 2, 3)" &&
+	ddb-changes --data columns --once --cursor json.cursor && ddb-changes --data columns --once --sql --cursor sql.cursor --exec "sqlite3 columns.db" &&
+	for change in "DROP COLUMN b; ALTER TABLE t ADD COLUMN b" "RENAME a TO c; ALTER TABLE t RENAME b TO a; ALTER TABLE t RENAME c TO b" \
+		"ADD COLUMN d DEFAULT 1; ALTER TABLE t ALTER COLUMN d SET DEFAULT 2" "ADD COLUMN e AS (id + 1)"; do
+		ddb-route --data columns -c "ALTER TABLE t $change" && ddb-route --data columns --json -c "SELECT * FROM t" >expected &&
+			ddb-changes --data columns --once --cursor json.cursor | jq -c "select(.op == \"copy\") | .row" >actual && test_cmp expected actual &&
+			ddb-changes --data columns --once --sql --cursor sql.cursor --exec "sqlite3 columns.db" &&
+			sqlite3 -json columns.db "SELECT * FROM t" | jq -c ".[]" | test_cmp expected - || return
+	done
+'
+
+test_expect_success 'two rows that gateways have given one rowid are both in the copy' '
+	sql "CREATE TABLE twins (k TEXT PRIMARY KEY)" && ddb-route -r "$DDB_RPC" -c "INSERT INTO twins VALUES (1)" &&
+	sql "INSERT INTO twins (rowid, k) VALUES (2, 2)" && ddb-changes --once --sql -t twins --cursor twins.cursor --exec "sqlite3 twins.db" &&
+	ddb-route -r "$DDB_RPC" -c "INSERT INTO twins VALUES (3), (4)" && sql "DELETE FROM twins WHERE k = 4" &&
+	ddb-changes --once --sql -t twins --cursor twins.cursor --hold 0 --exec "sqlite3 twins.db" && test "$(sqlite3 twins.db "SELECT k FROM twins ORDER BY k" | xargs)" = "1 2 3"
+'
+
+cat >typed.sql <<'EOF'
+CREATE TABLE t (b boolean PRIMARY KEY, j jsonb, a _int4, t _text, f _float8, n int);
+INSERT INTO t VALUES (1, '{"a":' || char(10) || '[1, null]}', '{{1,2},{3,NULL}}', '{"a b",1}', '{1.5,NaN}', 1), (7, '{broken', 'none', '{}', NULL, 0);
+EOF
+cat >typed.json <<'EOF'
+[{"b":true},{"b":true,"j":{"a":[1,null]},"a":[[1,2],[3,null]],"t":["a b","1"],"f":[1.5,"NaN"],"n":1}]
+[{"b":7},{"b":7,"j":"{broken","a":"none","t":[],"f":null,"n":0}]
+EOF
+
+test_expect_success '--typed has booleans, JSON and arrays as JSON values, and leaves what is none as it is' '
+	ddb-route --data typed <typed.sql && ddb-changes --data typed --once --snapshot --typed >lines && test "$(wc -l <lines)" -eq 4 &&
+	jq -c "select(.op == \"copy\") | [.key, .row]" lines | test_cmp typed.json - && test_expect_code 64 ddb-changes --typed --sql
+'
+
 # The commit cannot lock the rows of table far, whose only node stands still.
 test_expect_success 'J3: a feed goes on while a large transaction commits, and has its rows afterwards' '
 	cluster_down && cluster=$trash/pair cluster_base=$(cluster_free_base) && cluster_up -n 1 -m 1 && cluster_up -n 2 -m 1 &&

@@ -15,11 +15,13 @@ struct Cursor {
   bool sql = false;  // else JSON
   Timestamp at{};    // all changes up to here are confirmed
   Revision recovered{};
-  Followed followed{};  // at that time
+  Followed followed{};    // at that time
+  bool portable = false;  // the copy has its tables as shell::portable_table() gives them
 
   bool operator==(const Cursor&) const = default;
   static constexpr auto fields() {
-    return FieldList<&Cursor::cluster, &Cursor::database, &Cursor::sql, &Cursor::at, &Cursor::recovered, &Cursor::followed>{};
+    return FieldList<&Cursor::cluster, &Cursor::database, &Cursor::sql, &Cursor::at, &Cursor::recovered, &Cursor::followed,
+                     &Cursor::portable>{};
   }
 };
 

@@ -17,6 +17,7 @@
 #include "codec/key.hpp"
 #include "proto/collect.hpp"
 #include "proto/held_ids.hpp"
+#include "shell/portable_table.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/sides.hpp"
 #include "sql/row/row_decoder.hpp"
@@ -161,7 +162,7 @@ class Feed {
   Feed(Connection& connection, const FeedOptions& options)
       : connection_{connection},
         options_{options},
-        lines_{options.sql ? sql_lines() : json_lines()},
+        lines_{options.sql ? sql_lines() : json_lines(options.typed)},
         consumer_{connection, options.command, !options.cursor.empty()},
         hold_{Hold::of_path(connection, options.cursor)} {}
 
@@ -239,7 +240,7 @@ class Feed {
   Result<void> start() {
     const auto database = database_number(connection_.meta(), options_.database);
     if (!database) return std::unexpected(database.error());
-    next_ = {.cluster = connection_.cluster(), .database = *database, .sql = options_.sql};
+    next_ = {.cluster = connection_.cluster(), .database = *database, .sql = options_.sql, .portable = true};
     auto cursor = open_cursor();
     if (!cursor) return std::unexpected(cursor.error());
     if (auto looked = look(); !looked) return looked;
@@ -247,6 +248,10 @@ class Feed {
       position_ = **std::move(cursor);
       // Tables that the command line no longer names were not dropped.
       std::erase_if(position_.followed.tables, [&](const sql::Table& table) { return !is_wanted(table.name); });
+      // The copy may compute a column by a function of sqlite3's shell, and would refuse its values.
+      if (position_.sql && !std::exchange(position_.portable, true))
+        std::erase_if(position_.followed.tables,
+                      [](const sql::Table& table) { return shell::portable_table(table).table.columns != table.columns; });
     } else if (auto begun = begin(); !begun) {
       return begun;
     }

@@ -6,6 +6,7 @@
 
 #include "backup/connection.hpp"
 #include "backup/hold.hpp"
+#include "backup/lines.hpp"
 
 namespace ddb::backup {
 
@@ -16,6 +17,7 @@ struct FeedOptions {
   Timestamp from{};                   // else the changes after this; zero: after now
   bool snapshot = false;              // else all rows first
   bool sql = false;
+  TypedJson typed{};      // of JSON lines; may be empty
   std::string command{};  // as Consumer's
   bool once = false;      // one batch
   Duration every = std::chrono::milliseconds{100};

@@ -1,6 +1,7 @@
 // What a feed says, as text: JSON lines, or SQL that keeps a copy. ddb-changes(1) describes both.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -53,7 +54,11 @@ class Lines {
   virtual std::string resolved(Timestamp position) = 0;
 };
 
-std::unique_ptr<Lines> json_lines();
+/// A value as the JSON that its column's type suggests, on one line; nullopt: as SQLite stores it.
+using TypedJson = std::function<std::optional<std::string>(const sql::Column& column, const sql::ValueView& value)>;
+
+/// `typed` may be empty.
+std::unique_ptr<Lines> json_lines(TypedJson typed);
 std::unique_ptr<Lines> sql_lines();
 
 }  // namespace ddb::backup

@@ -7,6 +7,7 @@
 #include "backup/lines.hpp"
 #include "backup/times.hpp"
 #include "shell/dump.hpp"
+#include "shell/portable_table.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -23,33 +24,30 @@ struct Derived {
   bool operator==(const Derived&) const = default;
 };
 
-std::map<uint64_t, Derived> derived_of(const Followed& followed) {
-  std::map<uint64_t, Derived> all;
-  for (const sql::Table& table : followed.tables) {
-    for (const sql::Index& index : table.indexes) {
-      if (index.sql.empty() || index.state != sql::IndexState::public_) continue;
-      all[index.id] = {"DROP INDEX IF EXISTS " + sql::quote_name(index.name), index.sql,
-                       fmt::format("{} {}", table.rows, table.sql)};
-    }
+/// The tables of one batch as the copy has them.
+class CopiedTables {
+ public:
+  const sql::Table& of(const sql::Table& table) {
+    const auto [at, is_new] = tables_.try_emplace(&table);
+    if (is_new) at->second = shell::portable_table(table).table;
+    return at->second;
   }
-  for (const sql::View& view : followed.views) all[view.id] = {"DROP VIEW IF EXISTS " + sql::quote_name(view.name), view.sql, {}};
-  return all;
-}
+  void clear() { tables_.clear(); }
 
-/// Of those in `some` that `others` lacks. The semicolon has a line of its own, for a definition may end in a comment.
-std::string statements_of(const Followed& some, const Followed& others, std::string Derived::*statement) {
-  const auto known = derived_of(others);
-  std::string text;
-  for (const auto& [id, derived] : derived_of(some)) {
-    if (const auto same = known.find(id); same != known.end() && same->second == derived) continue;
-    text += derived.*statement + ((derived.*statement).contains("--") ? "\n;\n" : ";\n");
-  }
-  return text;
+ private:
+  std::map<const sql::Table*, sql::Table> tables_;  // never iterated
+};
+
+bool same_columns(const sql::Table& was, const sql::Table& is) {
+  return std::ranges::equal(was.columns, is.columns, {}, &sql::Column::id, &sql::Column::id);
 }
 
 class SqlLines final : public Lines {
  public:
-  bool keeps_rows(const sql::Table& was, const sql::Table& is) const override { return was.sql == is.sql && was.rows == is.rows; }
+  /// The text may be the same although a column was dropped and added again, or two have exchanged their names.
+  bool keeps_rows(const sql::Table& was, const sql::Table& is) const override {
+    return was.sql == is.sql && was.rows == is.rows && same_columns(was, is);
+  }
   /// Earlier rows need not fit the constraints that the table has now.
   bool tells_history() const override { return false; }
 
@@ -59,47 +57,94 @@ class SqlLines final : public Lines {
                 "leave it out, with -t");
   }
 
-  /// Without .bail the shell would go on after an error, and commit the rest.
+  /// Without .bail the shell would go on after an error, and commit the rest. The source has checked the rows.
   std::string begin(const Followed& before, const Followed& after) override {
-    return ".bail on\n.timeout 60000\nPRAGMA foreign_keys=OFF;\nBEGIN IMMEDIATE;\n" +
-           statements_of(before, after, &Derived::drop) + statements_of(after, before, &Derived::drop);
+    const std::string text =
+        ".bail on\n.timeout 60000\nPRAGMA foreign_keys=OFF;\nPRAGMA ignore_check_constraints=ON;\nBEGIN IMMEDIATE;\n";
+    copied_.clear();
+    if (before == after) return text;
+    return text + statements_of(before, after, &Derived::drop) + statements_of(after, before, &Derived::drop);
   }
 
   /// REPLACE, because two rows may exchange their unique values at one timestamp.
   std::string change(const RowChange& change) override {
-    if (change.after) return insert("INSERT OR REPLACE", change.table, *change.after);
-    const sql::Table& table = change.table;
-    std::string line = "DELETE FROM " + sql::quote_name(table.name) + " WHERE ";
-    if (table.has_rowid()) return fmt::format("{}{}={};\n", line, sql::quote_name(sql::rowid_name(table)), change.before->rowid);
-    for (const sql::KeyColumn& column : table.primary_key) {
-      const size_t at = table.position(column.column);
-      line += (&column == table.primary_key.data() ? "" : " AND ") + sql::quote_name(table.columns[at].name) + "=";
-      literals_.append(line, codec::to_view(change.before->values[at]));
-      if (column.collation != table.columns[at].collation)
-        line += fmt::format(" COLLATE {}", sql::collation_name(column.collation));
-    }
-    return line + ";\n";
+    const sql::Table& table = copied_.of(change.table);
+    if (!change.after) return erase(table, *change.before);
+    const std::string first = is_named_by_key(table, *change.after) && table.has_rowid() ? erase(table, *change.after) : "";
+    return first + insert("INSERT OR REPLACE", table, *change.after);
   }
 
   std::string drop(const sql::Table& table, Timestamp) override {
     return "DROP TABLE IF EXISTS " + sql::quote_name(table.name) + ";\n";
   }
-  std::string reset(const sql::Table& table, Timestamp position) override { return drop(table, position) + table.sql + ";\n"; }
-  std::string copy(const sql::Table& table, Timestamp, const sql::Row& row) override { return insert("INSERT", table, row); }
+  std::string reset(const sql::Table& table, Timestamp position) override {
+    return drop(table, position) + copied_.of(table).sql + ";\n";
+  }
+  std::string copy(const sql::Table& table, Timestamp, const sql::Row& row) override {
+    return insert("INSERT", copied_.of(table), row);
+  }
 
   std::string end(const Followed& before, const Followed& after) override {
-    return statements_of(after, before, &Derived::create) + "COMMIT;\n";
+    return (before == after ? "" : statements_of(after, before, &Derived::create)) + "COMMIT;\n";
   }
   std::string resolved(Timestamp position) override {
     return fmt::format("-- resolved {} {}\n", position.value, shown(position));
   }
 
  private:
+  std::map<uint64_t, Derived> derived_of(const Followed& followed) {
+    std::map<uint64_t, Derived> all;
+    for (const sql::Table& table : followed.tables) {
+      std::string of = fmt::format("{} {}", table.rows, table.sql);
+      for (const sql::Column& column : table.columns) of += fmt::format(" {}", column.id);
+      for (const sql::Index& index : copied_.of(table).indexes) {
+        if (index.sql.empty() || index.state != sql::IndexState::public_) continue;
+        all[index.id] = {"DROP INDEX IF EXISTS " + sql::quote_name(index.name), index.sql, of};
+      }
+    }
+    for (const sql::View& view : followed.views)
+      all[view.id] = {"DROP VIEW IF EXISTS " + sql::quote_name(view.name), view.sql, {}};
+    return all;
+  }
+
+  /// Of those in `some` that `others` lacks. The semicolon has a line of its own, for a definition may end in a comment.
+  std::string statements_of(const Followed& some, const Followed& others, std::string Derived::*statement) {
+    const auto known = derived_of(others);
+    std::string text;
+    for (const auto& [id, derived] : derived_of(some)) {
+      if (const auto same = known.find(id); same != known.end() && same->second == derived) continue;
+      text += derived.*statement + ((derived.*statement).contains("--") ? "\n;\n" : ";\n");
+    }
+    return text;
+  }
+
+  /// Otherwise by its rowid. Where rows are stored by another key, two may have the same rowid: one that a gateway has drawn, and one that
+  /// a statement has given at another gateway.
+  static bool is_named_by_key(const sql::Table& table, const sql::Row& row) {
+    const auto is_null = [&](const sql::KeyColumn& column) { return codec::is_null(row.values[table.position(column.column)]); };
+    return table.clustering != sql::Clustering::rowid && std::ranges::none_of(table.primary_key, is_null);
+  }
+
+  std::string erase(const sql::Table& table, const sql::Row& row) const {
+    std::string line = "DELETE FROM " + sql::quote_name(table.name) + " WHERE ";
+    if (!is_named_by_key(table, row)) return fmt::format("{}{}={};\n", line, sql::quote_name(sql::rowid_name(table)), row.rowid);
+    for (const sql::KeyColumn& column : table.primary_key) {
+      const size_t at = table.position(column.column);
+      line += (&column == table.primary_key.data() ? "" : " AND ") + sql::quote_name(table.columns[at].name) + "=";
+      literals_.append(line, codec::to_view(row.values[at]));
+      if (column.collation != table.columns[at].collation)
+        line += fmt::format(" COLLATE {}", sql::collation_name(column.collation));
+    }
+    return line + ";\n";
+  }
+
   std::string insert(std::string_view verb, const sql::Table& table, const sql::Row& row) const {
     std::string names, values;
     if (table.has_rowid() && table.rowid_alias == 0) {
       names = sql::rowid_name(table);
       values = std::to_string(row.rowid);
+      if (is_named_by_key(table, row))  // if it is taken, the copy chooses another
+        values = fmt::format("nullif({0},(SELECT {1} FROM {2} WHERE {1}={0}))", values, names, sql::quote_name(table.name));
     }
     for (size_t i = 0; i < table.columns.size(); ++i) {
       if (table.columns[i].generated != sql::Generated::no) continue;
@@ -110,6 +155,7 @@ class SqlLines final : public Lines {
     return fmt::format("{} INTO {}({}) VALUES({});\n", verb, sql::quote_name(table.name), names, values);
   }
 
+  CopiedTables copied_;
   const shell::Literals literals_;
 };
 
