@@ -269,8 +269,13 @@ class Diagnosis {
       return;
     }
     const Duration age = std::chrono::seconds{health_.now - health_.backup->at};
-    if (age > limits_.backup_age.value_or(backup_age_usual))
+    if (const std::string& kind = health_.backup->kind; kind == "none" || kind == "broken") {  // J18
+      const std::string left = kind == "none" ? "no moment" : "nothing of the last " + brief_time(age);
+      warn("backup", "a backup file is missing or cut off: " + left + " can be restored",
+           "ddb-backup has begun a full backup: see that it ends, and why the file went");
+    } else if (age > limits_.backup_age.value_or(backup_age_usual)) {
       warn("backup", "the last backup is " + brief_time(age) + " old", remedy);
+    }
   }
 
   /// No answer depends on clocks, but people do: they name moments of backups, and sort logs.

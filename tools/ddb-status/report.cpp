@@ -122,8 +122,11 @@ std::string release_fact(const ClusterHealth& health) {
 
 std::string backup_fact(const ClusterHealth& health) {
   if (!health.backup) return "none is recorded: see ddb-oncall(7)";
-  return fmt::format("{} ago ({}, {})", brief_time(std::chrono::seconds{health.now - health.backup->at}), health.backup->kind,
-                     brief_size(health.backup->bytes));
+  const auto& [at, kind, bytes] = *health.backup;
+  if (kind == "none") return "none can be restored: a file is missing";
+  return fmt::format("{} ago ({}), restores up to {}Z", brief_time(std::chrono::seconds{health.now - at}),
+                     kind == "broken" ? "a later file is missing" : kind + ", " + brief_size(bytes),
+                     cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1));
 }
 
 std::string keys_fact(const ClusterHealth& health) {

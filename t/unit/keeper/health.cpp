@@ -117,6 +117,8 @@ TEST_CASE("backups and keys") {
   Watched cluster;
   cluster.limits.backup_age = 2h;
   CHECK(cluster.said() == "! no backup is recorded\n");
+  cluster.health.backup = keeper::parse_last_backup("999999940 broken 0");
+  CHECK(cluster.said() == "! a backup file is missing or cut off: nothing of the last 1m00s can be restored\n");
   cluster.health.backup = keeper::parse_last_backup("999928000 incr 8400 later words");
   CHECK(cluster.said() == "! the last backup is 20h00m old\n");
   cluster.limits.backup_age.reset();
