@@ -234,7 +234,7 @@ test_expect_success 'J15: streams that are cut, flipped, foreign or mixed up' '
 test_expect_success 'J12: directories with a file missing, exchanged, or of another cluster' '
 	set -- kept/*.incr && mv "$2" aside && refused "kept lacks the changes from" kept &&
 	cp "$1" "$2" && refused "does not hold the time that its name says" kept && rm "$2" &&
-	ddb-backup incr kept 2>err && grep "a backup is missing from kept: taking a full backup" err && mv aside "$2" &&
+	ddb-backup incr kept 2>err && grep "a backup is missing from kept, or is cut off: taking a full backup" err && mv aside "$2" &&
 	test_expect_code 77 ddb-backup full --data first kept 2>err && grep "kept has backups of another cluster" err
 '
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "backup/chain_check.hpp"
 #include "backup/times.hpp"
 #include "sql/row/nameless_file.hpp"
 #include "wal/posix_fs.hpp"
@@ -25,6 +26,10 @@ std::unexpected<Error> missing_between(const std::string& where, Timestamp from,
               "add the missing backup, or restore to a moment outside of that time");
 }
 
+std::unexpected<Error> cut_off(const std::string& directory, const Part& part) {
+  return fail(Code::bad_data, fmt::format("{}/{} is cut off", directory, part.name()), "use another copy of it");
+}
+
 std::unexpected<Error> foreign(const std::string& name) {
   return fail(Code::bad_data, name + " is of another cluster than the backup before it", "keep each cluster's backups apart");
 }
@@ -38,6 +43,8 @@ class Chain {
   Timestamp position() const { return last_.to; }
   uint64_t cluster() const { return last_.cluster; }
   bool has_arrived() const { return until_ && position() >= until_; }
+  /// Instead of reading a full backup.
+  void start_behind(const Head& full) { last_ = {.cluster = full.cluster, .to = full.to, .recovered = full.recovered}; }
   /// One for each segment, unless it visits them.
   Parts& seen() { return seen_; }
 
@@ -111,9 +118,13 @@ std::unexpected<Error> begins_later(const std::string& where, Timestamp first) {
   return fail(Code::not_found, fmt::format("the first full backup in {} is of {}", where, shown(first)), "name a later moment");
 }
 
-/// People name moments by their millisecond.
+/// People name moments by their millisecond, which parse_moment() gives as its last timestamp.
+bool has_reached(const Chain& chain, Timestamp until) {
+  return chain.position() >= until || Timestamp::of(chain.position().millis(), UINT16_MAX) == until;
+}
+
 Result<void> check_arrival(const std::string& where, const Chain& chain, Timestamp until) {
-  if (chain.position().millis() >= until.millis()) return {};
+  if (has_reached(chain, until)) return {};
   return fail(Code::not_found, fmt::format("the backups in {} end at {}", where, shown(chain.position())),
               "name an earlier moment, or none for the last one");
 }
@@ -160,9 +171,13 @@ Result<Parts> Archive::verify() {
   }
   const Parts lost = orphans(*parts);
   if (lost.empty()) return parts;
-  const auto before = std::find_if(parts->rbegin(), parts->rend(), [&](const Part& part) { return part.to < lost.front().from; });
-  if (before != parts->rend()) return missing_between(path_, before->to, lost.front().from);
-  return fail(Code::bad_data, fmt::format("{} lacks the full backup that {} follows", path_, lost.front().name()),
+  return lacks_files_before(lost.front(), *parts);
+}
+
+std::unexpected<Error> Archive::lacks_files_before(const Part& orphan, const Parts& parts) const {
+  const auto before = std::find_if(parts.rbegin(), parts.rend(), [&](const Part& part) { return part.to < orphan.from; });
+  if (before != parts.rend()) return missing_between(path_, before->to, orphan.from);
+  return fail(Code::bad_data, fmt::format("{} lacks the full backup that {} follows", path_, orphan.name()),
               "add it, or take a new one");
 }
 
@@ -203,20 +218,83 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
   if (auto read = read_part(path_, *base, chain); !read) return read;
   for (int listings = 0; !chain.has_arrived();) {
     if (const Part* const next = part_after(*parts, chain.position())) {
-      auto read = read_part(path_, *next, chain);
-      if (read) {
+      auto file = File::open(path_ + "/" + next->name());
+      if (!file && file.error().code != Code::not_found) return std::unexpected(file.error());  // else it was merged meanwhile
+      if (auto read = file ? chain.read(*file, next) : Result<void>{}; !read) return read;
+      if (file) {
         listings = 0;
         continue;
       }
-      if (read.error().code != Code::not_found) return read;
     }
     if (++listings > listings_max) break;
     parts = some_parts();
     if (!parts) return std::unexpected(parts.error());
   }
   const auto later = std::ranges::find_if(*parts, [&](const Part& part) { return part.to > chain.position(); });
-  if (chain.position().millis() >= until.millis() || later == parts->end()) return check_arrival(path_, chain, until);
+  if (has_reached(chain, until) || later == parts->end()) return check_arrival(path_, chain, until);
   return missing_between(path_, chain.position(), later->from ? later->from : later->to);
+}
+
+Result<void> Archive::walk_keys(Timestamp at, const std::function<Result<void>(Record& record, bool is_first)>& visit,
+                                const std::function<void()>& pause) {
+  bool is_full = false;
+  Bytes taken;
+  const auto head = [&](const Head& next) -> Result<void> {
+    is_full = !next.from;
+    taken.clear();
+    return {};
+  };
+  const auto records = [&](std::vector<Record>& all) -> Result<void> {
+    for (Record& record : all) {
+      if (record.ts > at || record.key == taken) continue;
+      taken = record.key;
+      if (auto visited = visit(record, is_full); !visited) return visited;
+    }
+    pause();
+    return {};
+  };
+  return walk(at, {head, records});
+}
+
+Result<void> Archive::survey(const std::function<Result<void>(Head& head)>& visit,
+                             const std::function<void(const Error&)>& trouble) {
+  if (stream_) return walk({}, {visit, {}});
+  const auto parts = some_parts();
+  if (!parts) return std::unexpected(parts.error());
+  Result<void> visited;
+  std::optional<Head> seen;  // of the segment that is being read: it counts once it has proved whole
+  Timestamp reached;
+  const auto tell = [&] {
+    if (seen && visited) visited = visit(*seen);
+    if (seen) reached = seen->to;
+    seen.reset();
+  };
+  const auto next_head = [&](Head& head) {
+    tell();
+    seen = std::move(head);
+    return visited;
+  };
+  for (const Part& base : *parts) {
+    if (base.kind != Kind::full || base.to <= reached) continue;
+    auto head = is_whole(path_, base) ? read_head(path_ + "/" + base.name()) : std::unexpected(cut_off(path_, base).error());
+    if (!head) {
+      trouble(head.error());
+      continue;
+    }
+    Chain chain{{}, {next_head, {}}};
+    chain.start_behind(*head);
+    seen = *std::move(head);
+    for (const Part* next = nullptr; tell(), visited && (next = part_after(*parts, reached)) != nullptr;) {
+      const auto read = read_part(path_, *next, chain);
+      if (read) continue;
+      if (visited) trouble(read.error());
+      seen.reset();
+      break;
+    }
+    if (!visited) return visited;
+  }
+  if (const Parts lost = orphans(*parts); !lost.empty()) trouble(lacks_files_before(lost.front(), *parts).error());
+  return {};
 }
 
 Result<Parts> Archive::prune(Duration keep) {

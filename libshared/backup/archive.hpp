@@ -31,6 +31,13 @@ class Archive {
   /// J12: a full backup and the segments that lead from it to `until`, or beyond, without a gap; zero: to the end. May be called again:
   /// a pipe is copied to a temporary file for that.
   Result<void> walk(Timestamp until, const Visitor& visitor);
+  /// The same walk: of each key in each segment the newest record at or below `at`, so the last one has its value then. `is_first`: it is
+  /// in the full backup. `pause` is called after each block.
+  Result<void> walk_keys(Timestamp at, const std::function<Result<void>(Record& record, bool is_first)>& visit,
+                         const std::function<void()>& pause);
+  /// The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
+  /// directory it reads no more. A damaged file there ends its chain; `trouble` hears of it, and of increments that nothing leads to.
+  Result<void> survey(const std::function<Result<void>(Head& head)>& visit, const std::function<void(const Error&)>& trouble);
   /// Removes the files that outdated() names, once the full backup that replaces them is checked.
   Result<Parts> prune(Duration keep);
 
@@ -38,6 +45,7 @@ class Archive {
   Archive(std::string path, std::optional<File> stream) : path_{std::move(path)}, stream_{std::move(stream)} {}
 
   Result<Parts> some_parts() const;
+  std::unexpected<Error> lacks_files_before(const Part& orphan, const Parts& parts) const;
   Result<void> spool();
 
   std::string path_;

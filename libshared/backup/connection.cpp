@@ -3,6 +3,9 @@
 #include <optional>
 #include <utility>
 
+#include "proto/schema_head.hpp"
+#include "sql/catalog/databases.hpp"
+
 namespace ddb::backup {
 
 namespace {
@@ -19,7 +22,11 @@ bool may_pass(Code code) {
 }  // namespace
 
 Connection::Connection(net::Loop& loop, const client::ClusterOptions& options)
-    : client_{loop, options}, fibers_{loop, job_stack_bytes}, kv_{client_, fibers_}, meta_{client_.oracle(), fibers_} {}
+    : client_{loop, options},
+      fibers_{loop, job_stack_bytes},
+      kv_{client_, fibers_},
+      oracle_meta_{client_.oracle(), fibers_},
+      meta_{oracle_meta_, kv_} {}
 
 Result<void> Connection::run(const std::function<Result<void>()>& job) {
   std::optional<Result<void>> done;
@@ -29,6 +36,25 @@ Result<void> Connection::run(const std::function<Result<void>()>& job) {
   });
   client_.loop().run_until([&] { return done.has_value() && fibers_.count() == 0; });
   return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+}
+
+Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_t number) {
+  auto own = std::make_unique<sql::DatabaseMeta>(meta_, number);
+  Bytes version_key = number == 0 ? proto::schema_head_key : own->outside(proto::schema_head_key);
+  std::unique_ptr<env::Meta> meta = std::move(own);
+  if (number == 0) meta = std::make_unique<sql::JournaledMeta>(oracle_meta_, kv_);
+  auto database = std::make_unique<gateway::OpenDatabase>(client_, fibers_, std::move(meta), std::move(version_key), nullptr);
+  const auto opened = database->open(kv_, catalog_options());
+  if (!opened) return std::unexpected(opened.error());
+  return database;
+}
+
+sql::CatalogOptions Connection::catalog_options() {
+  sql::CatalogOptions options;
+  options.now = net::Loop::now;
+  options.sleep = [this](Duration time) { sleep(time); };
+  options.warning = [this](const std::string& line) { note(line); };
+  return options;
 }
 
 void Connection::note(const std::string& line) const {

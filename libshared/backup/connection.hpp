@@ -7,7 +7,9 @@
 
 #include "client/fiber.hpp"
 #include "client/kv_client.hpp"
+#include "gateway/open_database.hpp"
 #include "server/worker.hpp"
+#include "sql/catalog/journal.hpp"
 
 namespace ddb::backup {
 
@@ -22,6 +24,10 @@ class Connection {
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }
   uint64_t cluster() { return client_.oracle().identity().cluster; }
+
+  /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.
+  Result<std::unique_ptr<gateway::OpenDatabase>> open_database(uint64_t number);
+  sql::CatalogOptions catalog_options();
 
   /// Tells the user what is no error.
   void note(const std::string& line) const;
@@ -51,7 +57,8 @@ class Connection {
   client::ClusterClient client_;
   client::Fibers fibers_;
   client::KvClient kv_;
-  client::MetaClient meta_;
+  client::MetaClient oracle_meta_;
+  sql::JournaledMeta meta_;
   bool patient_ = false;
 };
 

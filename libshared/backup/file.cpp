@@ -110,8 +110,8 @@ Result<void> File::publish(const std::string& path) {
   return wal::posix_files().sync_directory(parent.empty() ? "." : parent);
 }
 
-Result<void> File::rewind() {
-  if (::lseek(descriptor_, 0, SEEK_SET) != 0) return wal::file_error("read", name_, errno);
+Result<void> File::seek(uint64_t offset) {
+  if (::lseek(descriptor_, static_cast<off_t>(offset), SEEK_SET) < 0) return wal::file_error("read", name_, errno);
   return {};
 }
 

@@ -40,7 +40,8 @@ class File {
   Result<void> sync();
   /// Syncs it, and gives it this name, durably.
   Result<void> publish(const std::string& path);
-  Result<void> rewind();
+  Result<void> rewind() { return seek(0); }
+  Result<void> seek(uint64_t offset);
   /// Of a pipe: waits until its reader has taken all that was written. io: it has gone before.
   Result<void> drain();
 

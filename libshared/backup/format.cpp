@@ -78,6 +78,12 @@ std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
 
 }  // namespace
 
+bool ends_segment(BytesView tail) {
+  const size_t at = tail.rfind(Bytes{block_magic} + static_cast<char>(BlockKind::end));
+  return at != tail.npos && tail.size() >= at + block_header_bytes &&
+         tail.size() - at - block_header_bytes == little_endian(tail.substr(at + 8, 4));
+}
+
 void RecordBlock::add(BytesView key, Timestamp ts, std::optional<BytesView> value) {
   if (count_++ == 0) {
     bytes_.reserve(bytes_usual + block_slack_bytes);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "env/kv.hpp"
+#include "sql/catalog/journal.hpp"
 
 namespace ddb::backup {
 
@@ -28,14 +29,16 @@ struct Head {
   uint64_t cluster = 0;
   Timestamp from{};  // the segment has the changes in (from, to]; zero: all keys as of `to`
   Timestamp to{};
-  Revision recovered{};                   // J10
-  std::optional<Metadata> definitions{};  // at `to`, but for the numbers; nullopt: nothing was written there since `from`
-  Metadata numbers{};                     // of rows and sequences, read after `to`
+  Revision recovered{};                       // J10
+  std::optional<Metadata> definitions{};      // at `to`, but for the numbers; nullopt: nothing was written there since `from`
+  Metadata numbers{};                         // of rows and sequences, read after `to`
+  Revision revision{};                        // of the metadata, before the definitions were read; zero: unknown
+  std::vector<sql::JournalRecord> journal{};  // of an increment: the writes since `from`, and maybe some earlier ones (J17)
 
   bool operator==(const Head&) const = default;
   static constexpr auto fields() {
-    return FieldList<&Head::format, &Head::cluster, &Head::from, &Head::to, &Head::recovered, &Head::definitions,
-                     &Head::numbers>{};
+    return FieldList<&Head::format, &Head::cluster, &Head::from, &Head::to, &Head::recovered, &Head::definitions, &Head::numbers,
+                     &Head::revision, &Head::journal>{};
   }
 };
 
@@ -67,6 +70,11 @@ class RecordBlock {
   Bytes bytes_;  // room for the header of the array, and the records
   uint32_t count_ = 0;
 };
+
+/// Whether the last bytes of a file, `tail_bytes` of them if it has so many, are an end block. A file that was cut off has none, unless
+/// the cut fell between two segments.
+bool ends_segment(BytesView tail);
+constexpr size_t tail_bytes = 64;
 
 /// Writes one segment. Errors: the sink's; too_long of a head.
 class SegmentWriter {

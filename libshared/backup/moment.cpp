@@ -101,13 +101,14 @@ Result<Moment> take_moment(Connection& connection, std::optional<uint64_t> datab
 
 Result<SavedMetadata> read_saved_metadata(env::Meta& meta) {
   std::map<Bytes, env::MetaEntry> all;
+  SavedMetadata saved;
   for (const proto::MetaKey& listed : proto::meta_list) {
     if (listed.backup != proto::Backup::saved) continue;
     auto range = meta.range(listed.name, listed.name.ends_with('/') ? prefix_end(listed.name) : Bytes{});
     if (!range) return std::unexpected(range.error());
     for (env::MetaEntry& entry : range->entries) all[entry.key] = entry;
+    if (!saved.revision) saved.revision = range->revision;
   }
-  SavedMetadata saved;
   for (auto& [key, entry] : all) {
     const proto::MetaKey* const listed = proto::find_meta_key(key);
     if (listed == nullptr || listed->backup != proto::Backup::saved || entry.lease) continue;
@@ -120,11 +121,12 @@ Result<SavedMetadata> read_saved_metadata(env::Meta& meta) {
 
 Result<env::MetaRange> MetadataView::range(BytesView key, BytesView end) {
   env::MetaRange range;
-  for (const env::KeyValue& pair : metadata_) {
-    if (end.empty() ? pair.key != key : pair.key < key || pair.key >= end) continue;
+  const auto is_below = [&](const env::KeyValue& pair) { return pair.key < key; };
+  for (auto pair = std::ranges::partition_point(metadata_, is_below); pair != metadata_.end(); ++pair) {
+    if (end.empty() ? pair->key != key : pair->key >= end) break;
     env::MetaEntry& entry = range.entries.emplace_back();
-    entry.key = pair.key;
-    entry.value = pair.value;
+    entry.key = pair->key;
+    entry.value = pair->value;
   }
   return range;
 }

@@ -48,6 +48,7 @@ struct SavedMetadata {
   Metadata definitions;
   Metadata numbers;
   std::vector<Revision> written;  // of the definitions: tells that one has changed, and changed back
+  Revision revision;              // of the metadata, when the reading began
 };
 Result<SavedMetadata> read_saved_metadata(env::Meta& meta);
 

@@ -1,29 +1,36 @@
 #include "backup/restore.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdlib>
 #include <iterator>
 #include <list>
-#include <map>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "backup/markers.hpp"
+#include "backup/objects.hpp"
+#include "backup/refill.hpp"
 #include "backup/renumbering.hpp"
+#include "backup/rights.hpp"
+#include "backup/sorted_load.hpp"
 #include "cli/progress.hpp"
 #include "codec/archive.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
+#include "sql/catalog/row_ids.hpp"
+#include "sql/catalog/sequence.hpp"
 
 namespace ddb::backup {
 
 namespace {
 
-constexpr size_t sorted_bytes_max = 4 << 20;
 constexpr int publish_attempts_max = 20;  // against others' changes of the schema
 
 /// Gathers the transactions of several databases, to be sent as one.
@@ -44,45 +51,6 @@ class Gathered final : public env::Meta {
 
  private:
   static std::unexpected<Error> only_gathers() { return fail(Code::internal, "a restore reads what it has yet to write"); }
-};
-
-/// Takes the writes of one segment after the other, and gives them to a load in the order of keys, the last one of each key.
-class SortedLoad {
- public:
-  explicit SortedLoad(env::Kv& kv) : load_{kv.load()} {}
-
-  /// `is_new`: nothing has been written to the key.
-  Result<void> add(Bytes key, std::optional<Bytes> value, bool is_new) {
-    bytes_ += key.size() + (value ? value->size() : 0) + sizeof(env::Write);
-    const auto [at, added] = writes_.try_emplace(std::move(key));
-    is_new = added ? is_new : at->second.kind == env::WriteKind::insert;
-    if (value) {
-      at->second = {is_new ? env::WriteKind::insert : env::WriteKind::put, {}, *std::move(value)};
-    } else {
-      at->second = {env::WriteKind::erase, {}, {}};
-    }
-    return bytes_ < sorted_bytes_max ? Result<void>{} : flush();
-  }
-
-  Result<void> finish() {
-    if (auto flushed = flush(); !flushed) return flushed;
-    return load_->finish();
-  }
-
- private:
-  Result<void> flush() {
-    std::vector<env::Write> writes;
-    while (!writes_.empty()) {
-      auto node = writes_.extract(writes_.begin());
-      writes.push_back({node.mapped().kind, std::move(node.key()), std::move(node.mapped().value)});
-    }
-    bytes_ = 0;
-    return load_->write(std::move(writes));
-  }
-
-  const std::unique_ptr<env::KvLoad> load_;
-  std::map<Bytes, env::Write> writes_;
-  size_t bytes_ = 0;
 };
 
 /// A database that is restored into. The restore is one of its gateways, with a transaction that makes tables: so others clear up after
@@ -109,17 +77,20 @@ bool has_objects(const sql::Schema& schema) { return !schema.tables.empty() || !
 
 std::unexpected<Error> not_empty(const std::string& database) {
   return fail(Code::exists, database.empty() ? "the cluster has tables already" : "database " + database + " has tables already",
-              "restore into a new cluster, or single tables with --table");
+              "restore into a new cluster, a database under another name with --as, or single tables with --table");
+}
+
+/// The roles and rights of the main database.
+Result<sql::Access> read_roles(env::Meta& meta) {
+  const auto stored = sql::SchemaStore{meta}.load();
+  if (!stored) return std::unexpected(stored.error());
+  return stored->schema.access ? *stored->schema.access : sql::Access{};
 }
 
 class Restorer {
  public:
-  Restorer(Connection& connection, const Selected& selected, bool whole)
-      : connection_{connection}, selected_{selected}, whole_{whole} {
-    options_.now = net::Loop::now;
-    options_.sleep = [this](Duration time) { connection_.sleep(time); };
-    options_.warning = [this](const std::string& line) { connection_.note(line); };
-  }
+  Restorer(Connection& connection, const Selected& selected, Scope scope)
+      : connection_{connection}, selected_{selected}, scope_{scope}, options_{connection.catalog_options()} {}
 
   Result<void> run(Archive& archive) {
     connection_.spawn([this] { keep_leases(); });
@@ -133,6 +104,9 @@ class Restorer {
       if (!done) (void)target.drafts.discard(target.ticket, 0, loads);
       if (done) (void)target.drafts.settled();  // whoever asks for the tables now finds them
     }
+    if (done && !lacking_roles_.empty())
+      connection_.note(fmt::format("the cluster has no role {}: what it owned belongs to superusers, and its rights are left out",
+                                   fmt::join(lacking_roles_, ", no role ")));
     for (ending_ = true; !ended_;) connection_.sleep(options_.refresh_interval / 10);
     for (Target& target : targets_) target.gateway.leave();
     return done;
@@ -152,20 +126,21 @@ class Restorer {
   }
 
   Result<uint64_t> find_database(const std::string& name) {
-    if (whole_ && !name.empty()) {
+    if (scope_ != Scope::tables && !name.empty()) {
       const auto made = sql::Databases{connection_.meta()}.create(name);
       if (!made && made.error().code != Code::exists) return std::unexpected(made.error());
     }
     auto number = database_number(connection_.meta(), name);
-    if (!number && number.error().code == Code::not_found) number.error().hint = "CREATE DATABASE makes it";
     if (!number || *number != 0 || name.empty()) return number;
+    if (scope_ == Scope::database)
+      return fail(Code::exists, name + " is a name of the main database", "choose another with --as");
     return fail(Code::exists,
                 fmt::format("a client has used {} as a name of the main database, and in the backup it is another one", name),
                 fmt::format("stop the clients, and run ddb-oracle del --yes databases/name/{}", name));
   }
 
   Result<void> prepare() {
-    if (whole_) {
+    if (scope_ == Scope::everything) {
       const auto present = read_schemas(connection_.meta());
       if (!present) return std::unexpected(present.error());
       for (const DatabaseSchema& database : *present) {
@@ -186,23 +161,40 @@ class Restorer {
   }
 
   /// The next version of `schema`, with the restored objects.
-  Result<sql::Schema> joined(const Target& target, sql::Schema schema, Timestamp now) const {
-    if (whole_ && has_objects(schema)) return not_empty(target.saved.name);
+  Result<sql::Schema> joined(const Target& target, sql::Schema schema, Timestamp now) {
+    if (scope_ != Scope::tables && has_objects(schema)) return not_empty(target.saved.name);
     sql::Schema objects = target.ids.objects(++schema.version, now);
     for (const auto& [id, table] : objects.tables) {
       if (schema.find_table(table.name) != nullptr)
-        return fail(Code::exists, "table " + table.name + " exists already",
-                    "drop it first, or give the restored one another name with --as");
+        return fail(Code::exists, "table " + table.name + " was made meanwhile", "run the restore again");
     }
     const sql::Schema before = schema;
     schema.tables.merge(objects.tables);
     schema.views.merge(objects.views);
     schema.triggers.merge(objects.triggers);
-    if (whole_) schema.open = std::move(objects.open);
-    if (objects.access) schema.access = std::move(objects.access);
+    if (scope_ != Scope::tables) schema.open = std::move(objects.open);
+    if (objects.access && scope_ == Scope::everything) {
+      schema.access = std::move(objects.access);
+    } else if (auto added = objects.access ? add_rights(*objects.access, schema) : Result<void>{}; !added) {
+      return std::unexpected(added.error());
+    }
     if (auto alone = sql::leaves_migration_alone(before, schema); !alone) return std::unexpected(alone.error());
     if (const auto shadow = sql::ShadowCatalog::open(schema); !shadow) return std::unexpected(shadow.error());
     return schema;
+  }
+
+  /// The cluster keeps its roles.
+  Result<void> add_rights(const sql::Access& rights, sql::Schema& schema) {
+    MetadataView definitions{selected_.definitions};
+    const auto saved = read_roles(definitions), present = read_roles(connection_.meta());
+    if (!saved || !present) return std::unexpected(saved ? present.error() : saved.error());
+    const sql::Access before = schema.access ? *schema.access : sql::Access{};
+    sql::Access access = scope_ == Scope::tables ? before : sql::Access{before.next_role, before.secret, before.roles};
+    RoleMap roles{*saved, *present};
+    roles.copy_rights(rights, access);
+    lacking_roles_ = roles.lacking();
+    if (access != before) schema.access = std::make_shared<const sql::Access>(std::move(access));
+    return {};
   }
 
   std::optional<Bytes> key_of(BytesView saved) const {
@@ -212,33 +204,26 @@ class Restorer {
     return std::nullopt;
   }
 
-  /// J14: of each key the newest record at or below the moment.
   Result<void> load(Archive& archive) {
     SortedLoad load{connection_.kv()};
+    Markers markers;
+    // The saved cluster has its markers, but for those that were forgotten on purpose.
+    const bool takes_markers = scope_ == Scope::everything || selected_.cluster != connection_.cluster();
     cli::Progress progress{"ddb-backup", "keys"};
     uint64_t count = 0;
-    bool is_full = false;
-    Bytes taken;
-    const auto head = [&](const Head& next) -> Result<void> {
-      is_full = !next.from;
-      taken.clear();
-      return {};
+    const auto take = [&](Record& record, bool is_first) -> Result<void> {
+      auto key = key_of(record.key);
+      if (!key) return takes_markers ? markers.add(record) : Result<void>{};
+      ++count;
+      return load.add(*std::move(key), std::move(record.value), is_first);
     };
-    const auto records = [&](std::vector<Record>& all) -> Result<void> {
-      for (Record& record : all) {
-        if (record.ts > selected_.at || record.key == taken) continue;
-        taken = std::move(record.key);
-        auto key = key_of(taken);
-        if (!key) continue;
-        if (auto added = load.add(*std::move(key), std::move(record.value), is_full); !added) return added;
-        ++count;
-      }
+    const auto pause = [&] {
       progress.update(count);
       connection_.sleep({});  // for keep_leases(), while nothing is loaded
-      return {};
     };
-    if (auto walked = archive.walk(selected_.at, {head, records}); !walked) return walked;
-    return load.finish();
+    if (auto walked = archive.walk_keys(selected_.at, take, pause); !walked) return walked;
+    if (auto loaded = load.finish(); !loaded) return loaded;
+    return markers.write(connection_, scope_ == Scope::everything);
   }
 
   /// The database's keys beside its schema.
@@ -254,7 +239,8 @@ class Restorer {
     }
     for (const proto::MetaKey& listed : proto::meta_list) {
       const bool is_plain = listed.gives == proto::Gives::nothing && !listed.name.starts_with(proto::schema_prefix);
-      if (!whole_ || !is_plain || listed.backup != proto::Backup::saved || listed.whose != proto::Whose::database) continue;
+      if (scope_ == Scope::tables || !is_plain || listed.backup != proto::Backup::saved || listed.whose != proto::Whose::database)
+        continue;
       const Bytes end = listed.name.ends_with('/') ? prefix_end(listed.name) : Bytes{};
       const auto saved = MetaOfDatabase{definitions, target.saved.number}.get().range(listed.name, end);
       if (!saved) return std::unexpected(saved.error());
@@ -264,7 +250,7 @@ class Restorer {
     return ops;
   }
 
-  /// Rules about where rows are kept, and the cluster's settings and names that it has not set itself.
+  /// Rules about where the rows are kept; with everything, also the cluster's settings and names that it has not set itself.
   Result<std::vector<env::MetaOp>> cluster_keys() const {
     std::vector<env::MetaOp> ops;
     MetadataView definitions{selected_.definitions};
@@ -283,6 +269,7 @@ class Restorer {
         ops.push_back({policy::place_key(rule.prefix), codec::encode(rule), {}, {}});
       }
     }
+    if (scope_ != Scope::everything) return ops;
     for (const BytesView prefix : {proto::config_prefix, "databases/name/"}) {
       const auto saved = definitions.range(prefix, prefix_end(prefix)),
                  present = connection_.meta().range(prefix, prefix_end(prefix));
@@ -320,7 +307,7 @@ class Restorer {
   Result<void> publish(Publishing how) {
     for (int attempt = 0; attempt < publish_attempts_max; ++attempt) {
       Gathered all;
-      auto ops = whole_ ? cluster_keys() : std::vector<env::MetaOp>{};
+      auto ops = cluster_keys();
       if (!ops) return std::unexpected(ops.error());
       all.ops = *std::move(ops);
       Result<bool> ready = true;
@@ -341,20 +328,71 @@ class Restorer {
 
   Connection& connection_;
   const Selected& selected_;
-  const bool whole_;
-  sql::CatalogOptions options_;
+  const Scope scope_;
+  const sql::CatalogOptions options_;
+  std::set<std::string> lacking_roles_;
   std::list<Target> targets_;
   bool ending_ = false;
   bool ended_ = false;
 };
 
+/// A sequence or counter that the cluster still has must not give the numbers of restored rows again: it may have been restarted.
+Result<void> advance_counter(Connection& connection, const Selected& selected, uint64_t database, const TablePair& tables) {
+  const auto was = sql::Sequence::of(tables.first).value_or(sql::Sequence{}),
+             is = sql::Sequence::of(tables.second).value_or(sql::Sequence{});
+  if (is.cycle || was.origin() != is.origin() || (was.increment > 0) != (is.increment > 0)) return {};
+  MetadataView numbers{selected.numbers};
+  const MetaOfDatabase saved{numbers, selected.databases.front().number}, present{connection.meta(), database};
+  const auto last = sql::RowIds{saved.get(), connection.kv(), 0}.last(tables.first.id);
+  if (!last || !*last) return last ? Result<void>{} : std::unexpected(last.error());
+  sql::RowIds ids{present.get(), connection.kv(), 0};
+  auto observed = ids.observe(tables.second.id, **last, tables.second.autoincrement);
+  ids.give_back();
+  return observed;
+}
+
+/// First the objects that the database lacks, because the rows that go into its own tables may refer to them.
+Result<Restored> restore_tables(Connection& connection, Archive& archive, const Wanted& wanted, Selected selected) {
+  DatabaseSchema& saved = selected.databases.front();
+  auto number = database_number(connection.meta(), saved.name);
+  if (!number && number.error().code == Code::not_found)
+    number.error().hint = "CREATE DATABASE makes it; without --table all of it is restored";
+  const auto present =
+      number ? sql::SchemaStore{MetaOfDatabase{connection.meta(), *number}.get()}.load() : std::unexpected(number.error());
+  auto fitted =
+      present ? fit_objects({saved.schema, selected.needed}, present->schema, wanted.missing) : std::unexpected(present.error());
+  if (!fitted) return std::unexpected(fitted.error());
+  Restored restored{.at = selected.at, .databases = 1};
+  for (const auto& [id, table] : saved.schema.tables) restored.tables += selected.needed.contains(id) ? 0 : 1;
+  std::vector<TablePair> refilled = fitted->kept;
+  std::erase_if(refilled, [](const TablePair& tables) { return sql::Sequence::of(tables.first).has_value(); });
+  for (const TablePair& tables : refilled) {
+    if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
+  }
+  for (const TablePair& tables : wanted.as.empty() ? fitted->kept : std::vector<TablePair>{}) {
+    if (auto advanced = advance_counter(connection, selected, *number, tables); !advanced)
+      return std::unexpected(advanced.error());
+  }
+  saved.schema = std::move(fitted->fresh);
+  const bool publishes = has_objects(saved.schema);
+  if (auto done = publishes ? Restorer{connection, selected, Scope::tables}.run(archive) : Result<void>{}; !done)
+    return std::unexpected(done.error());
+  if (refilled.empty()) return restored;
+  auto added = refill(connection, archive, selected.at, *number, refilled);
+  if (!added && publishes)
+    connection.note("the tables that did not exist are restored; the same command can be run again for the others");
+  if (!added) return std::unexpected(added.error());
+  restored.added_rows = *added;
+  return restored;
+}
+
 }  // namespace
 
 Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted) {
-  const auto selected = select(archive, wanted);
+  auto selected = select(archive, wanted);
   if (!selected) return std::unexpected(selected.error());
-  if (auto done = Restorer{connection, *selected, wanted.tables.empty()}.run(archive); !done)
-    return std::unexpected(done.error());
+  if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, *std::move(selected));
+  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(archive); !done) return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};
   for (const DatabaseSchema& database : selected->databases) restored.tables += database.schema.tables.size();
   return restored;

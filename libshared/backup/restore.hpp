@@ -13,9 +13,11 @@ struct Restored {
   Timestamp at;  // the moment of the backup that the tables are as of
   uint64_t databases = 0;
   uint64_t tables = 0;
+  uint64_t added_rows = 0;  // to tables that existed
 };
 
-/// Everything goes into a cluster without tables, single tables beside others. After an error, or a kill, no table is there, and the
+/// Everything goes into a cluster without tables, a database into one without, single tables beside others.
+/// After an error, or a kill, no table is there, and the
 /// stores clear what was loaded; databases that it has created stay, empty.
 /// Errors: those of select() and of the cluster; exists: something is in the way.
 Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted);

@@ -9,20 +9,27 @@
 #include <cstring>
 #include <filesystem>
 #include <iterator>
+#include <set>
 #include <sstream>
 #include <utility>
 #include <vector>
 
 #include "backup/archive.hpp"
 #include "backup/background.hpp"
+#include "backup/chain_check.hpp"
 #include "backup/hold.hpp"
+#include "backup/markers.hpp"
 #include "backup/moment.hpp"
 #include "backup/scan.hpp"
 #include "backup/throttle.hpp"
 #include "backup/times.hpp"
 #include "cli/progress.hpp"
+#include "codec/archive.hpp"
 #include "env/span.hpp"
 #include "proto/collect.hpp"
+#include "proto/meta_list.hpp"
+#include "sql/catalog/drafts.hpp"
+#include "sql/catalog/named_txn.hpp"
 #include "wal/posix_fs.hpp"
 
 namespace ddb::backup {
@@ -42,6 +49,7 @@ constexpr uint64_t merged_bytes_max = 16 << 20;
 struct Base {
   Timestamp at;
   Revision recovered;
+  Revision revision{};                             // of the metadata; zero: unknown
   std::optional<std::vector<Revision>> written{};  // as SavedMetadata's; nullopt: unknown
 };
 
@@ -92,12 +100,14 @@ class BackgroundWriter {
   Aside aside_;
 };
 
+std::vector<env::KeySpan> saved_spans() { return {span_of_markers(), span_of_tables(1, UINT64_MAX)}; }
+
 /// J9: of all tables, also of those that no schema has yet. Without what is dropped, and waits to be cleared.
 Result<std::vector<env::KeySpan>> living_spans(env::Meta& meta) {
   const auto range = meta.range(env::dropped_prefix, prefix_end(env::dropped_prefix));
   const auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
   if (!state) return std::unexpected(state.error());
-  std::vector<env::KeySpan> spans{span_of_tables(1, UINT64_MAX)};
+  std::vector<env::KeySpan> spans = saved_spans();
   for (const proto::DroppedEntry& entry : state->dropped) {
     for (const env::KeySpan& dropped : entry.what.spans) {
       std::vector<env::KeySpan> left;
@@ -108,12 +118,40 @@ Result<std::vector<env::KeySpan>> living_spans(env::Meta& meta) {
   return spans;
 }
 
+/// J17: the records after `seen`. Definitions that were committed with rows (SC4) get the timestamp of these, which their marker has.
+Result<void> add_journal(Connection& connection, std::vector<sql::JournalRecord> journal, Revision seen, Head& head) {
+  std::set<Bytes> announced;
+  for (sql::JournalRecord& record : journal) {
+    // A note that came during the reading is the next increment's. A definition may be in this one already.
+    if (record.revision <= seen || (record.revision > head.revision && record.entry.ops.empty())) continue;
+    std::erase_if(record.entry.ended,
+                  [](const env::KeyValue& pair) { return proto::key_in_database(pair.key).starts_with(proto::schema_prefix); });
+    if (announced.contains(record.entry.draft)) {
+      const env::KeySpan marker = env::point_span(sql::outcome_key(sql::DraftTicket::name_of(record.entry.draft)));
+      const auto scanned = scan_changes(connection, marker, head.from, head.to, [&](const Change& change) -> Result<void> {
+        if (change.after) record.entry.at = change.ts;
+        record.with_rows = true;
+        return {};
+      });
+      if (!scanned) return scanned;
+    }
+    for (const env::MetaOp& op : record.entry.ops) {
+      if (proto::key_in_database(op.key) != proto::schema_head_key || !op.value) continue;
+      const Bytes draft = codec::decode<proto::SchemaHead>(*op.value).value_or(proto::SchemaHead{}).committing;
+      if (!draft.empty()) announced.insert(draft);
+    }
+    head.journal.push_back(std::move(record));
+  }
+  return {};
+}
+
 class Saver {
  public:
   Saver(Connection& connection, const SaveOptions& options)
       : connection_{connection},
         options_{options},
-        hold_{is_stream() ? Hold::of_streams(connection) : Hold::of_path(connection, options.path)} {}
+        hold_{is_stream() ? Hold::of_streams(connection) : Hold::of_path(connection, options.path)},
+        chain_{options.path} {}
 
   Result<void> full() {
     if (auto entered = enter(full_lock); !entered) return entered;
@@ -196,9 +234,6 @@ class Saver {
     if (!head) return fail(Code::not_found, head.error().message);
     if (head->cluster != connection_.cluster())
       return fail(Code::refused, options_.path + " has backups of another cluster", "name another directory");
-    const Parts lost = orphans(*parts);
-    if (!lost.empty() && lost.back().to == parts->back().to)
-      return fail(Code::not_found, "a backup is missing from " + options_.path);
     return Base{parts->back().to, head->recovered};
   }
 
@@ -215,6 +250,21 @@ class Saver {
     connection_.note(why + ": taking a full backup");
     base_.reset();
     small_.clear();
+  }
+
+  /// J18: an increment is of no use unless whole files lead to its beginning.
+  Result<void> check_chain() {
+    if (!base_ || is_stream()) return {};
+    const auto last = chain_.last_moment();
+    if (!last) return std::unexpected(last.error());
+    if (*last >= base_->at) return {};
+    start_over(fmt::format("a backup is missing from {}, or is cut off", options_.path));
+    // The full backup may take hours, or fail.
+    const std::string text = fmt::format("{} {} 0", last->millis() / 1000, *last ? "broken" : "none");
+    const auto noted = connection_.persist([&] { return connection_.meta().txn({}, {{last_backup_key, text, {}, {}}}); });
+    if (!noted) return std::unexpected(noted.error());
+    lock_.reset();  // its file may have gone too, or the whole directory
+    return enter(increment_lock);
   }
 
   Result<void> resume() {
@@ -239,14 +289,20 @@ class Saver {
 
   /// One backup: full, unless there is a base.
   Result<Moment> take(Kind kind) {
+    if (auto checked = check_chain(); !checked) return std::unexpected(checked.error());
     SavedMetadata saved;
+    std::vector<sql::JournalRecord> journal;
     std::vector<env::KeySpan> spans;
     auto moment = take_moment(connection_, std::nullopt, [&](const SchemaVersions&) -> Result<void> {
-      auto living = base_ ? std::vector{span_of_tables(1, UINT64_MAX)} : living_spans(connection_.meta());
+      auto living = base_ ? saved_spans() : living_spans(connection_.meta());
       auto metadata = living ? read_saved_metadata(connection_.meta()) : std::unexpected(living.error());
       if (!metadata) return std::unexpected(metadata.error());
       spans = *std::move(living);
       saved = *std::move(metadata);
+      auto records =
+          base_ ? sql::read_journal(connection_.meta(), proto::journal_start(base_->at)) : std::vector<sql::JournalRecord>{};
+      if (!records) return std::unexpected(records.error());
+      journal = *std::move(records);
       return {};
     });
     if (!moment) return moment;
@@ -258,9 +314,11 @@ class Saver {
               .recovered = moment->recovered};
     if (!base_ || base_->written != saved.written) head.definitions = std::move(saved.definitions);
     head.numbers = std::move(saved.numbers);
+    head.revision = saved.revision;
     if (base_) connection_.sleep(std::min(closing_wait, options_.every / 2));
     Part part{base_ ? kind : Kind::full, head.from, head.to};
-    const auto written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
+    auto written = base_ ? add_journal(connection_, std::move(journal), base_->revision, head) : Result<void>{};
+    if (written) written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
     if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
       start_over("the changes since " + shown(base_->at) + " are no longer kept");
       return take(kind);
@@ -271,7 +329,7 @@ class Saver {
     } else {
       small_.push_back(part);
     }
-    if (auto moved = move_to({moment->at, moment->recovered, std::move(saved.written)}); !moved)
+    if (auto moved = move_to({moment->at, moment->recovered, saved.revision, std::move(saved.written)}); !moved)
       return std::unexpected(moved.error());
     if (auto recorded = record(part); !recorded) return std::unexpected(recorded.error());
     return moment;
@@ -359,6 +417,7 @@ class Saver {
   Connection& connection_;
   const SaveOptions& options_;
   Hold hold_;
+  ChainCheck chain_;
   std::optional<File> lock_;
   std::string draft_;  // where a file is written until it is whole
   std::optional<Base> base_;

@@ -1,6 +1,7 @@
 // What of a backup is restored: which moment, and which objects.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -9,23 +10,29 @@
 
 namespace ddb::backup {
 
+enum class Scope : uint8_t { everything, database, tables };
+
 struct Wanted {
   Timestamp at{};                     // zero: the last moment
-  std::vector<std::string> tables{};  // empty: all databases
-  std::string database{};             // of these tables; empty: the main one
-  std::string as{};                   // another name for the one table
+  std::vector<std::string> tables{};  // or views; empty: all of them
+  std::string database{};             // of these tables, or the only one to restore; empty: the main one, or all
+  std::string as{};                   // another name for the one table, or else for the database
+  bool missing = false;               // tables that exist get the rows that they lack
+
+  Scope scope() const { return !tables.empty() ? Scope::tables : database.empty() ? Scope::everything : Scope::database; }
 };
 
 struct Selected {
+  uint64_t cluster = 0;  // that was saved
   Timestamp at;
   Metadata definitions;
   Metadata numbers;
   std::vector<DatabaseSchema> databases;  // with the wanted objects alone, under the names that they are to have
+  std::set<uint64_t> needed;              // as ChosenObjects's
 };
 
-/// Reads and checks all that leads to the moment. J14: between two segments with different definitions it is not known when these
-/// changed; then the moment is the end of the first, if that is at most five seconds earlier, else not_found names both ends.
-/// Errors: those of the archive; not_found: no such table; refused: the table is being migrated.
+/// Reads and checks all that leads to the moment. Errors: those of the archive and of choose_objects(); not_found: no such database, or
+/// the wanted definitions changed during that increment, and it does not tell when (J14).
 Result<Selected> select(Archive& archive, const Wanted& wanted);
 
 }  // namespace ddb::backup

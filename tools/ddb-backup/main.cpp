@@ -1,4 +1,5 @@
 // ddb-backup: takes, checks, prunes and restores backups. See ddb-backup(1).
+#include <fmt/format.h>
 #include <signal.h>
 
 #include <functional>
@@ -10,6 +11,7 @@
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
 #include "backup/times.hpp"
+#include "history_rows.hpp"
 
 namespace {
 
@@ -74,10 +76,10 @@ Result<void> prune(cli::Context& context, const Arguments& arguments) {
 
 Result<void> restore(cli::Context& context, const Arguments& arguments) {
   backup::Wanted wanted = arguments.wanted;
-  if (!wanted.as.empty() && wanted.tables.size() != 1)
-    return fail(Code::usage, "--as is the new name of one table", "name it with --table");
-  if (!wanted.database.empty() && wanted.tables.empty())
-    return fail(Code::usage, "--database says where tables are", "name them with --table");
+  if (!wanted.as.empty() && (wanted.tables.size() > 1 || (wanted.tables.empty() && wanted.database.empty())))
+    return fail(Code::usage, "--as is the new name of one table or database", "name it with --table or --database");
+  if (wanted.missing && (wanted.tables.empty() || !wanted.as.empty()))
+    return fail(Code::usage, "--missing adds rows to tables under their own names", "name them with --table, and leave --as out");
   auto archive = backup::Archive::open(arguments.path);
   if (!archive) return std::unexpected(archive.error());
   return arguments.cluster.run(context, true, [&](backup::Connection& connection) -> Result<void> {
@@ -86,8 +88,7 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     wanted.at = *at;
     const auto restored = backup::restore(connection, *archive, wanted);
     if (!restored) return std::unexpected(restored.error());
-    if (restored->at.millis() < at->millis())
-      context.note("the schema changed just then: the tables are as of a moment before that");
+    if (wanted.missing) context.note(fmt::format("rows added to tables that existed: {}", restored->added_rows));
     context.out().columns({"moment", "databases", "tables", "timestamp"});
     context.out().row(backup::shown(restored->at), restored->databases, restored->tables, restored->at);
     return {};
@@ -127,12 +128,16 @@ int main(int argc, char** argv) {
   reads("verify", "read the backups, and check that they are whole").with_output().action([&](cli::Context& context) {
     return show(context, arguments, &backup::Archive::verify);
   });
-  arguments.cluster.add_to(reads("restore", "load everything into a cluster without tables, or single tables into any"))
+  reads("history", "print what can be restored, and each DROP and TRUNCATE with the command that undoes it")
+      .with_output()
+      .action([&](cli::Context& context) { return backup::print_history(context, arguments.path); });
+  arguments.cluster.add_to(reads("restore", "load everything into a cluster without tables, or a database or tables into any"))
       .option("--to", arguments.to,
               "as of this time: an age such as -1h, a date and time in UTC, or a timestamp; default: the last moment")
-      .option("-t,--table", arguments.wanted.tables, "only this table, with its indexes and triggers; can be repeated")
-      .option("--as", arguments.wanted.as, "give the table this name")
-      .option("--database", arguments.wanted.database, "the database of these tables; default: the main one")
+      .option("-t,--table", arguments.wanted.tables, "only this table or view, with all that belongs to it; can be repeated")
+      .option("--as", arguments.wanted.as, "give the table, or else the database, this name")
+      .flag("--missing", arguments.wanted.missing, "add the rows that a table lacks, if it exists")
+      .option("--database", arguments.wanted.database, "only this database, or the one of these tables")
       .action([&](cli::Context& context) { return restore(context, arguments); });
 
   tool.command("prune", "remove old backups")

@@ -1,0 +1,240 @@
+#include "backup/history.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "codec/archive.hpp"
+#include "proto/held_ids.hpp"
+#include "proto/meta_list.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+/// Adds the tables whose rows went with those of `tables`, by ON DELETE CASCADE.
+void add_cascades(const sql::Schema& schema, std::vector<std::string>& tables) {
+  const auto keys = sql::foreign_keys(schema);
+  const auto is_among = [&](const std::string& name) {
+    return std::ranges::any_of(tables, [&](const std::string& one) { return sql::same_name(one, name); });
+  };
+  for (size_t known = 0; known != tables.size();) {
+    known = tables.size();
+    for (const sql::ForeignKey& key : keys) {
+      if (key.on_delete == sql::KeyAction::cascade && is_among(key.parent_name) && !is_among(key.child->name))
+        tables.push_back(key.child->name);
+    }
+  }
+}
+
+/// The statement that adds the key to its table again.
+std::string add_key_text(const sql::ForeignKey& key) {
+  const sql::ParsedStatement s = sql::parse_statement(key.child->sql);
+  std::string text = "ALTER TABLE " + sql::quote_name(key.child->name) + " ADD ";
+  if (!key.name.empty()) text += "CONSTRAINT " + sql::quote_name(key.name) + " ";
+  text += "FOREIGN KEY (";
+  for (const size_t& column : key.child_columns)
+    text += (&column == key.child_columns.data() ? "" : ", ") + sql::quote_name(key.child->columns[column].name);
+  return text + ") " + std::string{s.cut({sql::find_word(s, key.text, "REFERENCES"), key.text.last})};
+}
+
+/// What one schema has and the next has not.
+class Comparison {
+ public:
+  /// `blank` has the moments and the database.
+  Comparison(const sql::Schema& was, const sql::Schema& is, Loss blank, std::vector<Loss>& losses)
+      : was_{was}, is_{is}, blank_{std::move(blank)}, losses_{losses} {}
+
+  /// `with_rows`: the change may have deleted rows of other tables too. Newest last, so that tables are shown above what refers to them.
+  void run(bool with_rows) {
+    for (const auto& [id, table] : was_.tables) {
+      if (const auto now = is_.tables.find(id); now != is_.tables.end()) {
+        compare(table, now->second);
+      } else if (is_.find_table(table.name) != nullptr && !sql::Sequence::of(table)) {
+        add(Loss::Kind::replaced_table, table.name).restore = {table.name};
+      }
+    }
+    for (const auto& [id, trigger] : was_.triggers) {
+      const bool stays = std::ranges::any_of(
+          is_.triggers, [&](const auto& other) { return other.first == id || sql::same_name(other.second.name, trigger.name); });
+      if (!stays && is_there(trigger.table)) add(Loss::Kind::trigger, trigger.name).definition = trigger.sql;
+    }
+    add_relations(with_rows);
+  }
+
+ private:
+  bool is_there(const std::string& name) const { return is_.find_table(name) != nullptr || is_.find_view(name) != nullptr; }
+
+  Loss& add(Loss::Kind kind, std::string object) {
+    Loss& loss = losses_.emplace_back(blank_);
+    loss.kind = kind;
+    loss.objects = {std::move(object)};
+    return loss;
+  }
+
+  void compare(const sql::Table& was, const sql::Table& is) {
+    if (was == is) return;
+    for (const sql::Column& column : was.columns) {
+      if (is.column(column.id) == nullptr) add(Loss::Kind::column, was.name + "." + column.name).restore = {was.name};
+    }
+    // An index is dropped in steps, and one whose filling fails was never there.
+    for (const sql::Index& index : was.indexes) {
+      const sql::Index* const now = is.index(index.id);
+      const bool goes = index.state == sql::IndexState::public_ && (now == nullptr || now->state != sql::IndexState::public_);
+      if (goes && !index.sql.empty()) add(Loss::Kind::index, index.name).definition = index.sql;
+    }
+    const auto kept = sql::foreign_keys(is_, is);
+    for (const sql::ForeignKey& key : sql::foreign_keys(was_, was)) {
+      const auto is_same = [&](const sql::ForeignKey& other) {
+        return std::ranges::equal(key.child_columns, other.child_columns,
+                                  [&](size_t a, size_t b) { return was.columns[a].id == is.columns[b].id; });
+      };
+      if (std::ranges::none_of(kept, is_same))
+        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = add_key_text(key);
+    }
+  }
+
+  /// All that went at once comes back by one restore.
+  void add_relations(bool with_rows) {
+    Loss loss = blank_;
+    std::vector<std::string> owned;  // come with their tables
+    for (const auto& [id, table] : was_.tables) {
+      if (is_.tables.contains(id) || is_there(table.name)) continue;
+      loss.objects.push_back(table.name);
+      for (std::string& name : sql::sequences_of(was_, table)) owned.push_back(std::move(name));
+    }
+    std::erase_if(loss.objects, [&](const std::string& name) { return std::ranges::count(owned, name) > 0; });
+    loss.kind = loss.objects.empty() ? Loss::Kind::view : Loss::Kind::table;
+    for (const auto& [id, view] : was_.views) {
+      if (!is_.views.contains(id) && !is_there(view.name)) loss.objects.push_back(view.name);
+    }
+    if (loss.objects.empty()) return;
+    loss.restore = loss.objects;
+    if (with_rows) add_cascades(is_, loss.restore);
+    losses_.push_back(std::move(loss));
+  }
+
+  const sql::Schema& was_;
+  const sql::Schema& is_;
+  const Loss blank_;
+  std::vector<Loss>& losses_;
+};
+
+}  // namespace
+
+Result<const sql::Schema*> History::schema(uint64_t database) {
+  if (const auto known = schemas_.find(database); known != schemas_.end()) return &known->second;
+  auto read = replay_.schema(database);
+  if (!read && read.error().code != Code::not_found) return std::unexpected(read.error());
+  return &(schemas_[database] = read ? *std::move(read) : sql::Schema{});
+}
+
+Result<void> History::add(const Head& head) {
+  std::set<uint64_t> unexplained;
+  if (head.from) {
+    unexplained = replay_.unexplained(head);
+  } else if (!spans_.empty()) {
+    unexplained.insert(0);
+    for (const auto& [number, name] : replay_.database_names()) unexplained.insert(number);
+  }
+  if (auto compared = compare_ends(head, unexplained); !compared) return compared;
+  for (const sql::JournalRecord* record : replay_.pending(head)) {
+    const auto is_unexplained = [&](const env::MetaOp& op) { return unexplained.contains(database_of_key(op.key)); };
+    if (auto followed = std::ranges::any_of(record->entry.ops, is_unexplained) ? Result<void>{} : follow(*record); !followed)
+      return followed;
+  }
+  replay_.pass(head);
+  if (head.definitions) schemas_.clear();
+  if (!head.from) spans_.push_back({head.to, head.to});
+  spans_.back().to = head.to;
+  return {};
+}
+
+Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& databases) {
+  if (databases.empty()) return {};
+  Replay end;
+  end.pass(head);
+  auto names = replay_.database_names();
+  for (const uint64_t number : databases) {
+    if (number != 0 && !names.contains(number)) continue;
+    const Loss blank{.kind = Loss::Kind::database, .before = spans_.back().to, .after = head.to, .database = names[number]};
+    const auto was = schema(number);
+    if (!was) return std::unexpected(was.error());
+    const auto is = end.schema(number);
+    if (!is && is.error().code != Code::not_found) return std::unexpected(is.error());
+    is ? Comparison{**was, *is, blank, losses_}.run(false) : losses_.push_back(blank);
+  }
+  return {};
+}
+
+/// Spares the reading of a whole schema for the changes that only add.
+bool History::takes_away(const env::MetaOp& op) const {
+  const BytesView name = proto::key_in_database(op.key);
+  if (!name.starts_with(proto::schema_prefix) || name == proto::schema_head_key) return false;
+  return !op.value || (name.starts_with("schema/table/") && replay_.find(op.key) != nullptr);
+}
+
+Result<void> History::follow(const sql::JournalRecord& record) {
+  const proto::JournalEntry& entry = record.entry;
+  if (!entry.emptied.empty()) return note_emptied(entry);
+  std::map<uint64_t, sql::Schema> before;
+  for (const env::MetaOp& op : entry.ops) {
+    const uint64_t number = database_of_key(op.key);
+    if (!op.value && proto::key_in_database(op.key) == proto::schema_head_key) closed_[number] = entry.at;
+    if (!op.end.empty() && number != 0 && proto::key_in_database(op.key) == op.key) {
+      const Timestamp at = closed_.try_emplace(number, entry.at).first->second;
+      losses_.push_back(
+          {.kind = Loss::Kind::database, .before = at.prev(), .after = at, .database = replay_.database_names()[number]});
+    }
+    if (before.contains(number) || !takes_away(op)) continue;
+    const auto was = schema(number);
+    if (!was) return std::unexpected(was.error());
+    before[number] = std::move(schemas_[number]);
+  }
+  replay_.apply(entry);
+  for (const env::MetaOp& op : entry.ops) schemas_.erase(database_of_key(op.key));
+  for (const auto& [number, was] : before) {
+    const auto is = schema(number);
+    if (!is) return std::unexpected(is.error());
+    const Loss blank{.before = entry.at.prev(), .after = entry.at, .database = replay_.database_names()[number]};
+    Comparison{was, **is, blank, losses_}.run(record.with_rows);
+  }
+  return {};
+}
+
+Result<void> History::note_emptied(const proto::JournalEntry& entry) {
+  const uint64_t number = entry.emptied.front() >> proto::object_ids_log2;
+  const auto now = schema(number);
+  if (!now) return std::unexpected(now.error());
+  Loss loss{.kind = Loss::Kind::rows, .before = entry.at.prev(), .after = entry.at};
+  if (number != 0) loss.database = replay_.database_names()[number];
+  for (const uint64_t id : entry.emptied) {
+    if (const auto table = (*now)->tables.find(id); table != (*now)->tables.end()) loss.objects.push_back(table->second.name);
+  }
+  if (loss.objects.empty()) return {};
+  loss.restore = loss.objects;
+  add_cascades(**now, loss.restore);
+  losses_.push_back(std::move(loss));
+  return {};
+}
+
+Result<std::vector<Loss>> History::losses() {
+  std::map<std::string, uint64_t> numbers{{"", 0}};
+  for (const auto& [number, name] : replay_.database_names()) numbers[name] = number;
+  std::vector<Loss> losses = losses_;
+  for (Loss& loss : losses) {
+    const auto number = numbers.find(loss.database);
+    if (number == numbers.end()) continue;
+    const auto last = schema(number->second);
+    if (!last) return std::unexpected(last.error());
+    loss.merges = loss.kind == Loss::Kind::database || std::ranges::any_of(loss.restore, [&](const std::string& name) {
+                    return (*last)->find_table(name) != nullptr || (*last)->find_view(name) != nullptr;
+                  });
+  }
+  std::ranges::stable_sort(losses, {}, &Loss::after);
+  return losses;
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,56 @@
+// What a chain of backups can restore, and what was dropped or emptied in that time.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "backup/replay.hpp"
+
+namespace ddb::backup {
+
+/// Each moment in [from, to] can be restored.
+struct RestorableSpan {
+  Timestamp from;
+  Timestamp to;
+};
+
+/// Something that a change took away.
+struct Loss {
+  enum class Kind : uint8_t { database, table, view, replaced_table, rows, column, foreign_key, index, trigger };
+
+  Kind kind = Kind::table;
+  Timestamp before{};                  // the last moment that is known to have it
+  Timestamp after{};                   // the first one that is known not to; the next timestamp, if the journal has told it
+  std::string database{};              // empty: the main one
+  std::vector<std::string> objects{};  // as people name them
+  std::vector<std::string> restore{};  // the tables and views whose restore brings it back
+  bool merges = false;                 // some of these names, or the database's, are in use at the end of the backups
+  std::string definition{};            // of a foreign key, index or trigger: the statement that makes it again
+};
+
+/// Follows the heads of backups, oldest first. Errors: bad_data and refused, as sql::SchemaStore::load().
+class History {
+ public:
+  Result<void> add(const Head& head);
+  /// After the last add(). Oldest first.
+  const std::vector<RestorableSpan>& spans() const { return spans_; }
+  Result<std::vector<Loss>> losses();
+
+ private:
+  Result<void> follow(const sql::JournalRecord& record);
+  Result<void> compare_ends(const Head& head, const std::set<uint64_t>& databases);
+  Result<void> note_emptied(const proto::JournalEntry& entry);
+  bool takes_away(const env::MetaOp& op) const;
+  /// Empty if there is no such database. Valid until the next change.
+  Result<const sql::Schema*> schema(uint64_t database);
+
+  Replay replay_;
+  std::map<uint64_t, sql::Schema> schemas_;  // of replay_, as far as they were needed
+  std::map<uint64_t, Timestamp> closed_;     // when DROP DATABASE took its first step
+  std::vector<RestorableSpan> spans_;
+  std::vector<Loss> losses_;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,221 @@
+#include "backup/objects.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <memory>
+
+#include "sql/catalog/row_security.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/parse/head.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+bool is_migrated(const sql::Schema& schema, const sql::Table& table) {
+  return !table.second.empty() || std::ranges::any_of(schema.open, [&](const sql::OpenMigration& open) {
+    return std::ranges::count(open.next.tables, table.id, &sql::Table::id) + std::ranges::count(open.next.gone, table.id) > 0;
+  });
+}
+
+/// Indexes are called NAME_index then, because the originals may still be there. SQLite does the rest, as for ALTER TABLE.
+Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, const std::string& name) {
+  if (sql::same_name(table.name, name)) return table;
+  for (sql::Index& index : table.indexes) {
+    if (index.sql.empty()) continue;
+    const sql::ParsedStatement s = sql::parse_statement(index.sql);
+    const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+    if (on == 0 || on == s.tokens.size())
+      return fail(Code::bad_data, "the definition of index " + index.name + " cannot be read");
+    index.name = name + "_" + index.name;
+    index.sql.replace(s.tokens[on - 1].offset, s.tokens[on - 1].size, sql::quote_name(index.name));
+  }
+  sql::Schema alone;
+  alone.next_id = saved.next_id;
+  alone.tables.emplace(table.id, table);
+  const auto shadow = sql::ShadowCatalog::open(alone);
+  if (!shadow) return std::unexpected(shadow.error());
+  auto renamed =
+      (*shadow)->execute(fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(table.name), sql::quote_name(name)));
+  if (!renamed) return std::unexpected(renamed.error());
+  if (renamed->next_id != alone.next_id)
+    return fail(Code::internal, "table " + table.name + " would lose its keys with its name");
+  return std::move(renamed->tables.begin()->second);
+}
+
+/// Whether the name stands in the text as a whole word, be it in a string or a comment: PostgreSQL's definitions are stored in those.
+/// Both in lower case.
+bool mentions(std::string_view text, std::string_view name) {
+  const auto is_word = [&](size_t at) {
+    return at < text.size() && (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
+  };
+  for (size_t at = name.empty() ? text.npos : text.find(name); at != text.npos; at = text.find(name, at + 1)) {
+    if ((at == 0 || !is_word(at - 1)) && (name.ends_with('.') || !is_word(at + name.size()))) return true;
+  }
+  return false;
+}
+
+/// Collects objects, and then what their definitions name.
+class Closure {
+ public:
+  explicit Closure(const sql::Schema& saved) : saved_{saved} { chosen_.schema.next_id = saved.next_id; }
+
+  void add(const sql::Table& table) {
+    if (!chosen_.schema.tables.emplace(table.id, table).second) return;
+    std::string types;
+    for (const sql::Column& column : table.columns) {
+      types += column.type + " ";
+      const std::string drawn = sql::drawn_by(column);
+      if (const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(saved_, drawn)) need(*found->table);
+    }
+    std::string code = table.sql;
+    for (const sql::Index& index : table.indexes) code += " " + index.sql;
+    // Elsewhere in a table's text, the name of a view is that of a column.
+    need_views(types + " " + comments_of(table.sql), [](std::string_view) { return true; });
+    need_views(code, [](std::string_view name) { return name.contains('(') || name.ends_with('.'); });
+  }
+
+  void add(const sql::View& view) {
+    if (chosen_.schema.views.emplace(view.id, view).second) add_code(view.sql, view.name);
+  }
+
+  void add(const sql::Trigger& trigger) {
+    if (chosen_.schema.triggers.emplace(trigger.id, trigger).second) add_code(trigger.sql, {});
+  }
+
+  /// Its triggers, the query of a materialized view, and partitions.
+  void add_parts_of(const std::string& name) {
+    for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
+    for (const auto& [id, view] : saved_.views) {
+      const bool is_partition = view.sql.contains("/* partition */") && mentions(sql::to_lower(view.sql), sql::to_lower(name));
+      if (is_partition || sql::same_name(view.name, name + "$query")) need(view);
+    }
+  }
+
+  const sql::Schema& schema() const { return chosen_.schema; }
+
+  ChosenObjects take(const std::vector<uint64_t>& named) && {
+    for (const uint64_t id : named) chosen_.needed.erase(id);
+    if (!saved_.access) return std::move(chosen_);
+    const auto is_other = [&](uint64_t id) { return !chosen_.schema.tables.contains(id) && !chosen_.schema.views.contains(id); };
+    sql::Access access{.grants = saved_.access->grants, .owners = saved_.access->owners, .audited = saved_.access->audited};
+    std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_other(grant.object); });
+    std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_other(owner.object); });
+    std::erase_if(access.audited, is_other);
+    chosen_.schema.access = std::make_shared<const sql::Access>(std::move(access));
+    return std::move(chosen_);
+  }
+
+ private:
+  static std::string comments_of(std::string_view text) {
+    std::string comments;
+    size_t end = 0;
+    for (const sql::Token& token : sql::tokenize(text)) {
+      comments.append(text.substr(end, token.offset - end)) += ' ';
+      end = token.end();
+    }
+    return comments;
+  }
+
+  void add_code(const std::string& code, std::string_view own_name) {
+    need_views(code, [&](std::string_view name) { return name != own_name; });
+    const std::string text = sql::to_lower(code);
+    for (const auto& [id, table] : saved_.tables) {
+      if (sql::Sequence::of(table) && mentions(text, sql::to_lower(table.name))) need(table);
+    }
+  }
+
+  template <class Filter>
+  void need_views(const std::string& code, const Filter& may_be_meant) {
+    const std::string text = sql::to_lower(code);
+    for (const auto& [id, view] : saved_.views) {
+      const std::string_view name = std::string_view{view.name}.substr(0, view.name.find('('));  // a function's has its types
+      if (may_be_meant(view.name) && mentions(text, sql::to_lower(name))) need(view);
+    }
+  }
+
+  void need(const sql::Table& table) {
+    if (!sql::Sequence::of(table) || chosen_.schema.tables.contains(table.id)) return;
+    chosen_.needed.insert(table.id);
+    add(table);
+  }
+
+  void need(const sql::View& view) {
+    if (chosen_.schema.views.contains(view.id)) return;
+    chosen_.needed.insert(view.id);
+    add(view);
+    add_parts_of(view.name);
+  }
+
+  const sql::Schema& saved_;
+  ChosenObjects chosen_;
+};
+
+/// A copy without its policies would show all rows to those who have rights on it.
+void add_policies(const sql::Schema& saved, const sql::Table& table, const std::string& name, Closure& closure) {
+  for (const sql::Trigger* trigger : saved.triggers_of(table.name)) {
+    const auto note = sql::SecurityNote::of(*trigger);
+    if (!note) continue;
+    const std::string text = note->create_text(closure.schema(), name);
+    closure.add(sql::Trigger{trigger->id, sql::parse_statement(text).head.object.back(), name, text});
+  }
+}
+
+}  // namespace
+
+Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
+                                     const std::string& when) {
+  Closure closure{saved};
+  std::vector<uint64_t> named;
+  for (const std::string& name : names) {
+    const sql::Table* const table = saved.find_table(name);
+    const sql::View* const view = saved.find_view(name);
+    if (table == nullptr && view == nullptr)
+      return fail(Code::not_found, fmt::format("the backup has no table {} at {}", name, when),
+                  "name a moment at which it existed, with --to; ddb-backup history shows when it was dropped");
+    if (table != nullptr && is_migrated(saved, *table))
+      return fail(Code::refused, fmt::format("table {} was being migrated at {}", name, when),
+                  "name another moment, or restore everything");
+    named.push_back(table != nullptr ? table->id : view->id);
+    if (as.empty()) {
+      table != nullptr ? closure.add(*table) : closure.add(*view);
+      closure.add_parts_of(name);
+      continue;
+    }
+    if (table == nullptr) return fail(Code::usage, name + " is a view, and cannot get another name", "leave --as out");
+    const auto renamed = renamed_table(saved, *table, as);
+    if (!renamed) return std::unexpected(renamed.error());
+    closure.add(*renamed);
+    add_policies(saved, *table, as, closure);
+  }
+  return std::move(closure).take(named);
+}
+
+Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema& present, bool merges) {
+  FittedObjects fitted{chosen.schema, {}};
+  const auto leave_out = [&](uint64_t id, const std::string& name) -> Result<void> {
+    if (!merges && !chosen.needed.contains(id))
+      return fail(Code::exists, "table " + name + " exists already",
+                  "add the rows that it lacks with --missing, or give the restored one another name with --as");
+    std::erase_if(fitted.fresh.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, name); });
+    fitted.fresh.tables.erase(id);
+    fitted.fresh.views.erase(id);
+    return {};
+  };
+  for (const auto& [id, table] : chosen.schema.tables) {
+    const sql::Table* const there = present.find_table(table.name);
+    if (there == nullptr) continue;
+    if (auto left = leave_out(id, table.name); !left) return std::unexpected(left.error());
+    fitted.kept.emplace_back(table, *there);
+  }
+  for (const auto& [id, view] : chosen.schema.views) {
+    if (present.find_view(view.name) == nullptr && present.find_table(view.name) == nullptr) continue;
+    if (auto left = leave_out(id, view.name); !left) return std::unexpected(left.error());
+  }
+  return fitted;
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,36 @@
+// Single tables and views out of a saved schema: what comes with them, and how they fit into a database that has other objects.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::backup {
+
+struct ChosenObjects {
+  /// The objects with their triggers; its Access has only their owners and grants.
+  sql::Schema schema;
+  /// Those that were not named, but that named ones need: sequences, and the views that stand for PostgreSQL's types, functions,
+  /// schemas and partitions. They are restored only where the database has nothing of their name.
+  std::set<uint64_t> needed;
+};
+
+/// `as`: another name for the one table, which then comes without partitions and without triggers but those of its policies; empty: none.
+/// `when`: the moment, for messages. Errors: not_found; refused: a table is being migrated; usage: a view cannot get another name.
+Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
+                                     const std::string& when);
+
+struct FittedObjects {
+  sql::Schema fresh;                                    // what the database lacks
+  std::vector<std::pair<sql::Table, sql::Table>> kept;  // tables and sequences that it has: as saved, and as they are there
+};
+
+/// `merges`: named objects may be there already. Errors: exists.
+Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema& present, bool merges);
+
+}  // namespace ddb::backup

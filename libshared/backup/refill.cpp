@@ -1,0 +1,199 @@
+#include "backup/refill.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <list>
+#include <string>
+
+#include "sql/parse/rewriter.hpp"
+#include "sql/row/row_decoder.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+class NoRows final : public sql::RowSink {
+ public:
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView>) override { return {}; }
+};
+
+/// One table's rows of the backup, in a temporary table: by their stored key, with the rowid and a column for each of the table's.
+class SavedRows {
+ public:
+  explicit SavedRows(const TablePair& tables)
+      : saved_{tables.first},
+        present_{tables.second},
+        prefix_{sql::row_prefix(saved_)},
+        decoder_{saved_},
+        name_{fmt::format("temp.ddb_saved_{}", saved_.id)} {}
+
+  bool has(BytesView key) const { return key.starts_with(prefix_); }
+
+  std::string create_text() const {
+    std::string columns;
+    for (size_t i = 0; i < saved_.columns.size(); ++i) columns += fmt::format(", c{}", i);
+    return fmt::format("CREATE TABLE {} (key BLOB PRIMARY KEY, id{})", name_, columns);
+  }
+
+  Result<void> take(sql::Session& session, const Record& record) {
+    std::vector<sql::Parameter> values{{{}, codec::Blob{record.key}}};
+    std::string text = fmt::format("DELETE FROM {} WHERE key = ?", name_);
+    if (record.value) {
+      auto row = decoder_.decode(record.key, *record.value);
+      if (!row) return std::unexpected(row.error());
+      values.push_back({{}, row->rowid});
+      for (sql::Value& value : row->values) values.push_back({{}, std::move(value)});
+      text = fmt::format("REPLACE INTO {} VALUES ({})", name_, fmt::join(std::vector(values.size(), '?'), ","));
+    }
+    NoRows none;
+    const auto done = session.execute(text, values, none);
+    return done ? Result<void>{} : std::unexpected(done.error().error);
+  }
+
+  /// OR ABORT, because the table's own ON CONFLICT REPLACE would delete a newer row.
+  std::string insert_text() const {
+    std::vector<std::string> names, values, conditions;
+    const std::string rowid = sql::rowid_name(present_);
+    const bool by_rowid = saved_.primary_key.empty();
+    if (by_rowid) {
+      names.push_back(rowid);
+      values.emplace_back("s.id");
+      conditions.push_back(fmt::format("t.{} = s.id", rowid));
+    }
+    for (size_t i = 0; i < saved_.columns.size(); ++i) {
+      if (present_.find_column(saved_.columns[i].name)->generated != sql::Generated::no) continue;
+      names.push_back(sql::quote_name(saved_.columns[i].name));
+      values.push_back(fmt::format("s.c{}", i));
+    }
+    for (const sql::KeyColumn& key : present_.primary_key) {
+      const sql::Column& column = *present_.column(key.column);
+      conditions.push_back(fmt::format("t.{} {} s.c{} COLLATE {}", sql::quote_name(column.name),
+                                       column.not_null || column.id == present_.rowid_alias ? "=" : "IS",
+                                       saved_.position(saved_.find_column(column.name)->id), sql::collation_name(key.collation)));
+    }
+    return fmt::format(
+        "INSERT OR ABORT INTO main.{0} ({1}) SELECT {2} FROM {3} s WHERE NOT EXISTS (SELECT 1 FROM main.{0} t WHERE {4})",
+        sql::quote_name(present_.name), fmt::join(names, ", "), fmt::join(values, ", "), name_, fmt::join(conditions, " AND "));
+  }
+
+ private:
+  const sql::Table& saved_;
+  const sql::Table& present_;
+  const Bytes prefix_;
+  sql::RowDecoder decoder_;
+  const std::string name_;
+};
+
+std::vector<std::string> key_names(const sql::Table& table) {
+  std::vector<std::string> names;
+  for (const sql::KeyColumn& key : table.primary_key) names.push_back(sql::to_lower(table.column(key.column)->name));
+  return names;
+}
+
+class Refill {
+ public:
+  Refill(sql::Session& session, const std::vector<TablePair>& tables) : session_{session}, tables_{tables} {
+    for (const TablePair& pair : tables) saved_.emplace_back(pair);
+  }
+
+  Result<void> read(Archive& archive, Timestamp at, const std::function<void()>& yield) {
+    for (const SavedRows& rows : saved_) {
+      if (auto made = run(rows.create_text()); !made) return std::unexpected(made.error());
+    }
+    return archive.walk_keys(
+        at,
+        [&](Record& record, bool) -> Result<void> {
+          const auto rows = std::ranges::find_if(saved_, [&](const SavedRows& one) { return one.has(record.key); });
+          return rows == saved_.end() ? Result<void>{} : rows->take(session_, record);
+        },
+        yield);
+  }
+
+  Result<uint64_t> insert() {
+    if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
+    std::vector<std::string> statements{"BEGIN", "PRAGMA defer_foreign_keys = ON"};
+    const size_t first = statements.size();
+    for (const SavedRows& rows : saved_) statements.push_back(rows.insert_text());
+    add_rebuilds(statements);
+    statements.emplace_back("COMMIT");
+    uint64_t count = 0;
+    for (size_t i = 0; i < statements.size(); ++i) {
+      const auto changes = run(statements[i]);
+      if (!changes) return changes;
+      if (i >= first && i < first + saved_.size()) count += *changes;
+    }
+    return count;
+  }
+
+ private:
+  /// Triggers keep the index of a full-text table whose documents are in another table, and none fires.
+  void add_rebuilds(std::vector<std::string>& statements) const {
+    const auto schema = session_.present_schema();
+    for (const auto& [id, table] : schema->tables) {
+      const auto is_content = [&](const TablePair& pair) { return sql::same_name(pair.second.name, table.text->content_table); };
+      if (table.text && table.text->content == sql::Content::external && std::ranges::any_of(tables_, is_content))
+        statements.push_back(fmt::format("INSERT INTO {0} ({0}) VALUES ('rebuild')", sql::quote_name(table.name)));
+    }
+  }
+
+  Result<uint64_t> run(const std::string& statement) {
+    auto done = session_.execute(statement);
+    if (done) return static_cast<uint64_t>(done->changes);
+    Error error = std::move(done.error().error);
+    if (done.error().sqlstate == "23503") {
+      error.hint = "no row was added: name the tables that these rows refer to as well, with --table";
+    } else if (done.error().sqlstate.starts_with("23")) {
+      error.hint = "no row was added: restore the table beside the present one with --as, and choose its rows by hand";
+    }
+    return std::unexpected(std::move(error));
+  }
+
+  sql::Session& session_;
+  const std::vector<TablePair>& tables_;
+  std::list<SavedRows> saved_;
+};
+
+}  // namespace
+
+Result<void> check_refill(const TablePair& tables) {
+  const auto& [saved, present] = tables;
+  const auto refuse = [&](const std::string& why) {
+    return fail(Code::refused, "table " + tables.second.name + " " + why,
+                "restore it beside the present one with --as, and choose its rows by hand");
+  };
+  if (present.text && present.text->content != sql::Content::own) return refuse("has no documents of its own");
+  for (const sql::Column& column : saved.columns) {
+    const sql::Column* const now = present.find_column(column.name);
+    if (now == nullptr) return refuse("has no column " + column.name + " any more");
+    // A change of type converts the values that are there, maybe by an expression.
+    if (!sql::same_name(now->type, column.type)) return refuse("has another type in column " + column.name + " now");
+  }
+  if (key_names(saved) != key_names(present)) return refuse("has another primary key now");
+  if (saved.primary_key.empty() && sql::rowid_name(present).empty())
+    return refuse("has no primary key, and its columns hide its rowid");
+  return {};
+}
+
+Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, uint64_t database,
+                        const std::vector<TablePair>& tables) {
+  const auto open = connection.open_database(database);
+  if (!open) return std::unexpected(open.error());
+  const auto work = [&]() -> Result<uint64_t> {
+    const auto yield = [&] { connection.sleep({}); };
+    const auto session = sql::Session::open(connection.kv(), (*open)->catalog(), {.yield = yield});
+    if (!session) return std::unexpected(session.error());
+    Refill refill{**session, tables};
+    if (auto read = refill.read(archive, at, yield); !read) return std::unexpected(read.error());
+    return refill.insert();
+  };
+  auto count = work();
+  (*open)->close();
+  return count;
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,116 @@
+#include "backup/replay.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <iterator>
+#include <utility>
+
+#include "backup/moment.hpp"
+#include "proto/meta_list.hpp"
+#include "sql/catalog/databases.hpp"
+#include "sql/catalog/schema_store.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+constexpr BytesView own_keys_prefix = "database/";
+
+/// Operators' tools write the cluster's settings and placement rules without the journal, and no row depends on them.
+bool is_of_database(BytesView key) {
+  const proto::MetaKey* const listed = proto::find_meta_key(key);
+  return listed != nullptr && listed->whose == proto::Whose::database;
+}
+
+}  // namespace
+
+uint64_t database_of_key(BytesView key) {
+  if (!key.starts_with(own_keys_prefix)) return 0;
+  return std::strtoull(std::string{key.substr(own_keys_prefix.size())}.c_str(), nullptr, 10);
+}
+
+void Replay::pass(const Head& head) {
+  revision_ = head.revision;
+  if (!head.definitions) return;
+  keys_.clear();
+  for (const env::KeyValue& pair : *head.definitions) keys_.emplace_hint(keys_.end(), pair.key, pair.value);
+}
+
+std::vector<const sql::JournalRecord*> Replay::pending(const Head& next) const {
+  std::vector<const sql::JournalRecord*> records;
+  for (const sql::JournalRecord& record : next.journal) {
+    if (record.revision > revision_) records.push_back(&record);
+  }
+  return records;
+}
+
+std::set<uint64_t> Replay::unexplained(const Head& next) const {
+  std::set<uint64_t> databases;
+  if (!next.definitions) return databases;
+  Replay replayed = *this, end;
+  std::set<Revision> told;
+  for (const sql::JournalRecord* record : pending(next)) {
+    const proto::JournalEntry& entry = record->entry;
+    if (std::ranges::any_of(entry.follows, [&](Revision head) { return head > revision_ && !told.contains(head); })) {
+      for (const env::MetaOp& op : entry.ops) databases.insert(database_of_key(op.key));
+    }
+    told.insert(record->revision);
+    replayed.apply(entry);
+  }
+  end.pass(next);
+  std::vector<std::pair<Bytes, Bytes>> different;
+  std::ranges::set_symmetric_difference(replayed.keys_, end.keys_, std::back_inserter(different));
+  for (const auto& [key, value] : different) {
+    if (is_of_database(key)) databases.insert(database_of_key(key));
+  }
+  std::vector<std::pair<uint64_t, std::string>> renamed;
+  std::ranges::set_symmetric_difference(replayed.database_names(), end.database_names(), std::back_inserter(renamed));
+  for (const auto& [number, name] : renamed) databases.insert(number);
+  return databases;
+}
+
+void Replay::apply(const proto::JournalEntry& entry) {
+  for (const env::MetaOp& op : entry.ops) {
+    if (op.value) {
+      keys_[op.key] = *op.value;
+    } else if (op.end.empty()) {
+      keys_.erase(op.key);
+    } else if (op.key < op.end) {
+      keys_.erase(keys_.lower_bound(op.key), keys_.lower_bound(op.end));
+    }
+  }
+}
+
+Metadata Replay::with_prefix(const Bytes& prefix) const {
+  Metadata found;
+  for (auto at = keys_.lower_bound(prefix); at != keys_.end() && at->first.starts_with(prefix); ++at)
+    found.push_back({at->first, at->second});
+  return found;
+}
+
+Metadata Replay::definitions() const { return with_prefix({}); }
+
+const Bytes* Replay::find(const Bytes& key) const {
+  const auto found = keys_.find(key);
+  return found == keys_.end() ? nullptr : &found->second;
+}
+
+Result<sql::Schema> Replay::schema(uint64_t database) const {
+  const Bytes own = database == 0 ? Bytes{} : Bytes{own_keys_prefix} + proto::meta_id(database) + "/";
+  const Metadata keys = with_prefix(own + proto::schema_prefix);
+  MetadataView view{keys};
+  auto stored = sql::SchemaStore{MetaOfDatabase{view, database}.get()}.load();
+  return stored ? Result<sql::Schema>{std::move(stored->schema)} : std::unexpected(stored.error());
+}
+
+std::map<uint64_t, std::string> Replay::database_names() const {
+  const Metadata keys = with_prefix("databases/name/");
+  MetadataView view{keys};
+  std::map<uint64_t, std::string> names;
+  for (const sql::NamedDatabase& one : sql::Databases{view}.list().value_or(std::vector<sql::NamedDatabase>{})) {
+    if (one.record.kind == sql::DatabaseKind::own) names[one.record.number] = one.name;
+  }
+  return names;
+}
+
+}  // namespace ddb::backup

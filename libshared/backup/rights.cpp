@@ -1,0 +1,28 @@
+#include "backup/rights.hpp"
+
+namespace ddb::backup {
+
+std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
+  if (saved == sql::everybody) return saved;
+  const sql::Role* const was = saved_.find(saved);
+  if (was == nullptr) return std::nullopt;
+  if (const sql::Role* const is = present_.find(was->name)) return is->id;
+  lacking_.insert(was->name);
+  return std::nullopt;
+}
+
+void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
+  for (const sql::Owner& owner : from.owners) {
+    if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role});
+  }
+  for (const sql::Grant& grant : from.grants) {
+    if (const auto role = present_id(grant.role)) to.grants.emplace_back(grant).role = *role;
+  }
+  for (const sql::DefaultGrant& grant : from.defaults) {
+    const auto maker = present_id(grant.maker), role = present_id(grant.role);
+    if (maker && role) to.defaults.push_back({*maker, grant.sequences, *role, grant.rights, grant.grantable});
+  }
+  to.audited.insert(to.audited.end(), from.audited.begin(), from.audited.end());
+}
+
+}  // namespace ddb::backup

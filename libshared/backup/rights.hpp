@@ -1,0 +1,32 @@
+// Owners and grants of restored objects, in a cluster that keeps its own roles.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "sql/parse/access.hpp"
+
+namespace ddb::backup {
+
+/// A role is the same one if it has the same name: ids differ between clusters, and for a role that was dropped and made again.
+class RoleMap {
+ public:
+  /// The Access of the main databases, which have the roles. Borrows both.
+  RoleMap(const sql::Access& saved, const sql::Access& present) : saved_{saved}, present_{present} {}
+
+  /// Adds the owners, grants, default grants and audits of `from` to `to`, except those of roles that the cluster lacks.
+  void copy_rights(const sql::Access& from, sql::Access& to);
+  /// The names of those.
+  const std::set<std::string>& lacking() const { return lacking_; }
+
+ private:
+  std::optional<uint64_t> present_id(uint64_t saved);
+
+  const sql::Access& saved_;
+  const sql::Access& present_;
+  std::set<std::string> lacking_;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,29 @@
+// Takes writes in any order, and gives them to a load in the order of keys, the last one of each key.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "env/kv.hpp"
+
+namespace ddb::backup {
+
+/// Holds up to 4 MB. Errors: of env::KvLoad.
+class SortedLoad {
+ public:
+  explicit SortedLoad(env::Kv& kv) : load_{kv.load()} {}
+
+  /// `value` nullopt: erases the key. `is_new`: nothing has been written to it.
+  Result<void> add(Bytes key, std::optional<Bytes> value, bool is_new);
+  Result<void> finish();
+
+ private:
+  Result<void> flush();
+
+  const std::unique_ptr<env::KvLoad> load_;
+  std::map<Bytes, env::Write> writes_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,107 @@
+#include "history_rows.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <ranges>
+
+#include "backup/archive.hpp"
+#include "backup/history.hpp"
+#include "backup/times.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+/// One word of sh, whatever characters the name has.
+std::string shell_word(std::string_view text) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view{"_-./"}.contains(c);
+  };
+  if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string{text};
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string{R"('"'"')"} : std::string{c};
+  return word + "'";
+}
+
+/// An option with its value, which may begin as an option does.
+std::string with_value(std::string_view short_name, std::string_view long_name, std::string_view value) {
+  return value.starts_with('-') ? fmt::format(" {}={}", long_name, shell_word(value))
+                                : fmt::format(" {} {}", short_name, shell_word(value));
+}
+
+/// Comments in /* */ stay: PostgreSQL's attributes are stored in them.
+std::string on_one_line(std::string_view statement) {
+  std::string line;
+  size_t end = 0;
+  for (const sql::Token& token : sql::tokenize(statement)) {
+    std::string gap{statement.substr(end, token.offset - end)};
+    if (gap.contains("--") && !gap.contains("/*")) gap = " ";
+    if (!gap.contains("--"))
+      std::ranges::replace_if(
+          gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    line.append(gap).append(statement.substr(token.offset, token.size));
+    end = token.end();
+  }
+  return line;
+}
+
+std::string_view event_of(Loss::Kind kind) {
+  switch (kind) {
+    case Loss::Kind::database: return "drop database";
+    case Loss::Kind::table: return "drop table";
+    case Loss::Kind::view: return "drop view";
+    case Loss::Kind::replaced_table: return "replace table";
+    case Loss::Kind::rows: return "truncate";
+    case Loss::Kind::column: return "drop column";
+    case Loss::Kind::foreign_key: return "drop foreign key";
+    case Loss::Kind::index: return "drop index";
+    case Loss::Kind::trigger: return "drop trigger";
+  }
+  return {};
+}
+
+std::string undo_command(const Loss& loss, const std::string& path) {
+  const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
+  if (!loss.definition.empty()) return fmt::format("ddb-route{} -c {}", database, shell_word(on_one_line(loss.definition)));
+  std::string command = fmt::format("ddb-backup restore {} --to {}{}", shell_word(path), loss.before.value, database);
+  for (const std::string& name : loss.restore) command += with_value("-t", "--table", name);
+  if (!loss.merges) return command;
+  // What has another definition now can only come back beside it.
+  if (loss.kind == Loss::Kind::database) return command + with_value("--as", "--as", loss.database + "_then");
+  if (loss.kind == Loss::Kind::column || loss.kind == Loss::Kind::replaced_table)
+    return command + with_value("--as", "--as", loss.restore.front() + "_then");
+  return command + " --missing";
+}
+
+}  // namespace
+
+Result<void> print_history(cli::Context& context, const std::string& path) {
+  auto archive = Archive::open(path);
+  if (!archive) return std::unexpected(archive.error());
+  History history;
+  std::optional<Error> damage;
+  const auto surveyed =
+      archive->survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { damage = error; });
+  if (!surveyed) return surveyed;
+  const auto losses = history.losses();
+  if (!losses) return std::unexpected(losses.error());
+  cli::Output& out = context.out();
+  const std::optional<std::string> none;
+  out.columns({"event", "from", "to", "database", "object", "undo"});
+  for (const RestorableSpan& span : history.spans() | std::views::reverse)
+    out.row("restorable", shown(span.from), shown(span.to), none, none, none);
+  for (const Loss& loss : *losses | std::views::reverse) {
+    const bool is_exact = loss.before == loss.after.prev();
+    out.row(event_of(loss.kind), shown(is_exact ? loss.after : loss.before), is_exact ? none : shown(loss.after),
+            loss.database.empty() ? none : loss.database,
+            loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")), undo_command(loss, path));
+  }
+  return damage ? std::unexpected(*damage) : Result<void>{};
+}
+
+}  // namespace ddb::backup
