@@ -103,6 +103,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"schema/version", objects, database, saved, vital, knows},
       MetaKey{"schema/view/", nothing, database, saved, vital, knows},
       MetaKey{"setting/", nothing, database, saved, little, knows},
+      MetaKey{"setting_copy/", nothing, database, left_out, little, ignores},
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"use/", nothing, database, left_out, little, ignores},

@@ -7,7 +7,9 @@
 
 #include "base/append.hpp"
 #include "base/assert.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/pragma.hpp"
 #include "sql/pragma_tables.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/row/index_entries.hpp"
@@ -117,7 +119,7 @@ Result<void> Executor::open() {
   read_tables_.emplace(db_.get(), [this] { return hidden(); });
   DDB_ASSERT(register_list_table(db_.get(), "$sequence", "name, seq", [this] { return sequences(); }) == SQLITE_OK);
   DDB_ASSERT(add_generate_series(db_.get()) == SQLITE_OK);
-  if (auto added = add_pragma_tables(*this, catalog_); !added) return added;
+  if (auto added = add_pragma_tables(*this); !added) return added;
   stages_.use_texts(options_.table_text);
   stages_.watch_by(options_.watcher);
   checks_.refer_by([this](bool on) {
@@ -242,6 +244,8 @@ void Executor::end(bool keep) {
   if (draft_) catalog_.discard(*draft_, txn_->has_placed());
   txn_.reset();
   draft_.reset();
+  for (const std::string& name : std::exchange(numbers_set_, {}))
+    if (keep) (void)catalog_.numbers().publish(name);  // or its next reader does it
   if (!temporary_.end(keep)) return;
   installed_ = false;
   temporary_keys_.forget();
@@ -282,6 +286,32 @@ Result<void> Executor::change_savepoints(StatementKind kind, std::string_view na
   temporary_keys_.forget();
   installed_ = false;
   return install(schema_);
+}
+
+Result<int64_t> Executor::number(std::string_view name, bool locks) {
+  DatabaseNumbers numbers = catalog_.numbers();
+  const auto value = numbers.get(name, txn_->reader(), locks && !txn_->only_reads());
+  if (!value) return std::unexpected(value.error());
+  if (!value->is_copied && !is_read_only()) (void)numbers.publish(name);
+  return value->number;
+}
+
+SqlResult<void> Executor::set_number(std::string_view name, int64_t value) {
+  if (txn_->only_reads()) return std::unexpected(only_reads());
+  if (is_read_only()) return std::unexpected(read_only_session());
+  if (auto set = catalog_.numbers().set(name, value, txn_->reader(), txn_->buffer()); !set) return std::unexpected(in_words(set.error()));
+  numbers_set_.emplace(name);
+  return {};
+}
+
+/// Nodes make a commit wait for the rows that it writes, but do not know which row an entry of an index belongs to.
+SqlError Executor::unless_freed(SqlError error) {
+  const Bytes& key = error.error.detail;
+  if (error.error.code != Code::exists || txn_ || !is_entry_key(*schema_, key) || !begin()) return error;
+  const auto absent = txn_->check_absent({key}, true);
+  rollback();
+  if (absent) return to_sql_error({Code::conflict, "another transaction has freed a unique value", {}, {}});
+  return absent.error().code == Code::exists ? error : in_words(absent.error());
 }
 
 void Executor::lock_reads(env::LockMode mode) {
@@ -489,12 +519,14 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
   read_tables_->lock_several(locks_found_);
   random_.forget();
   read_tables_->take_error();
+  if (request.parsed != nullptr && request.parsed->head.kind == StatementKind::pragma)
+    return run_number_pragma(*request.parsed, *this, std::exchange(next_locks_, env::LockMode::none) != env::LockMode::none);
   auto bound = bind(request);
   if (!bound) return std::unexpected(bound.error());
   if (auto admitted = admits(*bound->plan); !admitted) return std::unexpected(admitted.error());
   if (role_ != everybody && judges) judged_ = {request.sql, rights_changes_};
   for (const std::string& table : bound->plan->audited) options_.audit(bound->plan->tag, table, nullptr);
-  if (query_only && bound->plan->changes()) {
+  if (bound->plan->changes() && (bound->plan->temporary ? query_only : is_read_only())) {
     counters.changes = 0;
     return std::unexpected(read_only_session());
   }
@@ -624,7 +656,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   WriteBuffer& buffer = txn_->buffer();
   const WriteBuffer::Mark mark = buffer.mark();
   Outcome outcome;
-  stages_.begin_statement();
+  stages_.begin_statement(!one_statement_);
   kept_rows_ = 0;
   total_before_ = sqlite3_total_changes64(db_.get());
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
@@ -639,7 +671,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   if (!txn_->has_savepoints()) buffer.forget_marks();
   if (transaction_lost_) rollback();
   for (const uint64_t table : stages_.take_written())
-    if (txn_ != nullptr) txn_->touch(table);
+    if (txn_ != nullptr) txn_->touch(table, !one_statement_);
   rows_since_ |= draft_ != nullptr;
   if (draft_ && changed && finished) {
     if (auto placed = place_own(); !placed) return std::unexpected(placed.error());
@@ -670,7 +702,8 @@ SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_uniqu
   if (auto clash = txn_->buffer().take_clash()) {
     return std::unexpected(in_words({Code::exists, "the key exists", {}, *std::move(clash)}));
   }
-  if (check_unique) done = check_unique_now(mark);
+  done = stages_.lock_freed();
+  if (done && check_unique) done = check_unique_now(mark);
   if (!done) return std::unexpected(in_words(done.error()));
   return {};
 }

@@ -95,6 +95,16 @@ class Executor {
   std::shared_ptr<const Schema> present_schema() const { return txn_ ? schema_ : catalog_.schema(migration); }
   Result<void> with_shadow(const std::function<Result<void>(sqlite3*)>& use);
 
+  /// Of DatabaseNumbers, in the transaction. `locks`: nobody else sets it until the transaction ends.
+  Result<int64_t> number(std::string_view name, bool locks);
+  SqlResult<void> set_number(std::string_view name, int64_t value);
+
+  /// Nothing that other sessions see may be changed.
+  bool is_read_only() const { return query_only || options_.read_only; }
+  /// K5, after a commit has failed with this error. If a unique value was in its way, waits for a transaction that is about to free it, and
+  /// returns a conflict if the value is gone then.
+  SqlError unless_freed(SqlError error);
+
   /// Those of users run, or do not. Between statements.
   Result<void> use_triggers(bool on);
   /// SAVEPOINT, RELEASE or ROLLBACK TO, which the transaction has done, for temporary objects.
@@ -329,6 +339,7 @@ class Executor {
   std::unique_ptr<Transaction> txn_;
   std::unique_ptr<Draft> draft_;  // of txn_, once it has defined something
   bool rows_since_ = false;  // it has changed some after that
+  std::set<std::string> numbers_set_;  // by txn_
   bool one_statement_ = false;  // is all that it does
   std::string_view running_;    // the statement, as long as it runs
   bool locks_found_ = false;    // rows that a change has found by a scan: others may wait for the transaction

@@ -19,6 +19,8 @@ const Access no_access;
 void Executor::act_as(uint64_t role) {
   role_ = role;
   sequences_.ask_before([this](const Table& sequence, SequenceFunctions::Use use) -> Result<void> {
+    if (is_read_only()) return std::unexpected(read_only_session().error);
+    if (use == SequenceFunctions::Use::draw_owned) return {};
     const auto known = judges ? rights() : Result<const Rights*>{&rights_};
     if (!known) return std::unexpected(known.error());
     const bool draws = use == SequenceFunctions::Use::draw;

@@ -17,8 +17,6 @@ constexpr std::array<std::string_view, 8> of_schema{"table_info",  "table_xinfo"
 /// Of the session's own connection.
 constexpr std::array<std::string_view, 7> of_connection{"recursive_triggers", "case_sensitive_like", "compile_options",
                                                         "function_list", "module_list", "encoding", "database_list"};
-/// Numbers that programs keep in a database file's header; of 32 bits there.
-constexpr std::array<std::string_view, 2> of_database{"user_version", "application_id"};
 
 bool is_true(std::string_view value) {
   return equal_nocase(value, "on") || equal_nocase(value, "yes") || equal_nocase(value, "true") ||
@@ -59,19 +57,6 @@ SqlResult<Outcome> switch_setting(const ParsedStatement& s, bool& setting, bool 
   return outcome_of(s);
 }
 
-SqlResult<Outcome> database_number(const ParsedStatement& s, Catalog& catalog) {
-  const PragmaHead& pragma = s.head.pragma;
-  if (pragma.assigns) {
-    const long value = std::strtol(pragma.value.c_str(), nullptr, 0);
-    const int64_t kept = value == static_cast<int32_t>(value) ? value : 0;  // as SQLite
-    if (auto set = catalog.set_number(pragma.name, kept); !set) return std::unexpected(to_sql_error(set.error()));
-    return outcome_of(s);
-  }
-  const auto value = catalog.number(pragma.name);
-  if (!value) return std::unexpected(to_sql_error(value.error()));
-  return one_value(s, *value);
-}
-
 /// The shadow has everybody's tables.
 void leave_out(const std::set<std::string>& hidden, const PragmaHead& pragma, Outcome& outcome) {
   if (pragma.assigns && is_among(hidden, pragma.value)) outcome.rows.clear();
@@ -99,14 +84,27 @@ SqlResult<Outcome> run_on_shadow(const ParsedStatement& s, Executor& executor) {
   return outcome;
 }
 
+SqlResult<Outcome> run_number_pragma(const ParsedStatement& s, Executor& executor, bool locks) {
+  const PragmaHead& pragma = s.head.pragma;
+  if (!pragma.assigns) {
+    const auto value = executor.number(pragma.name, locks);
+    return value ? SqlResult<Outcome>{one_value(s, *value)} : std::unexpected(to_sql_error(value.error()));
+  }
+  const long value = std::strtol(pragma.value.c_str(), nullptr, 0);
+  const int64_t kept = value == static_cast<int32_t>(value) ? value : 0;  // a file's header has 32 bits for it
+  if (auto set = executor.set_number(pragma.name, kept); !set) return std::unexpected(set.error());
+  return outcome_of(s);
+}
+
 SqlResult<Outcome> run_analyze(const ParsedStatement& s, Executor& executor, Catalog& catalog) {
   auto outcome = run_on_shadow(s, executor);  // which knows what the statement may name
   if (!outcome || !s.is(0, "REINDEX")) return outcome;
+  if (executor.is_read_only()) return std::unexpected(read_only_session());
   if (auto done = catalog.execute(s.cut({0, s.tokens.size()})); !done) return std::unexpected(to_sql_error(done.error()));
   return outcome;
 }
 
-SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, Catalog& catalog, bool in_transaction) {
+SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool in_transaction) {
   const std::string& name = s.head.pragma.name;
   // As in SQLite, foreign_keys is a no-op inside a transaction.
   if (name == "foreign_keys") {
@@ -116,7 +114,6 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, Cata
   if (name == "query_only") return switch_setting(s, executor.query_only, true);
   if (name == "defer_foreign_keys") return switch_setting(s, executor.defer_foreign_keys, true);
   if (name == "schema_version") return one_value(s, static_cast<int64_t>(executor.present_schema()->version));
-  if (std::ranges::count(of_database, name) > 0) return database_number(s, catalog);
   const bool temporary = s.head.pragma.assigns && !same_name(s.head.pragma.schema, "main") && executor.temporary().owns("", s.head.pragma.value);
   const bool about_schema = std::ranges::count(of_schema, name) > 0;
   if (about_schema && !temporary) {

@@ -10,7 +10,10 @@
 namespace ddb::sql {
 
 /// Runs a PRAGMA. Unknown ones return nothing, as in SQLite, so that scripts made for files go through.
-SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, Catalog& catalog, bool in_transaction);
+SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool in_transaction);
+
+/// PRAGMA user_version or application_id, in the executor's transaction. `locks`: as Executor::number().
+SqlResult<Outcome> run_number_pragma(const ParsedStatement& s, Executor& executor, bool locks);
 
 /// Runs any statement that reads the schema alone (PRAGMA table_info) on the shadow.
 SqlResult<Outcome> run_on_shadow(const ParsedStatement& s, Executor& executor);

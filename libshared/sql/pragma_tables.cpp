@@ -121,13 +121,13 @@ Result<std::shared_ptr<const ListRows>> findings(Executor& executor) {
   return list_of(std::move(rows));
 }
 
-Result<void> add_own(Executor& executor, Catalog& catalog) {
+Result<void> add_own(Executor& executor) {
   sqlite3* const db = executor.connection();
   int rc = SQLITE_OK;
   const auto add = [&](const std::string& name, const std::string& columns, ListSource rows, int argument = -1) {
     if (rc == SQLITE_OK) rc = register_list_table(db, "pragma_" + name, columns, std::move(rows), argument);
   };
-  for (const char* name : {"user_version", "application_id"}) add(name, name, one_number([&catalog, name] { return catalog.number(name); }));
+  for (const char* name : {"user_version", "application_id"}) add(name, name, one_number([&executor, name] { return executor.number(name, false); }));
   add("module_list", "name", [&executor]() -> Result<std::shared_ptr<const ListRows>> {
     auto rows = read_rows(executor.connection(), "PRAGMA module_list");
     if (!rows) return std::unexpected(rows.error());
@@ -143,8 +143,8 @@ Result<void> add_own(Executor& executor, Catalog& catalog) {
 
 }  // namespace
 
-Result<void> add_pragma_tables(Executor& executor, Catalog& catalog) {
-  if (auto added = add_own(executor, catalog); !added) return added;
+Result<void> add_pragma_tables(Executor& executor) {
+  if (auto added = add_own(executor); !added) return added;
   sqlite3* const db = executor.connection();
   for (const PragmaTable& table : pragma_tables) {
     const auto argument = static_cast<int>(std::ranges::count(table.columns, ',')) + 1;

@@ -12,6 +12,6 @@ class Catalog;
 class Executor;
 
 /// Registers them on the executor's connection. The catalog must outlive it.
-Result<void> add_pragma_tables(Executor& executor, Catalog& catalog);
+Result<void> add_pragma_tables(Executor& executor);
 
 }  // namespace ddb::sql

@@ -173,7 +173,7 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
   if (outcome || executor.kept_changes()) {
     bool still_open = false;
     if (auto committed = executor.commit(still_open); !committed) {
-      outcome = std::unexpected(committed.error());
+      outcome = std::unexpected(executor.unless_freed(std::move(committed.error())));
       executor.counters = before;
       executor.counters.changes = 0;
     }
@@ -350,7 +350,16 @@ void Session::unlock_since_savepoint() {
   impl_->replayable = false;
   impl_->executor.transaction().unlock_since_savepoint();
 }
-bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().locked_keys() > 0; }
+bool Session::has_locks() const {
+  if (!impl_->executor.in_transaction()) return false;
+  const Transaction& transaction = impl_->executor.transaction();
+  return transaction.locked_keys() > 0 || !transaction.written().empty();
+}
+std::vector<uint64_t> Session::written_tables() const {
+  if (!impl_ || !impl_->executor.in_transaction()) return {};
+  const std::set<uint64_t>& written = impl_->executor.transaction().written();
+  return {written.begin(), written.end()};
+}
 bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
 void Session::note_effect() { impl_->has_effect = true; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }
@@ -361,6 +370,7 @@ bool Session::has_changed(BytesView prefix) const {
   return next != own.entries().end() && next->first.starts_with(prefix);
 }
 void Session::interrupt() { impl_->executor.interrupt(); }
+void Session::end_waits() { impl_->executor.lock_limits.interrupted = true; }
 int64_t Session::changes() const { return impl_->executor.counters.changes; }
 int64_t Session::total_changes() const { return impl_->executor.counters.total_changes; }
 int64_t Session::last_insert_rowid() const { return impl_->executor.counters.last_insert_rowid; }

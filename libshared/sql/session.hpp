@@ -59,6 +59,8 @@ struct SessionOptions {
   std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit = {};
   /// Foreign keys of temporary tables are kept, and refer to temporary tables alone; else nobody looks at them.
   bool temporary_keys = false;
+  /// Only temporary objects can be changed, whatever PRAGMA query_only says.
+  bool read_only = false;
   /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
   bool tells_decimals = false;
   /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
@@ -143,7 +145,10 @@ class Session {
   SqlResult<void> lock_definition(std::string_view ddl);
   /// K7: the client can only roll back, to the newest savepoint or further, so others need not wait for the rows that it has locked since.
   void unlock_since_savepoint();
+  /// Others may have to wait for the open transaction.
   bool has_locks() const;
+  /// Ids of the tables whose rows the open transaction has changed.
+  std::vector<uint64_t> written_tables() const;
   /// The running statement waits for another transaction's lock. From any thread.
   bool waits_for_lock() const;
   /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.
@@ -174,6 +179,8 @@ class Session {
   std::shared_ptr<const std::set<std::string>> hidden() const;
   /// Makes the running statement fail with "interrupted", soon. From any thread.
   virtual void interrupt();
+  /// The same, but only where it waits for a lock. Unlike interrupt(), another thread's call cannot hit SQL that the session runs for itself.
+  void end_waits();
 
   virtual int64_t changes() const;
   virtual int64_t total_changes() const;

@@ -94,7 +94,7 @@ SqlResult<StatementResult> Session::Impl::change_access(const ParsedStatement& s
     return result;
   }
   if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
-  if (executor.query_only) return std::unexpected(read_only_session());
+  if (executor.is_read_only()) return std::unexpected(read_only_session());
   if (open && statement.kind == AccessKind::grants) {
     const auto rights = executor.rights();
     if (!rights) return std::unexpected(to_sql_error(rights.error()));

@@ -116,7 +116,7 @@ SqlResult<StatementResult> Session::Impl::define(const ParsedStatement& s) {
     return run({s.text, {}, &s}, delivery);
   }
   if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
-  if (executor.query_only) return std::unexpected(read_only_session());
+  if (executor.is_read_only()) return std::unexpected(read_only_session());
   if (auto error = virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
   // .schema shows them among the user's.
   const bool of_sqlite = s.head.tag == "CREATE TABLE" && !s.head.object.empty() && (is_statistics_table(s.head.object.back()) || same_name(s.head.object.back(), "sqlite_sequence"));

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/integrity.hpp"
 #include "sql/pragma.hpp"
@@ -62,12 +63,13 @@ SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Deliv
   if (name == "transaction_id") return pragma_transaction_id(s, delivery);
   if (name == "foreign_key_check") return foreign_key_check(s, delivery);
   const bool looks_at_all = name == "integrity_check" || name == "quick_check";
-  const bool sets_for_all = s.head.pragma.assigns && (name == "user_version" || name == "application_id");
+  const bool sets_for_all = s.head.pragma.assigns && DatabaseNumbers::has(s.head.pragma);
   if (looks_at_all || sets_for_all) {
     if (auto may = may_administer("PRAGMA " + name); !may) return std::unexpected(may.error());
   }
   if (looks_at_all) return integrity_check(s, delivery);
-  return deliver(run_pragma(s, executor, catalog, open), delivery);
+  if (DatabaseNumbers::has(s.head.pragma)) return run({s.text, {}, &s}, delivery);
+  return deliver(run_pragma(s, executor, open), delivery);
 }
 
 SqlResult<StatementResult> Session::Impl::foreign_key_check(const ParsedStatement& s, Delivery& delivery) {

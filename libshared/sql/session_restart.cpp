@@ -111,7 +111,8 @@ SqlResult<void> Session::Impl::replay(const Done& done) {
   has_effect = false;
   if (done.locks != env::LockMode::none) executor.lock_reads(done.locks);
   const bool now = options.unique_check == UniqueCheck::at_statement;
-  const auto result = deliver(executor.run({done.sql, done.parameters, nullptr}, delivery, now), delivery);
+  const auto parsed = done.result.kind == StatementKind::pragma ? std::optional{parse_statement(done.sql)} : std::nullopt;
+  const auto result = deliver(executor.run({done.sql, done.parameters, parsed ? &*parsed : nullptr}, delivery, now), delivery);
   if (!result) return std::unexpected(result.error());
   const bool same = *result == done.result && shown.is_whole() && shown.bytes() == done.rows && !has_effect;
   return same ? SqlResult<void>{} : refuse("the transaction would not come out the same");

@@ -58,6 +58,7 @@ std::optional<SqlResult<StatementResult>> Session::Impl::change_system_table(con
 /// Rows of sqlite_sequence move the sequences on; where they are set back, the next number is still above those that rows have.
 SqlResult<StatementResult> Session::Impl::sequences(const ParsedStatement& s) {
   if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
+  if (executor.is_read_only()) return std::unexpected(read_only_session());
   const bool inserts = s.head.kind == StatementKind::insert;
   // .dump --preserve-rowids gives rowids as well.
   const std::vector<std::string> names =

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "proto/held_ids.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/gateway_schema.hpp"
 #include "sql/catalog/migration_clients.hpp"
 #include "sql/catalog/schema_change.hpp"
@@ -20,7 +22,9 @@ constexpr Duration sweep_interval = std::chrono::seconds{30};  // for what gatew
 
 struct Catalog::Impl {
   Impl(env::Meta& meta, env::Kv& kv, CatalogOptions with)
-      : options{std::move(with)},
+      : metadata{meta},
+        key_space{kv},
+        options{std::move(with)},
         gateway{meta, options},
         drafts{meta, kv, gateway, options.sleep},
         clients{meta},
@@ -38,6 +42,8 @@ struct Catalog::Impl {
     return pin;
   }
 
+  env::Meta& metadata;
+  env::Kv& key_space;
   CatalogOptions options;
   std::atomic<bool> ahead = false;
   std::atomic<bool> is_migrating = false;  // as of the last tick
@@ -203,8 +209,9 @@ void Catalog::discard(Draft& draft, bool placed) {
   (void)impl_->drafts.discard(draft.ticket(), draft.next_id(), placed);
 }
 
-Result<int64_t> Catalog::number(std::string_view name) { return impl_->gateway.store().number(name); }
-Result<void> Catalog::set_number(std::string_view name, int64_t value) { return impl_->gateway.store().set_number(name, value); }
+DatabaseNumbers Catalog::numbers() {
+  return {impl_->metadata, impl_->key_space, impl_->gateway.schema()->next_id >> proto::object_ids_log2};
+}
 
 Result<void> Catalog::with_shadow(const Schema& seen, const std::function<Result<void>(sqlite3*)>& use) {
   return impl_->changer.with_shadow(seen, use);

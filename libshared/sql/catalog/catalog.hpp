@@ -10,7 +10,7 @@
 //   gateway/<name>           the oldest schema version in use there         under the gateway's lease
 //   knows/<name>             the highest level that its program knows       the same; not there: 0
 //   rowid/<table id>         the first rowid no gateway has leased          (row_ids.hpp)
-//   setting/<name>           a number, as of PRAGMA user_version
+//   setting/<name>           a number, as of PRAGMA user_version            (database_numbers.hpp)
 //   collect/dropped/<key>    what a change left for the stores to clear     (env/dropped.hpp)
 //
 // SC1. A new version is written only when every living gateway is at the one before: two neighbours at most are in use.
@@ -80,6 +80,7 @@ struct CatalogOptions {
 };
 
 class Catalog;
+class DatabaseNumbers;
 class Doubt;
 class Draft;
 enum class Side : uint8_t;
@@ -212,10 +213,7 @@ class Catalog {
   void look_soon();
 
   RowIds& row_ids();
-
-  /// As SchemaStore's.
-  Result<int64_t> number(std::string_view name);
-  Result<void> set_number(std::string_view name, int64_t value);
+  DatabaseNumbers numbers();
 
   struct Impl;
 

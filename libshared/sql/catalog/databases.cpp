@@ -12,6 +12,7 @@
 #include "env/dropped.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/rename_database.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -165,10 +166,11 @@ Result<void> Databases::drop(std::string_view name) {
   }
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
-  const auto dropped = meta_.txn(
-      {{name_key(name), entry->mod_revision}},
-      {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})), erase(all, prefix_end(all)),
-       SchemaStore::drop_span(rows_of(record->number), 0), SchemaStore::drop_span(numbers, 0)});
+  const auto dropped =
+      meta_.txn({{name_key(name), entry->mod_revision}},
+                {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
+                 erase(all, prefix_end(all)), SchemaStore::drop_span(rows_of(record->number), 0),
+                 SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0)});
   if (!dropped) return std::unexpected(dropped.error());
   return dropped->succeeded ? Result<void>{} : changed_meanwhile();
 }

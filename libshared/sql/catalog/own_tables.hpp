@@ -55,6 +55,8 @@ class OwnTables final : public env::KvTxn {
   Result<std::optional<Bytes>> get_for_update(const Bytes& key) override;
   Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override;
   void lock_timeout(std::optional<Duration> most) override { shared_.lock_timeout(most); }
+  env::LockMark lock_mark() const override { return shared_.lock_mark(); }
+  void unlock_since(env::LockMark mark) override { shared_.unlock_since(mark); }
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;
   void validate_reads(bool on) override { shared_.validate_reads(on); }

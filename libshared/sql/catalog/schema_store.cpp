@@ -24,7 +24,6 @@ constexpr std::string_view migration_prefix = "schema/migration/";
 constexpr std::string_view access_key = "schema/access";
 
 Bytes object_key(std::string_view prefix, uint64_t id) { return Bytes{prefix} + std::to_string(id); }
-Bytes number_key(std::string_view name) { return "setting/" + Bytes{name}; }
 Bytes dropped_key(const env::KeySpan& span) { return Bytes{env::dropped_prefix} + to_hex(span.start); }
 
 env::MetaOp put(Bytes key, Bytes value) { return {.key = std::move(key), .value = std::move(value), .end = {}, .lease = {}}; }
@@ -196,22 +195,6 @@ Result<bool> SchemaStore::has_migration(std::string_view name) {
     if (std::ranges::find(record->files, name, &proto::MigrationFile::name) != record->files.end()) return true;
   }
   return false;
-}
-
-Result<int64_t> SchemaStore::number(std::string_view name) {
-  const Bytes key = number_key(name);
-  const auto range = meta_.range(key, {});
-  if (!range) return std::unexpected(range.error());
-  if (range->entries.empty()) return 0;
-  const auto value = codec::decode<int64_t>(range->entries.front().value);
-  if (!value) return damaged(key);
-  return *value;
-}
-
-Result<void> SchemaStore::set_number(std::string_view name, int64_t value) {
-  const auto done = meta_.txn({}, {put(number_key(name), codec::encode(value))});
-  if (!done) return std::unexpected(done.error());
-  return {};
 }
 
 }  // namespace ddb::sql

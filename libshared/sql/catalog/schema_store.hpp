@@ -53,10 +53,6 @@ class SchemaStore {
   /// A migration of that name is done.
   Result<bool> has_migration(std::string_view name);
 
-  /// Numbers that belong to the whole database, as PRAGMA user_version; zero until they are set. Last writer wins.
-  Result<int64_t> number(std::string_view name);
-  Result<void> set_number(std::string_view name, int64_t value);
-
   static constexpr const char* version_key = proto::schema_head_key;
   /// What puts `span` on the list of what the stores clear, once no gateway is below `version`.
   static env::MetaOp drop_span(const env::KeySpan& span, uint64_t version);

@@ -230,7 +230,8 @@ void DrawnNumbers::rewind(bool same) {
 Result<int64_t> SequenceFunctions::next(std::string_view name) {
   const auto found = find_sequence(*schema_, name);
   if (!found) return no_sequence(name);
-  if (const auto may = may_ && !found->sequence.owned ? may_(*found->table, Use::draw) : Result<void>{}; !may) return std::unexpected(may.error());
+  const Use use = found->sequence.owned ? Use::draw_owned : Use::draw;
+  if (const auto may = may_ ? may_(*found->table, use) : Result<void>{}; !may) return std::unexpected(may.error());
   const uint64_t id = found->table->id;
   const auto fresh = [&]() -> Result<int64_t> {
     const auto drawn = ids_.next(id, found->sequence.course());

@@ -97,8 +97,8 @@ class SequenceFunctions {
   SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated);
 
   void use_schema(const Schema* schema) { schema_ = schema; }
-  /// Whether whoever runs the statement may do that with a sequence that is no table's own: to draw from it, or to set it.
-  enum class Use : uint8_t { draw, set };
+  /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, or to set it.
+  enum class Use : uint8_t { draw, draw_owned, set };
   void ask_before(std::function<Result<void>(const Table& sequence, Use use)> may) { may_ = std::move(may); }
   DrawnNumbers& drawn() { return drawn_; }
   /// What made a call fail, where that tells more than its message.

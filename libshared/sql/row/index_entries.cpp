@@ -102,6 +102,7 @@ struct RowWriter::Impl {
   std::unique_ptr<OtherSide> other;             // of Table::other; the same
   Bytes prefix = row_prefix(table);
   std::map<uint64_t, std::unique_ptr<TokenMaker>> token_makers{};  // by index id
+  bool has_freed = false;
 
   Result<void> add_tokens(const Index& index, std::span<const ValueView> values, BytesView row_parts, std::vector<IndexEntry>& to) {
     auto tokens = token_makers.at(index.id)->entries(values, row_parts);
@@ -283,6 +284,8 @@ Result<void> RowWriter::erase(const RowView& row, WriteBuffer& buffer, const Sto
   return impl_->second != nullptr ? impl_->second->erase(row, buffer) : Result<void>{};
 }
 
+bool RowWriter::has_freed() const { return impl_->has_freed; }
+
 Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, const RowView& after, WriteBuffer& buffer) {
   const BytesView previous = stored.value;
   const auto all = [](const Index&) { return true; };
@@ -300,6 +303,7 @@ Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, c
   Bytes value = *std::move(made);
   if (auto more = impl_->add_others(*old_key, previous, *old_entries); !more) return more;
   if (auto more = impl_->add_others_of_new(*new_key, value, *new_entries); !more) return more;
+  impl_->has_freed = *old_key != *new_key;
   if (*old_key != *new_key) {
     buffer.erase(*old_key);
     buffer.insert(*new_key, std::move(value));
@@ -308,8 +312,11 @@ Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, c
   }
   sort_by_key(*old_entries);
   sort_by_key(*new_entries);
-  for (const auto& entry : *old_entries)
-    if (same_key(*new_entries, entry.key) == nullptr) buffer.erase(entry.key);
+  for (const auto& entry : *old_entries) {
+    if (same_key(*new_entries, entry.key) != nullptr) continue;
+    buffer.erase(entry.key);
+    impl_->has_freed = impl_->has_freed || entry.unique;
+  }
   for (const auto& entry : *new_entries) {
     const auto* old = same_key(*old_entries, entry.key);
     if (old == nullptr) {
@@ -345,6 +352,26 @@ std::string violated(const Table& table, const Index* index, const std::vector<K
 }  // namespace
 
 std::string shown_columns(const Table& table, const Index& index) { return violated(table, &index, index.columns); }
+
+/// The table and the index that have such keys; nullptr for both: none.
+static std::pair<const Table*, const Index*> index_of_key(const Schema& schema, BytesView key) {
+  uint64_t table_id = 0;
+  uint64_t index_id = 0;
+  if (!codec::take_key_prefix(key, table_id, index_id) || index_id == 0) return {};
+  const auto at = schema.tables.find(table_id);
+  const Table* const table = at == schema.tables.end() ? nullptr : at->second.holding(index_id);
+  if (table == nullptr || table->rows == index_id) return {};
+  return {table, table->index(index_id)};
+}
+
+bool is_entry_key(const Schema& schema, BytesView key) { return index_of_key(schema, key).second != nullptr; }
+
+std::optional<Bytes> row_key_of_entry(const Schema& schema, BytesView entry_key, BytesView entry_value) {
+  const auto [table, index] = index_of_key(schema, entry_key);
+  if (index == nullptr) return std::nullopt;
+  auto key = row_key_of_entry(*table, *index, entry_key, entry_value);
+  return key ? std::optional{*std::move(key)} : std::nullopt;
+}
 
 std::optional<Error> unique_violation(const Schema& schema, BytesView key, const MayTell& may_tell) {
   const Bytes whole{key};

@@ -46,6 +46,9 @@ struct EntryReader {
 
 /// The key of the row that an entry belongs to. bad_data names table and index.
 Result<Bytes> row_key_of_entry(const Table& table, const Index& index, BytesView entry_key, BytesView entry_value);
+/// The same by the key alone; nullopt: it is no entry of an index of this schema.
+std::optional<Bytes> row_key_of_entry(const Schema& schema, BytesView entry_key, BytesView entry_value);
+bool is_entry_key(const Schema& schema, BytesView key);
 
 /// As row_value(). too_long: it is above the limit of a row.
 Result<Bytes> value_that_fits(const Table& table, const RowView& row, BytesView previous);
@@ -79,6 +82,8 @@ class RowWriter {
   Result<void> erase(const RowView& row, WriteBuffer& buffer, const StoredRow& stored = {});
   /// Writes what differs. `stored`: of `before` (see row_value).
   Result<void> update(const RowView& before, const StoredRow& stored, const RowView& after, WriteBuffer& buffer);
+  /// The last update() has given up the key of the row, or a unique entry.
+  bool has_freed() const;
   /// Where the row has its counterpart on the other side of a migration; nullopt: it has none of its own there.
   Result<std::optional<Bytes>> counterpart_key(const RowView& row) const;
 

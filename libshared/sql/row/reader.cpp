@@ -145,11 +145,31 @@ void Reader::note_locked(const Bytes& key, env::LockMode mode) {
   if (!fresh) at->second = std::max(at->second, mode);
 }
 
-Result<void> Reader::lock(std::span<const Bytes> keys, env::LockMode mode) {
+Result<void> Reader::lock_together(std::span<const Bytes> keys, env::Lock how, const std::function<Result<void>()>& take) {
+  constexpr int rounds_max = 4;  // then it keeps what it gets, or others could pass it for ever
+  const env::LockMark mark = txn_.lock_mark();
+  const size_t claimed = claimed_;
+  for (int round = 0; round < rounds_max; ++round) {
+    txn_.lock_timeout(Duration{});
+    auto taken = take();
+    txn_.lock_timeout(std::nullopt);
+    if (taken || taken.error().code != Code::busy) return taken;
+    txn_.unlock_since(mark);
+    claimed_ = claimed;
+    const Bytes& busy = taken.error().detail;
+    if (busy.empty()) break;
+    const env::Lock awaited = std::ranges::count(keys, busy) > 0 ? how : env::Lock{how.mode};  // others may want the key of a row that goes
+    ++requests_;
+    if (auto waited = txn_.lock({&busy, 1}, awaited); !waited) return std::unexpected(waited.error());
+  }
+  return take();
+}
+
+Result<void> Reader::lock(std::span<const Bytes> keys, env::LockMode mode, bool written) {
   std::vector<Bytes> free;
   for (const Bytes& key : keys) {
     const auto known = locked_.find(key);
-    const bool has = own_.find(key) != nullptr || (known != locked_.end() && known->second >= mode);
+    const bool has = (!written && own_.find(key) != nullptr) || (known != locked_.end() && known->second >= mode);
     if (!has && locked_.size() + free.size() < locked_max) free.push_back(key);
   }
   if (free.empty()) return {};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -31,7 +32,11 @@ class Reader {
   Result<std::vector<std::optional<Bytes>>> get_locked(std::span<const Bytes> keys, env::Lock how);
   /// Locks rows that a statement has come to; of many thousands only the first (K5). Where one of them has changed since they were read, what
   /// the statement has read is looked at again: conflict, if it would be otherwise by now (K6).
-  Result<void> lock(std::span<const Bytes> keys, env::LockMode mode);
+  /// `written`: also rows that the transaction has changed, which may be locked in a weaker mode.
+  Result<void> lock(std::span<const Bytes> keys, env::LockMode mode, bool written = false);
+  /// K5: runs `take`, which locks `keys` as `how` says, and the rows that entries among them name. If one is another transaction's, it waits
+  /// for that one without the others, and runs `take` again. So the holder of a row can commit, although its entries are among the keys.
+  Result<void> lock_together(std::span<const Bytes> keys, env::Lock how, const std::function<Result<void>()>& take);
   /// Some of its locks were given back.
   void forget_locks() {
     locked_.clear();

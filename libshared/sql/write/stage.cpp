@@ -465,13 +465,22 @@ Result<bool> Stages::erase_if_plain(Stage& stage, const Bytes& key, const Bytes&
 
 Result<void> Stages::lock_now() { return reader_->lock(std::exchange(found_, {}), found_lock_); }
 
+/// Table by table: those that the transaction has made are read elsewhere.
+Result<void> Stages::lock_freed() {
+  for (const auto& [table, keys] : std::exchange(freed_, {}))
+    if (auto locked = reader_->lock(keys, env::LockMode::update, true); !locked) return locked;
+  return {};
+}
+
 void Stages::forget_noted() {
   rows_left_ = SIZE_MAX;
   notes_keys_ = false;
   std::exchange(noted_, NotedRows{});  // an assignment would keep the memory
 }
 
-void Stages::begin_statement() {
+void Stages::begin_statement(bool stays_open) {
+  notes_freed_ = stays_open;
+  freed_.clear();
   if (watcher_ != nullptr) watcher_->statement_begins();
   found_.clear();
   absent_.clear();
@@ -516,7 +525,9 @@ bool Stages::end_run() {
   looked_up_.clear();
   const bool rolled_back = sqlite3_get_autocommit(db_) != 0;
   if (!rolled_back) {
-    const auto emptied = nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
+    const auto empty = [&] { return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run(); };
+    auto emptied = empty();
+    if (!emptied) emptied = empty();  // SQLite counts the steps of all its runs towards the next yield, which may bring an interrupt
     DDB_ASSERT(emptied.has_value());  // nothing is open that could refuse
   }
   return rolled_back;
@@ -621,41 +632,62 @@ Result<void> Stages::resolve_claims() {
   return look_up(std::exchange(claimed_, {}));
 }
 
-/// K5: an UPSERT is going to write the row, there or not. Outside a transaction several keys are left to the commit (K8).
-Result<std::vector<std::optional<Bytes>>> Stages::get_claimed(std::span<const Bytes> keys, env::LockMode absent) {
-  return keys.size() == 1 || locks_claims_ ? reader_->get_locked(keys, {claim_lock_, absent}) : reader_->get(keys);
+struct Stages::Claimed {
+  std::vector<std::optional<Bytes>> values;  // of the claims
+  std::vector<Bytes> holders;                // keys of the rows of those entries that are there
+  std::vector<std::optional<Bytes>> rows;    // of the holders
+};
+
+/// K5: an UPSERT is going to write the row, there or not. Outside a transaction several keys are left to the commit (K8), but not the rows
+/// in the way that it may leave as they are: they may be about to go.
+Result<void> Stages::get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys, Claimed& out) {
+  const bool locks = keys.size() == 1 || locks_claims_;
+  auto values = locks ? reader_->get_locked(keys, {claim_lock_, env::LockMode::update}) : reader_->get(keys);
+  if (!values) return std::unexpected(values.error());
+  out = {.values = *std::move(values), .holders = {}, .rows = {}};
+  std::vector<Bytes> left;
+  for (size_t i = 0; i < claims.size(); ++i) {
+    const auto& [stage, entry] = claims[i];
+    if (!out.values[i]) continue;
+    if (entry.index == nullptr) {
+      if (!locks && claim_lock_ == env::LockMode::key_share) left.push_back(entry.key);
+      continue;
+    }
+    auto key = row_key_of_entry(*stage->table, *entry.index, entry.key, *out.values[i]);
+    if (!key) return std::unexpected(key.error());
+    out.holders.push_back(*std::move(key));
+  }
+  left.insert(left.begin(), out.holders.begin(), out.holders.end());
+  if (left.empty()) return {};
+  auto rows = reader_->get_locked(left, claim_lock_);
+  if (!rows) return std::unexpected(rows.error());
+  out.rows = *std::move(rows);
+  return {};
 }
 
 Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims) {
   if (claims.empty()) return {};
   std::vector<Bytes> keys;
   for (const auto& [stage, entry] : claims) keys.push_back(entry.key);
-  const auto values = get_claimed(keys, env::LockMode::update);
-  if (!values) return std::unexpected(values.error());
-  std::vector<std::pair<Stage*, Bytes>> holders;  // rows that hold a unique entry
+  Claimed found;
+  const auto get = [&] { return get_claimed(claims, keys, found); };
+  const bool locks_entries = (claims.size() == 1 || locks_claims_) &&
+                             std::ranges::any_of(claims, [](const auto& claim) { return claim.second.index != nullptr; });
+  if (auto got = locks_entries ? reader_->lock_together(keys, {claim_lock_, env::LockMode::update}, get) : get(); !got) return got;
+  size_t holder = 0;
   for (size_t i = 0; i < claims.size(); ++i) {
     const auto& [stage, entry] = claims[i];
-    const auto& value = (*values)[i];
+    const auto& value = found.values[i];
     looked_up_.insert(entry.key);
     if (!value) {
       if (buffer_->find(entry.key) == nullptr) absent_.insert(entry.key);
     } else if (entry.index == nullptr) {
       if (auto paged = page_in(*stage, entry.key, *value); !paged) return paged;
     } else {
-      auto key = row_key_of_entry(*stage->table, *entry.index, entry.key, *value);
-      if (!key) return std::unexpected(key.error());
-      holders.emplace_back(stage, *std::move(key));
+      const auto& row = found.rows[holder];
+      if (!row) return fail(Code::bad_data, "an index of " + stage->table->name + " names a row that is not there");
+      if (auto paged = page_in(*stage, found.holders[holder++], *row); !paged) return paged;
     }
-  }
-  if (holders.empty()) return {};
-  keys.clear();
-  for (const auto& [stage, key] : holders) keys.push_back(key);
-  const auto rows = get_claimed(keys, env::LockMode::none);
-  if (!rows) return std::unexpected(rows.error());
-  for (size_t i = 0; i < holders.size(); ++i) {
-    const auto& [stage, key] = holders[i];
-    if (!(*rows)[i]) return fail(Code::bad_data, "an index of " + stage->table->name + " names a row that is not there");
-    if (auto paged = page_in(*stage, key, *(*rows)[i]); !paged) return paged;
   }
   return {};
 }
@@ -824,6 +856,10 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
                        : after == nullptr ? stage.writer.erase(*before, *buffer_, stored)
                                           : stage.writer.update(*before, stored, *after, *buffer_);
   if (!written) return written;
+  constexpr size_t freed_max = 10'000;  // rows of one table and statement; an INSERT does not wait for the others
+  if (notes_freed_ && before != nullptr && (after == nullptr || stage.writer.has_freed()) && freed_[table.id].size() < freed_max) {
+    if (auto key = row_key(table, *before)) freed_[table.id].push_back(*std::move(key));
+  }
   if (tells_beyond) {
     const auto is = after != nullptr ? row_beyond(stage, *after, stored) : Result<std::optional<Row>>{};
     if (!is) return std::unexpected(is.error());

@@ -79,8 +79,8 @@ class Stages {
   Result<void> prepare(const std::string& table_or_view, bool claims);
 
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
-  /// stands between begin_run and end_run, which empties them.
-  void begin_statement();
+  /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
+  void begin_statement(bool stays_open);
   Result<void> begin_run(bool claims, bool foreign_keys);
   Pass set_pass(Pass pass) { return std::exchange(pass_, pass); }
   /// The next run writes one row of VALUES, if `alone`: SQLite computes it once more behind BEFORE triggers, with the same rowid.
@@ -91,6 +91,8 @@ class Stages {
   void lock_claims(env::LockMode mode, bool several) { claim_lock_ = mode, locks_claims_ = several; }
   /// Locks those that it has found. Errors: as Reader::lock().
   Result<void> lock_now();
+  /// K5: locks the rows that the statement has deleted, or whose unique values it has changed, so that an INSERT of these values waits.
+  Result<void> lock_freed();
   /// Of the rows that a load finds from now on, so many are paged in, and the others noted.
   void page_at_most(size_t rows) { rows_left_ = rows; }
   /// Some were. They are those of one table.
@@ -155,7 +157,8 @@ class Stages {
   void note_drawn(Stage& stage, const RowView& row);
   Result<int64_t> draw_rowid(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
-  Result<std::vector<std::optional<Bytes>>> get_claimed(std::span<const Bytes> keys, env::LockMode absent);
+  struct Claimed;
+  Result<void> get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys, Claimed& out);
   Result<void> look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims);
   void on_change(int operation, const char* stage_name, int64_t old_rowid, int64_t new_rowid);  // ST1
   void note_rowid(Stage& stage, const RowView* before, const RowView& after);
@@ -200,6 +203,8 @@ class Stages {
   env::LockMode claim_lock_ = env::LockMode::no_key_update;
   bool locks_claims_ = false;
   std::vector<Bytes> found_;                           // to be locked
+  bool notes_freed_ = false;
+  std::map<uint64_t, std::vector<Bytes>> freed_;       // by table; see lock_freed()
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;

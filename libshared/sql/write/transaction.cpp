@@ -7,6 +7,7 @@
 #include "sql/catalog/doubt.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/named_txn.hpp"
+#include "sql/row/index_entries.hpp"
 
 namespace ddb::sql {
 
@@ -41,7 +42,8 @@ std::vector<std::array<uint64_t, 4>> kept_beyond(const Schema& schema, uint64_t 
 
 constexpr int renewals_max = 4;  // of the version, before one commit: it may move on during each wait
 constexpr size_t locked_absent_max = 10'000;
-constexpr size_t placed_bytes = 2 << 20;  // of own tables' rows: worth a request
+const env::Lock claiming{env::LockMode::key_share, env::LockMode::update};  // K5: the locks of an INSERT
+constexpr size_t placed_bytes = 2 << 20;                                    // of own tables' rows: worth a request
 // The same of rows in key order, which gain nothing by sorting. These stay in the processor's cache, and nodes store them while more are made.
 constexpr size_t streamed_bytes = 192 << 10;
 
@@ -102,7 +104,7 @@ Result<std::optional<Bytes>> LazyTxn::get_for_update(const Bytes& key) {
 
 Result<std::vector<std::optional<Bytes>>> LazyTxn::lock(std::span<const Bytes> keys, env::Lock mode) {
   if (auto begun = begin(); !begun) return std::unexpected(begun.error());
-  txn_->lock_timeout(limits_.timeout);
+  txn_->lock_timeout(timeout_ ? timeout_ : limits_.timeout);
   return vouched(txn_->lock(keys, mode));
 }
 
@@ -150,6 +152,7 @@ void Transaction::next_statement(bool again) {
 void Transaction::unlock_since_savepoint() {
   txn_.unlock_since(savepoints_.empty() ? env::LockMark{} : savepoints_.back().locks);
   reader_.forget_locks();
+  if (savepoints_.empty()) written_.clear();
 }
 
 /// Not through reads_: it has not touched the table by this, so the table may be another after the wait.
@@ -295,11 +298,24 @@ Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inse
   if (keys.empty()) return {};
   const bool locks = inserts && locked_absent_ + keys.size() <= locked_absent_max;
   if (locks) locked_absent_ += keys.size();
-  const auto values = locks ? reads_.lock(keys, {env::LockMode::key_share, env::LockMode::update}) : reads_.get(keys);
+  const bool has_entries = locks && std::ranges::any_of(keys, [&](const Bytes& key) { return is_entry_key(*schema_, key); });
+  auto absent =
+      has_entries ? reader_.lock_together(keys, claiming, [&] { return find_present(keys, true); }) : find_present(keys, locks);
+  if (!absent) return absent;
+  for (const Bytes& key : keys) buffer_.set_checked(key);
+  return {};
+}
+
+/// K5: who frees a unique value has locked its row, not its entry.
+Result<void> Transaction::find_present(const std::vector<Bytes>& keys, bool locks) {
+  const auto values = locks ? reads_.lock(keys, claiming) : reads_.get(keys);
   if (!values) return std::unexpected(values.error());
   for (size_t i = 0; i < keys.size(); ++i) {
-    if ((*values)[i]) return fail(Code::exists, "the key exists", {}, keys[i]);
-    buffer_.set_checked(keys[i]);
+    if (!(*values)[i]) continue;
+    if (const auto holder = locks ? row_key_of_entry(*schema_, keys[i], *(*values)[i]) : std::nullopt) {
+      if (auto kept = reads_.lock({&*holder, 1}, claiming.mode); !kept) return std::unexpected(kept.error());
+    }
+    return fail(Code::exists, "the key exists", {}, keys[i]);
   }
   return {};
 }

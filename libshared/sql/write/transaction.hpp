@@ -47,6 +47,8 @@ class LazyTxn final : public env::KvTxn {
   Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override;
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;
+  /// Until it is nullopt again, this counts for lock() instead of the session's limit.
+  void lock_timeout(std::optional<Duration> most) override { timeout_ = most; }
   void validate_reads(bool on) override;
   void next_statement(bool again) override;
   void keep(std::span<const Bytes> keys, bool alone) override {
@@ -78,6 +80,7 @@ class LazyTxn final : public env::KvTxn {
   const env::Lease& lease_;
   const LockLimits& limits_;
   const Vouch vouch_;
+  std::optional<Duration> timeout_;
   Timestamp vouched_at_{};
   bool validates_ = false;
   bool waits_ = true;
@@ -147,8 +150,12 @@ class Transaction {
   void forget_rows_without_table(const Schema& schema);
   /// Somebody has put more there.
   void look_again() { reads_.look_again(); }
-  /// A statement has written to this table.
-  void touch(uint64_t table) { reads_.touch(table); }
+  /// A statement has written to this table. `stays_open`: the transaction does, so it is one of written().
+  void touch(uint64_t table, bool stays_open) {
+    reads_.touch(table);
+    if (stays_open) written_.insert(table);
+  }
+  const std::set<uint64_t>& written() const { return written_; }
   /// As OwnTables's.
   std::set<uint64_t> used() const { return reads_.used(); }
   const std::map<uint64_t, Timestamp>& scanned() const { return reads_.scanned(); }
@@ -178,7 +185,8 @@ class Transaction {
   void trace(std::vector<env::ReadTrace>* to) { txn_.trace(to); }
 
   /// Of these keys, which are believed absent, the first that the snapshot holds: Code::exists, detail = key. `inserts`: those who are about to
-  /// insert them as well wait until the transaction ends (K5), and so does this one for them. Of many thousands only the first are locked.
+  /// insert them as well wait until the transaction ends (K5), and so does this one for them, and for those that free one. Of
+  /// many thousands only the first are locked.
   Result<void> check_absent(const std::vector<Bytes>& keys, bool inserts = false);
 
   /// Over, either way. Code::exists: a key that an INSERT believed absent is there; detail = key. `marker`: is written with the rest.
@@ -200,6 +208,7 @@ class Transaction {
 
  private:
   Result<void> place_buffered();
+  Result<void> find_present(const std::vector<Bytes>& keys, bool locks);
   struct Savepoint {
     std::string name;
     WriteBuffer::Mark mark;
@@ -230,6 +239,7 @@ class Transaction {
   WriteBuffer buffer_;
   Reader reader_{reads_, buffer_};
   std::vector<Savepoint> savepoints_;
+  std::set<uint64_t> written_;
   size_t locked_absent_ = 0;               // keys
   std::pair<uint64_t, size_t> checked_{};  // the schema version that so many touched tables fit
 };

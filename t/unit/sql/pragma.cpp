@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "codec/archive.hpp"
 #include "database.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/row/index_entries.hpp"
 
 using namespace ddb;
@@ -31,6 +33,61 @@ TEST_CASE("user_version and application_id are kept, for every session, in 32 bi
   Database database;
   run(*database.session(), "PRAGMA user_version = 5");
   CHECK(run(*database.session(), "PRAGMA user_version") == "5\n");
+}
+
+TEST_CASE("user_version commits and rolls back with its transaction") {
+  same_with_keys("PRAGMA user_version = 1; BEGIN; PRAGMA user_version = 2; SELECT * FROM pragma_user_version; ROLLBACK; PRAGMA user_version;"
+       "BEGIN; PRAGMA user_version = 3; SAVEPOINT s; PRAGMA user_version = 4; ROLLBACK TO s; CREATE TABLE t(a); COMMIT; PRAGMA user_version;"
+       "PRAGMA query_only = ON; PRAGMA user_version = 5; PRAGMA user_version;");
+  Database database;
+  const auto one = database.session(), other = database.session();
+  script(*one, "CREATE TABLE t(a); BEGIN; SELECT * FROM t;");
+  script(*other, "BEGIN; INSERT INTO t VALUES(1); PRAGMA user_version = 1;");
+  CHECK(run(*database.session(), "PRAGMA user_version") == "0\n");
+  CHECK(run(*other, "COMMIT").empty());
+  CHECK(run(*one, "PRAGMA user_version") == "0\n");  // of its snapshot
+  const std::string late = script(*one, "PRAGMA user_version = 1; COMMIT;");
+  CHECK_MESSAGE(late.contains("Error"), late);
+}
+
+TEST_CASE("earlier releases and backups have user_version in the metadata") {
+  Database database;
+  const auto session = database.session();
+  const auto stored = [&] { return *codec::decode<int64_t>(database.meta.range("setting/user_version", {})->entries.at(0).value); };
+  const auto store = [&](int64_t number) {
+    REQUIRE(database.meta.txn({}, {{.key = "setting/user_version", .value = codec::encode(number), .end = {}, .lease = {}}}));
+  };
+  store(3);
+  CHECK(run(*session, "PRAGMA user_version") == "3\n");
+  for (const int64_t number : {4, 5}) {
+    run(*session, "PRAGMA user_version = " + std::to_string(number));
+    CHECK(stored() == number);
+  }
+  store(9);
+  CHECK(run(*session, "PRAGMA user_version") == "9\n");
+
+  // As if a gateway had ended between its commit and the copy.
+  const auto txn = database.kv.begin({});
+  sql::WriteBuffer buffer;
+  sql::Reader reader{**txn, buffer};
+  REQUIRE(sql::DatabaseNumbers{database.meta, database.kv, 0}.set("user_version", 10, reader, buffer));
+  REQUIRE((*txn)->commit(buffer.writes()));
+  CHECK(stored() == 9);
+  CHECK(run(*session, "PRAGMA user_version") == "10\n");
+  CHECK(stored() == 10);
+}
+
+TEST_CASE("a read-only session changes nothing but temporary tables") {
+  Database database;
+  script(*database.session(), "CREATE TABLE t(id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO t VALUES(1);");
+  sql::SessionOptions options;
+  options.read_only = true;
+  const auto session = database.session(options);
+  run(*session, "PRAGMA query_only = OFF");
+  for (const char* sql : {"DELETE FROM t", "DROP TABLE t", "TRUNCATE t", "REINDEX t", "PRAGMA application_id = 1", "CREATE USER ada",
+                          "UPDATE sqlite_sequence SET seq = 9", "SELECT nextval('t_id_seq')", "SELECT setval('t_id_seq', 9)"})
+    CHECK_MESSAGE(run(*session, sql).contains("readonly"), std::string{sql});
+  CHECK(script(*session, "CREATE TEMP TABLE e AS SELECT * FROM t; INSERT INTO e VALUES(2); SELECT sum(id) FROM e;") == "3\n");
 }
 
 TEST_CASE("foreign_key_check names child, rowid, parent and constraint") {
