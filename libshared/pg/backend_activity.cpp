@@ -39,7 +39,8 @@ Activity Backend::activity() const {
           .statement_at = statement_at_,
           .awaits = awaits(),
           .advisory_lock = locks_.awaited() ? locks_.awaited()->name : "",
-          .blocked_by = locks_.blockers()};
+          .blocked_by = locks_.blockers(),
+          .written = session_ ? session_->written_tables() : std::vector<uint64_t>{}};
 }
 
 void Backend::begin_statement(const Statement& statement) {

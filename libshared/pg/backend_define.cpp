@@ -6,10 +6,12 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/open_writers.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/definer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/deferred_unique.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
 
@@ -155,6 +157,11 @@ Backend::Tag Backend::truncate(const TruncateCommand& command, bool alone) {
                     "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
     }
     tables.push_back(others[0].table->name);
+  }
+  if (surroundings_.gateways != nullptr) {
+    OpenWriters writers{*surroundings_.gateways, surroundings_.process, *schema, tables};
+    if (auto waited = locks_.wait_out([&] { return writers.remaining(); }, settings_.lock_timeout()); !waited)
+      return std::unexpected(sql::to_sql_error(waited.error()));
   }
   std::vector<std::string> statements;
   for (const auto& table : children_first(tables, *schema)) statements.push_back("TRUNCATE " + sql::quote_name(table));

@@ -55,19 +55,43 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
 }
 
 Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience) {
-  const auto over = [](std::optional<Taken>* awaited) { awaited->reset(); };
-  const std::unique_ptr<std::optional<Taken>, decltype(over)> waiting{&awaited_, over};
-  CircleWatch watch{room_, owner_};
-  for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
+  const auto is_blocked = [&]() -> Result<bool> {
     const auto taken = take(name, until_commit);
     if (!taken) return std::unexpected(taken.error());
-    if (*taken) return {};
-    if (patience && waited >= *patience) return fail(Code::busy, "canceling statement due to lock timeout");
+    if (*taken) return false;
     const auto holder = room_.meta->range(key_of(name), {});
     if (!holder) return std::unexpected(holder.error());
     if (!holder->entries.empty()) awaited_ = Taken{name, session_named(holder->entries[0].value)};
-    if (holds_any() && watch.is_due(waited) && !holder->entries.empty()) {
-      const auto ends = watch.is_deadlock({awaited_->owner});
+    return true;
+  };
+  auto waited = wait_while(is_blocked, patience);
+  awaited_.reset();
+  return waited;
+}
+
+Result<void> AdvisoryLocks::wait_out(const std::function<Result<std::vector<uint32_t>>()>& blockers,
+                                     std::optional<Duration> patience) {
+  const auto is_blocked = [&]() -> Result<bool> {
+    auto now = blockers();
+    if (!now) return std::unexpected(now.error());
+    waited_out_ = *std::move(now);
+    return !waited_out_.empty();
+  };
+  auto waited = wait_while(is_blocked, patience);
+  waited_out_.clear();
+  return waited;
+}
+
+/// `is_blocked` keeps blockers() up to date.
+Result<void> AdvisoryLocks::wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience) {
+  CircleWatch watch{room_, owner_};
+  for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
+    const auto blocked = is_blocked();
+    if (!blocked) return std::unexpected(blocked.error());
+    if (!*blocked) return {};
+    if (patience && waited >= *patience) return fail(Code::busy, "canceling statement due to lock timeout");
+    if (holds_any() && watch.is_due(waited) && !blockers().empty()) {
+      const auto ends = watch.is_deadlock(blockers());
       if (!ends) return std::unexpected(ends.error());
       if (*ends) return fail(Code::deadlock, "deadlock detected");
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -49,10 +50,14 @@ class AdvisoryLocks {
   Result<TableLocks::Answer> lock_tables(std::span<const TableLock> wanted, std::optional<Duration> patience) {
     return tables_.take(wanted, patience, interrupted_, holds_any());
   }
+  /// Waits until `blockers` names no session any more. `patience` and errors: as wait_for().
+  Result<void> wait_out(const std::function<Result<std::vector<uint32_t>>()>& blockers, std::optional<Duration> patience);
   /// The advisory lock that it waits for; nullopt: none.
   const std::optional<Taken>& awaited() const { return awaited_; }
-  /// The sessions that it waits for, at an advisory lock or in LOCK TABLE.
-  std::vector<uint32_t> blockers() const { return awaited_ ? std::vector{awaited_->owner} : tables_.blockers(); }
+  /// The sessions that it waits for, at an advisory lock, in LOCK TABLE or in wait_out().
+  std::vector<uint32_t> blockers() const {
+    return awaited_ ? std::vector{awaited_->owner} : waited_out_.empty() ? tables_.blockers() : waited_out_;
+  }
 
   /// The lease that all locks, including those of LOCK TABLE, depend on; zero: there are none.
   LeaseId lease() const { return held_.empty() ? tables_.lease() : held_.begin()->second.lease; }
@@ -82,6 +87,7 @@ class AdvisoryLocks {
   };
   bool holds_any() const { return holds_rows_ || lease(); }
   Result<void> end_those_of_transaction();
+  Result<void> wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience);
   void erase_together();
   Result<bool> erase(std::map<std::string, Held>::iterator lock);
 
@@ -92,6 +98,7 @@ class AdvisoryLocks {
   bool interrupted_ = false;
   bool holds_rows_ = false;
   std::optional<Taken> awaited_;
+  std::vector<uint32_t> waited_out_;
 };
 
 }  // namespace ddb::pg
