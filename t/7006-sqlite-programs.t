@@ -143,10 +143,25 @@ test_expect_success 'killed at any moment, both ways are simply repeated' '
 			# Between the two steps of return it is only there once that was repeated.
 			[ $way = return ] || test "$(rows)" = 2000 || return
 		done
-		test_within 60 repeat $way && test "$(rows)" = 2000 || return
+		repeat $way && test "$(rows)" = 2000 || return
 		[ $way = return ] || ! is_file || return
 	done
 	test "$(sqlite3 kill.db "SELECT count(*) FROM t")" = 2000
+'
+
+test_expect_success 'adopt waits for the lease of a run that was killed' '
+	sqlite3 lease.db "CREATE TABLE t (a); INSERT INTO t VALUES (1)" && cp lease.db held.db && ddb-sqlite adopt --database lease held.db &&
+	! ddb-sqlite run -- /usr/bin/python3 -c "import os, sqlite3; db = sqlite3.connect(\"held.db\"); os.kill(os.getpid(), 9)" &&
+	cp held.db lease.db-adopting && ddb-sqlite adopt lease.db
+'
+
+# As a newer SQLite would have written it: the stored value is not what the expression gives here.
+test_expect_success 'a file whose values would change is refused, and stays whole' '
+	sqlite3 newer.db "CREATE TABLE t (a, b AS (a + 1) STORED); INSERT INTO t VALUES (1); CREATE TABLE u (c BLOB); INSERT INTO u VALUES (1);
+		PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '\''+ 1'\'', '\''+ 2'\'')" &&
+	test_expect_code 77 ddb-sqlite adopt newer.db 2>err && grep "values of t.b would change" err && test "$(sqlite3 newer.db "SELECT b FROM t")" = 2 &&
+	sqlite3 newer.db "DROP TABLE t; PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '\''BLOB'\'', '\''TEXT'\'')" &&
+	test_expect_code 77 ddb-sqlite adopt newer.db 2>err && grep "values of u.c would change" err
 '
 
 test_expect_success 'bad input has one clear line' '

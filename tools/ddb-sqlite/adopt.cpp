@@ -11,6 +11,7 @@
 #include "place.hpp"
 #include "shell/database_import.hpp"
 #include "shell/meter.hpp"
+#include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
 
@@ -77,8 +78,7 @@ class Adoption {
     const auto left = read_stub(marker);
     if (!left) return std::unexpected(left.error());
     if (*left) {
-      const auto dropped = gateway.others().drop((*left)->database);
-      if (!dropped && dropped.error().code != Code::not_found) return dropped;
+      if (auto dropped = drop_left_database(context_, gateway, (*left)->database); !dropped) return dropped;
     }
     if (auto made = gateway.others().create(stub_.database); !made && !is_empty(gateway, made.error())) {
       if (made.error().code == Code::exists) made.error().hint = "name another one by --database";
@@ -122,7 +122,7 @@ class Adoption {
     if (done) done = import.finish(**first);
     if (done && left_out > 0 && !arguments_.leave_out)
       done = fail(Code::refused, file_ + " has objects that ddb does not take", "--leave-out goes on without them");
-    return done ? verify(import, **first) : done;
+    return done ? verify(import, **file, **first) : done;
   }
 
   /// Several tables at once; the first error lets the others end, and is the one told.
@@ -153,7 +153,7 @@ class Adoption {
     return done;
   }
 
-  Result<void> verify(const shell::DatabaseImport& import, sql::Session& session) {
+  Result<void> verify(const shell::DatabaseImport& import, const shell::SqliteFile& file, sql::Session& session) {
     struct Count final : sql::RowSink {
       Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
       Result<void> row(std::span<const sql::ValueView> values) override {
@@ -172,6 +172,7 @@ class Adoption {
       if (count.rows != table.from.rows)
         return fail(Code::internal, "of " + std::to_string(table.from.rows) + " rows of " + table.from.name + " " +
                                         std::to_string(count.rows) + " arrived");
+      if (auto same = shell::check_same_rows(session, file, *made); !same) return same;
       tables_.emplace_back(table.from.name, count.rows);
     }
     return {};

@@ -10,6 +10,7 @@
 #include "place.hpp"
 #include "shell/dump.hpp"
 #include "shell/dump_file.hpp"
+#include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "sql/catalog/rename_database.hpp"
 
@@ -25,7 +26,8 @@ std::string returned_of(const std::string& file) { return file + "-returned"; }
 
 class Return {
  public:
-  Return(std::string file, Stub stub) : file_{std::move(file)}, stub_{std::move(stub)} {}
+  Return(cli::Context& context, std::string file, Stub stub)
+      : context_{context}, file_{std::move(file)}, stub_{std::move(stub)} {}
 
   Result<void> run(gateway::Gateway& gateway) {
     if (auto closed = close(gateway); !closed) return closed;
@@ -35,8 +37,11 @@ class Return {
       progress_.clear();
       if (!written) return reopen(gateway), written;
     }
-    const auto dropped = gateway.others().drop(stub_.returning);
-    return dropped || dropped.error().code == Code::not_found ? Result<void>{} : dropped;
+    if (auto same = compare(gateway); !same) {
+      ::unlink(returned_of(file_).c_str());
+      return reopen(gateway), same;
+    }
+    return drop_left_database(context_, gateway, stub_.returning);
   }
 
   Result<void> hand_over() const {
@@ -105,6 +110,24 @@ class Return {
     return (*file)->commit();
   }
 
+  /// Nothing to do if a killed run has dropped the database: it had compared it.
+  Result<void> compare(gateway::Gateway& gateway) const {
+    bool is_new = false;
+    if (!is_there(gateway, stub_.returning)) return {};
+    const auto database = gateway.others().find(stub_.returning, is_new);
+    if (!database) return database.error().code == Code::not_found ? Result<void>{} : std::unexpected(database.error());
+    const auto session = gateway.session_in(**database, {});
+    if (!session) return std::unexpected(session.error());
+    const auto schema = (*session)->schema();
+    if (!schema) return std::unexpected(schema.error());
+    const auto file = shell::SqliteFile::open(returned_of(file_));
+    if (!file) return std::unexpected(file.error());
+    for (const auto& [id, table] : (*schema)->tables)
+      if (auto same = shell::check_same_rows(**session, **file, table); !same) return same;
+    return {};
+  }
+
+  cli::Context& context_;
   const std::string file_;
   Stub stub_;
   cli::Progress progress_{"ddb-sqlite", "rows"};
@@ -122,7 +145,7 @@ Result<void> give_back(cli::Context& context, const std::string& name) {
   if ((*stub)->database.empty())
     return fail(Code::refused, "the database of " + file + " is the cluster's main one, which cannot go",
                 "ddb-dump --sqlite exports it");
-  Return back{file, **stub};
+  Return back{context, file, **stub};
   if (auto done = at_cluster(context, **stub, [&](gateway::Gateway& gateway) { return back.run(gateway); }); !done) return done;
   return back.hand_over();
 }

@@ -41,6 +41,16 @@ Result<void> at_cluster(cli::Context& context, const Stub& stub, const std::func
   });
 }
 
+Result<void> drop_left_database(cli::Context& context, gateway::Gateway& gateway, const std::string& name) {
+  const Instant until = net::Loop::now() + 2 * sql::CatalogOptions{}.lease_ttl;
+  for (bool told = false;; told = true) {
+    auto dropped = gateway.others().drop(name);  // which waits for a few seconds itself
+    if (dropped || dropped.error().code == Code::not_found) return {};
+    if (dropped.error().code != Code::try_again || net::Loop::now() >= until) return dropped;
+    if (!told) context.note("waiting for the lease of an earlier run on database " + name + " to end");
+  }
+}
+
 void take_rights(const std::string& file, const std::string& of) {
   struct stat about {};
   if (::stat(of.c_str(), &about) != 0) return;

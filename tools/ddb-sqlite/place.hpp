@@ -15,6 +15,9 @@ constexpr std::chrono::seconds timeout{10};
 /// Runs `body` in a fiber. Errors: of the cluster; those of `body`.
 Result<void> at_cluster(cli::Context& context, const Stub& stub, const std::function<Result<void>(gateway::Gateway&)>& body);
 
+/// Drops a database, if it is there. A run that was killed counts as its user until its lease ends, so that is waited for.
+Result<void> drop_left_database(cli::Context& context, gateway::Gateway& gateway, const std::string& name);
+
 /// The file gets the owner and the rights of another, as far as this user may.
 void take_rights(const std::string& file, const std::string& of);
 /// A renamed file is there after a power cut, too. Errors: io.
