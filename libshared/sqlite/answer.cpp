@@ -56,6 +56,12 @@ void Answer::set(const std::string& name, const sql::ValueView& value) {
   (void)row({&value, 1});
 }
 
+bool Answer::begins_like(const Answer& other, size_t rows) const {
+  if (std::min(rows_, other.rows_) < rows || columns_.size() != other.columns_.size()) return rows == 0;
+  const size_t values = rows * columns_.size();
+  return std::ranges::equal(std::span{values_}.first(values), std::span{other.values_}.first(values));
+}
+
 void Answer::clear() {
   columns_.clear();
   values_.clear();

@@ -19,6 +19,8 @@ class Answer final : public sql::RowSink {
   const std::vector<sql::ColumnInfo>& columns() const { return columns_; }
   size_t rows() const { return rows_; }
   const sql::Value& at(size_t row, size_t column) const { return values_[row * columns_.size() + column]; }
+  /// Both have these many rows at least, and the same ones.
+  bool begins_like(const Answer& other, size_t rows) const;
   /// Of all that a program can tell: two answers with the same one are the same.
   uint64_t digest() const { return digest_; }
 

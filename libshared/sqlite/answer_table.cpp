@@ -21,6 +21,7 @@ struct Table : sqlite3_vtab {
   Connection* connection;
 };
 struct Cursor : sqlite3_vtab_cursor {
+  const Statement* change = nullptr;  // whose rows these are; nullptr: a query's
   Answer answer;
   size_t row = 0;
 };
@@ -76,17 +77,15 @@ bool same_column(const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
 }
 
 /// What belongs to the transaction outside of the session begins and ends with it.
-sql::SqlResult<sql::StatementResult> run(const Statement& statement, Answer& answer) {
+sql::SqlResult<sql::StatementResult> run(Statement& statement, Answer& answer) {
   using enum sql::StatementKind;
   Connection& connection = statement.connection;
-  auto result =
-      statement.instead ? statement.instead(statement, answer) : connection.run(statement.sql, statement.arguments, answer);
+  auto result = connection.open_changes.run(statement, answer);
   const sql::StatementKind kind = result ? statement.about.kind : empty;
   if (kind == create || kind == drop || kind == alter || kind == rollback || kind == rollback_to)
     connection.mirror().forget();  // temporary objects may have changed
-  const auto stored = connection.numbers.follow(connection, statement.sql, kind);
   const auto followed = connection.beside.follow(connection, statement.sql, kind);
-  if (!stored || !followed) return std::unexpected((stored ? followed : stored).error());
+  if (!followed) return std::unexpected(followed.error());
   return result;
 }
 
@@ -99,6 +98,7 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
   if (statement == nullptr) return tell(where->pVtab, {SQLITE_MISUSE, "this table is the library's own"});
   if (const auto denied = judge_again(*statement)) return tell(where->pVtab, *denied);
   if (statement->ignored) return SQLITE_OK;
+  cursor.change = statement->writes ? statement : nullptr;
   const auto result = run(*statement, cursor.answer);
   if (!result) return tell(where->pVtab, connection.trouble(result.error()));
   auto& columns = statement->about.columns;
@@ -114,9 +114,13 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
   return SQLITE_OK;
 }
 
-int next(sqlite3_vtab_cursor* cursor) {
-  ++of(cursor).row;
-  return SQLITE_OK;
+int next(sqlite3_vtab_cursor* where) {
+  Cursor& cursor = of(where);
+  ++cursor.row;
+  if (cursor.change == nullptr) return SQLITE_OK;
+  Connection& connection = cursor.change->connection;
+  const auto advanced = connection.open_changes.advance(*cursor.change, cursor.row);
+  return advanced ? SQLITE_OK : tell(where->pVtab, connection.trouble(advanced.error()));
 }
 
 int eof(sqlite3_vtab_cursor* cursor) { return of(cursor).row >= of(cursor).answer.rows() ? 1 : 0; }

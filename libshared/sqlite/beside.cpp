@@ -179,6 +179,16 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
          (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
 }
 
+/// SQLite's own connection has the setting only for this step, because shown tables are made there.
+int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
+  (void)run_outer(outer, "PRAGMA query_only = ON");
+  const int code = own.sqlite3_step(stmt);
+  const Trouble trouble = trouble_at(outer);
+  (void)run_outer(outer, "PRAGMA query_only = OFF");
+  if (code != SQLITE_ROW && code != SQLITE_DONE) set_error(outer, trouble);
+  return code;
+}
+
 }  // namespace
 
 bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema) {
@@ -302,15 +312,18 @@ void Beside::join(const Connection& connection) const {
 int Beside::step(Connection& connection, sqlite3_stmt* stmt) {
   sqlite3* const outer = connection.outer();
   const Guard guard{outer};
+  const bool writes = own.sqlite3_stmt_readonly(stmt) == 0;
   join(connection);
   if (!shown_.empty() && ::sqlite3_stmt_busy(stmt) == 0) keep_up(connection);
   const int64_t before = own.sqlite3_total_changes64(outer);
   own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());
-  const int code = own.sqlite3_step(stmt);
+  const bool refuses = writes && connection.query_only && ::sqlite3_stmt_busy(stmt) == 0;
+  const int code = refuses ? step_query_only(outer, stmt) : own.sqlite3_step(stmt);
   connection.set_last_insert_rowid(own.sqlite3_last_insert_rowid(outer));
   const int64_t total = own.sqlite3_total_changes64(outer) - before;
   if (total > 0 || (code == SQLITE_DONE && changes_rows(sql::parse_statement(own.sqlite3_sql(stmt)).head.kind)))
     connection.count_attached(own.sqlite3_changes64(outer), total);
+  if (writes && code == SQLITE_INTERRUPT) connection.open_changes.roll_back();
   return code;
 }
 

@@ -79,6 +79,10 @@ int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const 
                       sqlite3_blob** blob) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
+  if (flags != 0 && (connection->query_only || (connection->read_only && is_main(schema)))) {
+    *blob = nullptr;
+    return set_error(db, read_only_trouble());
+  }
   if (is_attached(schema)) {
     const Inside inside;
     return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);

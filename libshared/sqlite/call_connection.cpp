@@ -43,7 +43,7 @@ int sqlite3_txn_state(sqlite3* db, const char* schema) {
 
 void sqlite3_interrupt(sqlite3* db) {
   if (auto* const connection = Connection::find(db); connection != nullptr) connection->interrupt();
-  own.sqlite3_interrupt(db);
+  else own.sqlite3_interrupt(db);
 }
 
 int sqlite3_busy_timeout(sqlite3* db, int ms) {

@@ -48,7 +48,7 @@ sqlite3_backup* sqlite3_backup_init(sqlite3* to, const char* to_name, sqlite3* f
     from_name = "main";
   }
   if (target == nullptr) return own.sqlite3_backup_init(to, to_name, from, from_name);
-  auto arrival = std::make_unique<Arrival>(Arrival{*target, memory()});
+  auto arrival = std::make_unique<Arrival>(Arrival{*target, memory(target->read_only)});
   sqlite3_backup* const backup = own.sqlite3_backup_init(arrival->copy.get(), "main", from, from_name);
   if (backup == nullptr) return no({SQLITE_ERROR, sqlite3_errmsg(arrival->copy.get())});
   arrivals().add(backup, arrival.release());
@@ -62,7 +62,8 @@ int sqlite3_backup_finish(sqlite3_backup* backup) {
   arrivals().remove(backup);
   const bool whole = ::sqlite3_backup_remaining(backup) == 0 && ::sqlite3_backup_pagecount(backup) > 0;
   const int code = own.sqlite3_backup_finish(backup);
-  if (code != SQLITE_OK || !whole) return code;
+  if (code != SQLITE_OK) return set_error(arrival->to.outer(), trouble_at(arrival->copy.get()));
+  if (!whole) return code;
   const auto copied = copy_in(arrival->copy.get(), arrival->to);
   return copied ? SQLITE_OK : tell(arrival->to, copied.error());
 }

@@ -35,13 +35,16 @@ template <class Body>
 void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
-  const LendsTurn others{connection.home().turn()};
-  const Running now{context, function, running};
-  running = &now;
-  ++connection.functions_running;
-  body(function);
-  --connection.functions_running;
-  running = now.before;
+  {
+    const LendsTurn others{connection.home().turn()};
+    const Running now{context, function, running};
+    running = &now;
+    ++connection.functions_running;
+    body(function);
+    --connection.functions_running;
+    running = now.before;
+  }
+  connection.pass_interrupt();
   if (connection.failed_within) sqlite3_result_error(context, connection.failed_within->error.message.c_str(), -1);
 }
 

@@ -79,11 +79,10 @@ int sqlite3_set_authorizer(sqlite3* db, int (*authorize)(void*, int, const char*
 
 /// Asked by SQLite as it reads rows, and every millisecond or so that the session computes.
 void sqlite3_progress_handler(sqlite3* db, int steps, int (*progress)(void*), void* app) {
-  if (auto* const connection = Connection::find(db); connection != nullptr) {
-    const Guard guard{db};
-    connection->hooks.progress = {steps > 0 ? progress : nullptr, app};
-  }
-  own.sqlite3_progress_handler(db, steps, progress, app);
+  auto* const connection = Connection::find(db);
+  if (connection == nullptr) return own.sqlite3_progress_handler(db, steps, progress, app);
+  const Guard guard{db};
+  connection->watch_progress(steps, progress, app);
 }
 
 void* sqlite3_commit_hook(sqlite3* db, int (*hook)(void*), void* app) {

@@ -31,7 +31,7 @@ int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) 
   if (!file) {
     const auto instead = memory_database(shared_name_of(given));
     if (!instead) return fail_open(db, instead.error());
-    return *instead ? Connection::open("", **instead, flags, db) : own.sqlite3_open_v2(name, db, flags, vfs);
+    return *instead ? Connection::open("", **instead, flags, false, db) : own.sqlite3_open_v2(name, db, flags, vfs);
   }
   const auto stub = read_stub(file->path);
   if (!stub) return fail_open(db, stub.error());
@@ -40,7 +40,7 @@ int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) 
   const std::string path = std::filesystem::canonical(file->path, none).string();
   // As SQLite opens a file that the user may not write to.
   const bool read_only = file->read_only || ::faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) != 0;
-  return Connection::open(path, **stub, read_only ? flags | SQLITE_OPEN_READONLY : flags, db);
+  return Connection::open(path, **stub, flags, read_only, db);
 }
 
 int sqlite3_open(const char* name, sqlite3** db) {

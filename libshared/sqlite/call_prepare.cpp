@@ -74,11 +74,13 @@ int sqlite3_finalize(sqlite3_stmt* stmt) {
   Connection& connection = statement->connection;
   {
     const Guard guard{connection.outer()};
-    if (connection.spares.keep({stmt, statement->shown, statement->flags}, statement->about.kind)) return ::sqlite3_reset(stmt);
+    if (connection.spares.keep({stmt, statement->shown, statement->flags}, statement->about.kind)) return own.sqlite3_reset(stmt);
   }
+  const int ended = statement->writes && ::sqlite3_stmt_busy(stmt) != 0 ? call::sqlite3_reset(stmt) : SQLITE_OK;
   // A connection that was closed before ends with its last statement.
   auto forgotten = connection.remove(stmt);
-  return own.sqlite3_finalize(stmt);
+  const int code = own.sqlite3_finalize(stmt);
+  return ended != SQLITE_OK ? ended : code;
 }
 
 sqlite3_stmt* sqlite3_next_stmt(sqlite3* db, sqlite3_stmt* stmt) {

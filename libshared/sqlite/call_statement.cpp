@@ -1,6 +1,4 @@
 // What a prepared statement is, and what it returns: for SQLite it is the SELECT that stands for it.
-#include <algorithm>
-
 #include "sql/parse/lexer.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
@@ -33,15 +31,36 @@ const char* origin(Statement& statement, int column, std::string Origin::*part) 
   return column >= 0 && at < statement.origins->size() ? text_or_null((*statement.origins)[at].*part) : nullptr;
 }
 
+/// Unlike sqlite3_stmt_readonly(), not true of BEGIN and COMMIT.
+bool only_reads(const Statement& statement) {
+  using enum sql::StatementKind;
+  const sql::StatementKind kind = statement.about.kind;
+  return kind == select || kind == explain || (kind == pragma && !statement.writes);
+}
+
 }  // namespace
 
 int sqlite3_step(sqlite3_stmt* stmt) {
+  if (Statement* const statement = Connection::find(stmt)) {
+    const Inside inside;  // SQLite may prepare the SELECT anew
+    return only_reads(*statement) ? own.sqlite3_step(stmt) : statement->connection.open_changes.step(*statement, stmt);
+  }
   Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
   if (connection == nullptr) return own.sqlite3_step(stmt);
-  const bool of_attached =
-      connection->beside.is_used() && !connection->modules.are_at_work() && Connection::find(stmt) == nullptr;
-  const Inside inside;  // SQLite may prepare the SELECT anew
+  const bool of_attached = connection->beside.is_used() && !connection->modules.are_at_work();
+  const Inside inside;
   return of_attached ? connection->beside.step(*connection, stmt) : own.sqlite3_step(stmt);
+}
+
+/// A change whose rows were not all read commits here.
+int sqlite3_reset(sqlite3_stmt* stmt) {
+  const Statement* const statement = Connection::find(stmt);
+  if (statement == nullptr || !statement->writes) return own.sqlite3_reset(stmt);
+  Connection& connection = statement->connection;
+  const Guard guard{connection.outer()};
+  const auto ended = connection.open_changes.end(*statement);
+  const int code = own.sqlite3_reset(stmt);
+  return ended ? code : set_error(connection.outer(), connection.trouble(ended.error()));
 }
 
 const char* sqlite3_sql(sqlite3_stmt* stmt) {
@@ -64,8 +83,7 @@ int sqlite3_stmt_readonly(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_stmt_readonly(stmt);
   using enum sql::StatementKind;
-  constexpr sql::StatementKind writes[] = {insert, update, erase, create, drop, alter, analyze, other};
-  return std::ranges::count(writes, statement->about.kind) == 0 ? 1 : 0;
+  return statement->writes || statement->about.kind == analyze || statement->about.kind == other ? 0 : 1;
 }
 
 int sqlite3_stmt_isexplain(sqlite3_stmt* stmt) {

@@ -29,6 +29,7 @@
   X(int, sqlite3_exec, (sqlite3 * db, const char* sql, sqlite3_callback callback, void* app, char** error),                      \
     (db, sql, callback, app, error))                                                                                             \
   X(int, sqlite3_step, (sqlite3_stmt * stmt), (stmt))                                                                            \
+  X(int, sqlite3_reset, (sqlite3_stmt * stmt), (stmt))                                                                           \
   X(int, sqlite3_close, (sqlite3 * db), (db))                                                                                    \
   X(int, sqlite3_close_v2, (sqlite3 * db), (db))                                                                                 \
   X(sqlite3_stmt*, sqlite3_next_stmt, (sqlite3 * db, sqlite3_stmt * stmt), (db, stmt))                                           \

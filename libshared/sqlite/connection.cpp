@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
@@ -41,6 +42,11 @@ bool changes_rows(sql::StatementKind kind) {
 bool may_write(sql::StatementKind kind) {
   using enum sql::StatementKind;
   return changes_rows(kind) || kind == create || kind == drop || kind == alter;
+}
+
+bool may_write(const sql::Head& head) {
+  return may_write(head.kind) ||
+         (head.kind == sql::StatementKind::pragma && head.pragma.assigns && sql::DatabaseNumbers::has(head.pragma));
 }
 
 void hold_handles() {
@@ -132,14 +138,18 @@ Trouble Connection::trouble(const sql::SqlError& error) {
   return found;
 }
 
-int Connection::open(const std::string& path, const Stub& stub, int flags, sqlite3** outer) {
+/// SQLite opens attached databases with the connection's flags, while mode=memory keeps its own database writable, for the shown tables.
+int Connection::open(const std::string& path, const Stub& stub, int flags, bool read_only, sqlite3** outer) {
   constexpr int kept = SQLITE_OPEN_FULLMUTEX | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE;
+  const int access = (flags & SQLITE_OPEN_READONLY) != 0 ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
   Registrations built_in;
-  const int code = own.sqlite3_open_v2(":memory:", outer, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | (flags & kept), nullptr);
+  const int code =
+      own.sqlite3_open_v2("file:outer?mode=memory&cache=private", outer, SQLITE_OPEN_URI | access | (flags & kept), nullptr);
   if (code != SQLITE_OK) return code;
   std::unique_ptr<Connection> made{new Connection{path, *outer}};
   built_in.give_to(made->modules, *outer);
-  made->read_only = (flags & SQLITE_OPEN_READONLY) != 0;
+  made->read_only = read_only || access == SQLITE_OPEN_READONLY;
+  made->watch_progress(0, nullptr, nullptr);
   const Trouble trouble = made->enter(stub);
   return hand_over(std::move(made), trouble);
 }
@@ -174,6 +184,7 @@ Trouble Connection::enter(const Stub& stub) {
   const HasTurn turn{home_->turn()};
   sql::SessionOptions options;
   options.foreign_keys = false;
+  options.read_only = read_only;
   options.watcher = &rows_;
   options.yield = [this] { ask_progress(); };
   options.extend = [this](sqlite3* inner) -> Result<void> {
@@ -184,13 +195,12 @@ Trouble Connection::enter(const Stub& stub) {
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
   database_ = stub.database;
-  if (!read_only) return {};
-  const auto set = seat_.session->execute("PRAGMA query_only = ON");
-  return set ? Trouble{} : trouble_of(set.error());
+  return {};
 }
 
 Connection::Connection(std::string path, sqlite3* outer)
-    : path_{std::move(path)},
+    : interrupts{outer},
+      path_{std::move(path)},
       file_name_{const_cast<char*>(sqlite3_create_filename(path_.c_str(), "", "", 0, nullptr))},
       outer_{outer} {}
 
@@ -239,9 +249,16 @@ sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view 
 Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const Guard guard{outer_};
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
+  open_changes.settle();
   Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
   modules.note(result ? nullptr : &result.error(), in_transaction_ || functions_running > 0);
   return result;
+}
+
+void Connection::uncount_last_change() {
+  const int64_t changes = changes_.exchange(0);
+  total_changes_ -= changes;
+  uncounted_changes_ += changes;
 }
 
 void Connection::count_attached(int64_t changes, int64_t total_changes) {
@@ -250,16 +267,38 @@ void Connection::count_attached(int64_t changes, int64_t total_changes) {
   uncounted_changes_ -= total_changes;
 }
 
+/// Without a handler of the program SQLite is asked all the same, for the interrupts that it does not hear of.
+void Connection::watch_progress(int steps, int (*hook)(void*), void* app) {
+  constexpr int own_steps = 1000;
+  hooks.progress = {steps > 0 ? hook : nullptr, app};
+  const auto ask = [](void* data) {
+    const auto& self = *static_cast<const Connection*>(data);
+    if (self.open_changes.is_final()) return 0;
+    if (self.open_changes.is_stepping() && self.is_interrupted()) return 1;
+    return self.hooks.progress.hook != nullptr ? self.hooks.progress.hook(self.hooks.progress.app) : 0;
+  };
+  own.sqlite3_progress_handler(outer_, hooks.progress.hook != nullptr ? steps : own_steps, ask, this);
+}
+
 void Connection::ask_progress() {
-  if (hooks.progress.hook == nullptr || !busy_) return;
-  const LendsTurn others{home_->turn()};
-  if (hooks.progress.hook(hooks.progress.app) != 0) ::sqlite3_interrupt(inner_);
+  if (!busy_ || open_changes.is_final()) return;
+  if (hooks.progress.hook != nullptr) {
+    const LendsTurn others{home_->turn()};
+    if (hooks.progress.hook(hooks.progress.app) != 0) interrupts.stop();
+  }
+  pass_interrupt();
+}
+
+bool Connection::is_interrupted() const { return interrupts.asked() && !open_changes.is_final(); }
+
+void Connection::pass_interrupt() {
+  if (busy_ && is_interrupted()) seat_.session->interrupt();
 }
 
 void Connection::interrupt() {
+  interrupts.ask();
   if (!home_ || home_->is_inherited()) return;
-  interrupted_ = true;
-  if (auto* const session = seat_.session.get()) session->interrupt();
+  if (auto* const session = seat_.session.get()) session->end_waits();
 }
 
 }  // namespace ddb::sqlite

@@ -21,9 +21,10 @@
 #include "sqlite/history.hpp"
 #include "sqlite/home.hpp"
 #include "sqlite/inside.hpp"
+#include "sqlite/interrupts.hpp"
 #include "sqlite/mirror.hpp"
 #include "sqlite/modules.hpp"
-#include "sqlite/numbers.hpp"
+#include "sqlite/open_changes.hpp"
 #include "sqlite/row_log.hpp"
 #include "sqlite/spares.hpp"
 #include "sqlite/stub.hpp"
@@ -45,6 +46,7 @@ struct Statement {
   unsigned flags = 0;                            // that it was prepared with
   unsigned authorizer = 0;                       // Hooks::authorizers when it was judged
   bool ignored = false;                          // the authorizer wants it to do nothing
+  bool writes = false;                           // it may change the database
   size_t width = 0;                              // columns that the SELECT has
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
@@ -115,8 +117,9 @@ class Guard {
 
 class Connection {
  public:
-  /// SQLite's handle is made first, and may be there although this fails: then it has the error. `flags`: as of sqlite3_open_v2.
-  static int open(const std::string& path, const Stub& stub, int flags, sqlite3** outer);
+  /// SQLite's handle is made first, and may be there although this fails: then it has the error. `flags`: as of sqlite3_open_v2; they
+  /// hold for attached databases, too. `read_only`: the adopted one is, whatever they say.
+  static int open(const std::string& path, const Stub& stub, int flags, bool read_only, sqlite3** outer);
   /// For a handle without a database: all that it is asked for fails, with this error.
   static int refuse(sqlite3* outer, const Trouble& trouble);
   ~Connection();
@@ -171,14 +174,20 @@ class Connection {
   int64_t total_changes() const { return total_changes_; }
   int64_t last_insert_rowid() const { return last_insert_rowid_; }
   void set_changes(int64_t changes) { changes_ = changes; }
+  /// The last change was rolled back by the library.
+  void uncount_last_change();
   /// A statement has changed rows of an attached database.
   void count_attached(int64_t changes, int64_t total_changes);
   void set_last_insert_rowid(int64_t rowid) { last_insert_rowid_ = rowid; }
   /// As the program sees it: also while it does not yet know that the transaction is lost.
-  bool in_transaction() const { return in_transaction_; }
+  bool in_transaction() const { return in_transaction_ && !open_changes.holds(); }
   /// As sqlite3_txn_state().
   int transaction_state() const { return state_; }
   void interrupt();
+  /// Where the session has called the program: an interrupt that has come ends its statement.
+  void pass_interrupt();
+  /// The program's progress handler, which SQLite is to ask every so many steps; nullptr: none.
+  void watch_progress(int steps, int (*hook)(void*), void* app);
   /// The process ends: gives the session back, unless it is in use.
   bool leave();
 
@@ -187,7 +196,8 @@ class Connection {
   Hooks hooks;
   Beside beside;
   Modules modules;
-  Numbers numbers;
+  Interrupts interrupts;
+  OpenChanges open_changes{*this};
   Spares spares;
   int functions_running = 0;  // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
@@ -196,7 +206,8 @@ class Connection {
   int64_t data_version = 0;
   std::map<int, int> limits;  // by number: what the program has set, and nobody keeps
   bool read_only = false;
-  int error_offset = -1;  // of the last prepare
+  bool query_only = false;  // as the session has it
+  int error_offset = -1;    // of the last prepare
 
  private:
   friend class KeepsCounts;
@@ -233,9 +244,10 @@ class Connection {
   /// After `error`, with the turn: whether to try once more. Waits first, if that is due.
   bool tries_again(const sql::SqlError& error, Attempts& attempts);
   bool wait(int times, Instant began);
-  void take_counts(const Ran& result);
+  void take_counts(std::string_view sql, const Ran& result);
   Ran run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void ask_progress();
+  bool is_interrupted() const;
 
   const std::string path_;
   char* const file_name_;
@@ -255,7 +267,6 @@ class Connection {
   enum class Health : uint8_t { whole, broken, lost };
   Health health_ = Health::whole;
   std::unique_ptr<env::KvTxn> write_lock_;  // of BEGIN IMMEDIATE, see Home::lock_database()
-  std::atomic<bool> interrupted_ = false;   // ends the wait for it
   int64_t uncounted_changes_ = 0;           // that the session has counted, and the program is not to
 
   std::atomic<int64_t> changes_ = 0, total_changes_ = 0, last_insert_rowid_ = 0;
@@ -289,6 +300,8 @@ class KeepsCounts {
 
 /// The statement may change the database.
 bool may_write(sql::StatementKind kind);
+/// The same, with the PRAGMAs that do.
+bool may_write(const sql::Head& head);
 bool changes_rows(sql::StatementKind kind);
 
 /// nullptr means it, too.

@@ -39,10 +39,11 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
     Answer none;
     return run_plain(what, {}, none);
   };
-  const sql::StatementKind kind = sql::parse_statement(sql).head.kind;
+  const sql::Head head = sql::parse_statement(sql).head;
+  const sql::StatementKind kind = head.kind;
   const bool open = in_transaction_;
   // A change outside of a transaction gets one, so that the program is asked between the change and its commit.
-  const bool alone = !open && may_write(kind) && hooks.commit.hook != nullptr;
+  const bool alone = !open && may_write(head) && hooks.commit.hook != nullptr;
   const bool ends = open && kind == sql::StatementKind::commit;
   Ran result = alone ? unhooked("BEGIN") : Ran{};
   if (result && !ends) result = run_reported(sql, parameters, answer);
@@ -56,7 +57,7 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
     if (!committed || ends) result = std::move(committed);
   }
   if (in_transaction_ && (refused || alone)) (void)unhooked("ROLLBACK");
-  const bool rolled_back = (open || may_write(kind)) && !in_transaction_ && (!result || kind == sql::StatementKind::rollback);
+  const bool rolled_back = (open || may_write(head)) && !in_transaction_ && (!result || kind == sql::StatementKind::rollback);
   if (rolled_back && hooks.rollback.hook != nullptr) hooks.rollback.hook(hooks.rollback.app);
   return result;
 }

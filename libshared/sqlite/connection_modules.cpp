@@ -13,7 +13,7 @@ Connection::Ran Connection::control(std::string_view sql) {
 
 Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& body) {
   if (modules.in_statement()) return body();
-  if (writes && read_only) return std::unexpected(to_error({SQLITE_READONLY, "attempt to write a readonly database"}));
+  if (writes && read_only) return std::unexpected(to_error(read_only_trouble()));
   const auto attempt_body = [&]() -> Ran {
     modules.begin();
     Ran result = body();
@@ -25,6 +25,7 @@ Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& 
     modules.end(result.has_value());
     return result;
   }
+  open_changes.settle();
   const bool alone = !in_transaction_;
   const size_t steps = history_.steps();
   for (Attempts attempts;;) {
@@ -49,8 +50,7 @@ sql::SqlResult<void> Connection::begin_as_one(bool alone, bool writes, Duration 
   if (const auto begun = alone ? control("BEGIN") : Ran{}; !begun) return std::unexpected(begun.error());
   const auto lock_and_resume = [&]() -> sql::SqlResult<void> {
     if (writes && !write_lock_ && health_ != Health::lost) {
-      interrupted_ = false;
-      auto locked = home_->lock_database(database_, wait, interrupted_);
+      auto locked = home_->lock_database(database_, wait, interrupts.asked());
       if (!locked) return std::unexpected(sql::to_sql_error(locked.error()));
       write_lock_ = *std::move(locked);
     }

@@ -20,13 +20,20 @@ sql::SqlError has_changed() {
           std::nullopt};
 }
 
+/// It runs in spite of an interrupt, because the library cleans up with it.
+bool ends_work(std::string_view sql) {
+  using enum sql::StatementKind;
+  const sql::StatementKind kind = sql::parse_statement(sql).head.kind;
+  return kind == commit || kind == release || kind == rollback || kind == rollback_to;
+}
+
 }  // namespace
 
 Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const auto body = [&] {
-    interrupted_ = false;
+    if (!open_changes.is_stepping()) interrupts.forget();
     Ran result = run_patiently(sql, parameters, answer);
-    take_counts(result);
+    take_counts(sql, result);
     if (!in_transaction_ || health_ == Health::lost) write_lock_.reset();
     rows_.keep_rowids(in_transaction_);
     return result;
@@ -37,6 +44,7 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
 Connection::Ran Connection::run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   if (health_ != Health::whole && sql::parse_statement(sql).head.kind == sql::StatementKind::rollback) return give_up(sql);
   for (Attempts attempts;;) {
+    if (is_interrupted() && !ends_work(sql)) return std::unexpected(interrupt_error());
     answer.clear();
     Ran result = attempt(sql, parameters, answer, std::max(patience_left(attempts.began), least_wait));
     if (result || !tries_again(result.error(), attempts)) return result;
@@ -66,10 +74,11 @@ Connection::Ran Connection::attempt(std::string_view sql, std::span<const sql::P
     else rows_.go_back(drawn);
     return result;
   }
+  if (!result && is_interrupt(result.error())) history_.forget_last();  // a repetition would not fail
   if (!session.in_transaction()) history_.clear();
   if (open || !history_.is_immediate() || read_only) return result;
   // The session has read nothing yet, so it will see what the last holder has committed.
-  auto locked = home_->lock_database(database_, wait, interrupted_);
+  auto locked = home_->lock_database(database_, wait, interrupts.asked());
   if (locked) {
     write_lock_ = *std::move(locked);
     return result;
@@ -110,7 +119,7 @@ Duration Connection::patience_left(Instant began) const {
 
 /// False: the program's patience is at its end.
 bool Connection::wait(int times, Instant began) {
-  if (interrupted_) return false;
+  if (is_interrupted()) return false;
   if (patience.handler != nullptr) {
     const LendsTurn others{home_->turn()};
     return patience.handler(patience.app, times) != 0;
@@ -122,7 +131,7 @@ bool Connection::wait(int times, Instant began) {
 }
 
 /// Only a change sets the counts, because the program and attached databases set them, too.
-void Connection::take_counts(const Ran& result) {
+void Connection::take_counts(std::string_view sql, const Ran& result) {
   const sql::Session& session = *seat_.session;
   const bool changed = result && changes_rows(result->kind);
   if (changed || (!result && health_ == Health::whole)) changes_ = session.changes();
@@ -130,7 +139,8 @@ void Connection::take_counts(const Ran& result) {
   if (changed && result->kind == sql::StatementKind::insert && result->changes > 0)
     last_insert_rowid_ = result->last_insert_rowid;
   in_transaction_ = session.in_transaction() || health_ != Health::whole;
-  const bool writes = write_lock_ != nullptr || (result && may_write(result->kind));
+  const bool sets = result && result->kind == sql::StatementKind::pragma && may_write(sql::parse_statement(sql).head);
+  const bool writes = write_lock_ != nullptr || sets || (result && may_write(result->kind));
   const bool reads = result && result->kind == sql::StatementKind::select;
   const int reached = writes ? SQLITE_TXN_WRITE : reads ? SQLITE_TXN_READ : SQLITE_TXN_NONE;
   state_ = in_transaction_ ? std::max(state_.load(), reached) : SQLITE_TXN_NONE;

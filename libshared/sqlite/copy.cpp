@@ -3,6 +3,7 @@
 #include "shell/dump.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/virtual_table.hpp"
@@ -83,6 +84,10 @@ class Import {
     if (done)
       done = each(objects + "<> 'table' ORDER BY type = 'trigger'",
                   [&](const sql::Query& object) { return execute(object.text(1)); });
+    for (const std::string_view name : sql::DatabaseNumbers::names) {
+      const std::string pragma = "PRAGMA " + std::string{name};
+      if (done) done = each(pragma, [&](const sql::Query& number) { return execute(pragma + " = " + number.text(0)); });
+    }
     return done;
   }
 
@@ -131,9 +136,9 @@ class Import {
 
 }  // namespace
 
-OwnDatabase memory() {
+OwnDatabase memory(bool read_only) {
   sqlite3* db = nullptr;
-  own.sqlite3_open_v2(":memory:", &db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
+  own.sqlite3_open_v2(":memory:", &db, read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
   return OwnDatabase{db};
 }
 
@@ -166,6 +171,7 @@ sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_v
 }
 
 Result<void> copy_in(sqlite3* from, Connection& to) {
+  if (to.read_only) return std::unexpected(sql::read_only_session().error);
   return to.with_session([&](sql::Session& session) -> Result<void> {
     if (session.in_transaction()) return fail(Code::refused, "destination database is in use");
     return Import{from, session}.run();

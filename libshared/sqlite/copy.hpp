@@ -13,7 +13,7 @@ struct CloseDatabase {
 using OwnDatabase = std::unique_ptr<sqlite3, CloseDatabase>;
 
 /// An empty one in memory.
-OwnDatabase memory();
+OwnDatabase memory(bool read_only = false);
 
 /// One snapshot, or what the open transaction sees. `to` is empty.
 Result<void> copy_out(Connection& from, sqlite3* to);

@@ -74,6 +74,7 @@ Trouble trouble_of(const sql::SqlError& error) {
     break;
   }
   if (error.error.message == "not authorized") code = SQLITE_AUTH;
+  if (error.error.message == sqlite3_errstr(SQLITE_READONLY)) code = SQLITE_READONLY;
   if (error.error.message == "interrupted") code = SQLITE_INTERRUPT;
   if (code == SQLITE_CONSTRAINT_TRIGGER && error.error.message == commit_refused) code = SQLITE_CONSTRAINT_COMMITHOOK;
   return {code, in_words(error, code)};
@@ -92,6 +93,10 @@ bool is_conflict(const sql::SqlError& error) { return error.sqlstate == "40001" 
 bool is_passing(const sql::SqlError& error) {
   return is_conflict(error) || error.sqlstate == "53000" || error.error.code == Code::try_again || error.error.code == Code::busy;
 }
+
+Trouble read_only_trouble() { return {SQLITE_READONLY, sqlite3_errstr(SQLITE_READONLY)}; }
+sql::SqlError interrupt_error() { return to_error({SQLITE_INTERRUPT, "interrupted"}); }
+bool is_interrupt(const sql::SqlError& error) { return trouble_of(error).code == SQLITE_INTERRUPT; }
 
 void add_raise(sqlite3* outer) {
   own.sqlite3_create_function_v2(outer, "ddb_raise", 2, SQLITE_UTF8, nullptr, raise_function, nullptr, nullptr, nullptr);

@@ -28,6 +28,10 @@ bool is_passing(const sql::SqlError& error);
 /// Of those: another transaction has changed what this one has read, or the two waited for each other.
 bool is_conflict(const sql::SqlError& error);
 
+Trouble read_only_trouble();
+sql::SqlError interrupt_error();
+bool is_interrupt(const sql::SqlError& error);
+
 /// The message of a commit that the program's hook has turned into a rollback.
 inline constexpr std::string_view commit_refused = "constraint failed";
 

@@ -1,6 +1,12 @@
 #include "sqlite/file_name.hpp"
 
+#include <algorithm>
 #include <charconv>
+#include <cstdlib>
+#include <vector>
+
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/schema.hpp"
 
 namespace ddb::sqlite {
 
@@ -23,16 +29,32 @@ std::string decoded(std::string_view text) {
   return path;
 }
 
-/// "?a=b&mode=ro#x" has mode=ro.
-bool says(std::string_view query, std::string_view option) {
+/// Of "?a=b&mode=ro#x": the values of a parameter, in order.
+std::vector<std::string> values_of(std::string_view query, std::string_view name) {
+  std::vector<std::string> values;
   query = query.substr(0, query.find('#'));
   while (!query.empty()) {
     query.remove_prefix(1);
     const std::string_view one = query.substr(0, query.find('&'));
-    if (one == option) return true;
+    const size_t equals = one.find('=');
+    if (equals != one.npos && decoded(one.substr(0, equals)) == name) values.push_back(decoded(one.substr(equals + 1)));
     query.remove_prefix(one.size());
   }
-  return false;
+  return values;
+}
+
+bool says(std::string_view query, std::string_view name, std::string_view value) {
+  return std::ranges::count(values_of(query, name), value) > 0;
+}
+
+/// As sqlite3_uri_boolean().
+bool is_on(std::string_view query, std::string_view name) {
+  const auto values = values_of(query, name);
+  if (values.empty()) return false;
+  const std::string value = sql::to_lower(values.front());
+  const int base = value.starts_with("0x") ? 16 : 10;
+  return value == "on" || value == "yes" || value == "true" ||
+         (!value.empty() && sql::is_digit(value.front()) && std::strtol(value.c_str(), nullptr, base) != 0);
 }
 
 }  // namespace
@@ -44,13 +66,13 @@ std::optional<FileName> file_of(std::string_view name) {
   if (name.starts_with("//")) name.remove_prefix(std::min(name.find('/', 2), name.size()));
   const size_t end = std::min(name.find_first_of("?#"), name.size());
   const std::string_view query = name.substr(end);
-  if (says(query, "mode=memory") || end == 0 || name.substr(0, end) == ":memory:") return std::nullopt;
-  return FileName{decoded(name.substr(0, end)), says(query, "mode=ro")};
+  if (says(query, "mode", "memory") || end == 0 || name.substr(0, end) == ":memory:") return std::nullopt;
+  return FileName{decoded(name.substr(0, end)), says(query, "mode", "ro") || is_on(query, "immutable")};
 }
 
 std::string shared_name_of(std::string_view name) {
   const size_t end = std::min(name.find_first_of("?#"), name.size());
-  return name.starts_with(scheme) && says(name.substr(end), "cache=shared") ? std::string{name.substr(0, end)} : std::string{};
+  return name.starts_with(scheme) && says(name.substr(end), "cache", "shared") ? std::string{name.substr(0, end)} : std::string{};
 }
 
 }  // namespace ddb::sqlite

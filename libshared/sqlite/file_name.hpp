@@ -9,7 +9,7 @@ namespace ddb::sqlite {
 
 struct FileName {
   std::string path;
-  bool read_only = false;  // mode=ro
+  bool read_only = false;  // mode=ro, or immutable=1
 };
 
 /// nullopt: a database in memory, or a temporary one.

@@ -116,16 +116,13 @@ Ran define(Connection& connection, const sql::ParsedStatement& s) {
 /// The statement sets the program's counts, and not those that modules have run for it.
 Ran run_counted(Connection& connection, bool writes, const std::function<Ran()>& body) {
   const int64_t changes = connection.changes(), rowid = connection.last_insert_rowid();
-  const bool alone = !connection.in_transaction();
   connection.beside.join(connection);
   Ran result = connection.run_as_one(writes, body);
   const bool changed = result && changes_rows(result->kind);
   connection.set_changes(changed ? result->changes : changes);
   const bool inserted = changed && result->kind == sql::StatementKind::insert && result->changes > 0;
   connection.set_last_insert_rowid(inserted ? result->last_insert_rowid : rowid);
-  if (!result || !alone) return result;
-  const auto stored = connection.numbers.follow(connection, "COMMIT", sql::StatementKind::commit);
-  return stored ? result : std::unexpected(stored.error());
+  return result;
 }
 
 std::vector<sql::ColumnInfo> columns_of(const sql::Query& query) {

@@ -66,6 +66,16 @@ void journal_mode(Connection& connection, const sql::PragmaHead& pragma, Answer&
   answer.set("journal_mode", std::string_view{connection.journal_mode});
 }
 
+/// Attached databases go by the session's setting.
+sql::SqlResult<sql::StatementResult> set_query_only(Connection& connection, std::string_view sql) {
+  Answer answer;
+  auto set = connection.run(sql, {}, answer);
+  const auto read = set ? connection.run("PRAGMA query_only", {}, answer) : set;
+  if (!read) return read;
+  connection.query_only = std::get<int64_t>(answer.at(0, 0)) != 0;
+  return set;
+}
+
 void database_list(Connection& connection, Answer& answer) {
   const sql::ColumnInfo columns[] = {{"seq", ""}, {"name", ""}, {"file", ""}};
   (void)answer.columns(columns);
@@ -86,7 +96,7 @@ bool is_of_outer(const sql::PragmaHead& pragma) {
 sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer) {
   const sql::ParsedStatement statement = sql::parse_statement(sql);
   const sql::PragmaHead& pragma = statement.head.pragma;
-  if (Numbers::has(pragma)) return connection.numbers.run(connection, statement, answer);
+  if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
   // A page for each object, as a small file has it.
   if (pragma.name == "page_count") return connection.run("SELECT count(*) + 1 AS page_count FROM sqlite_schema", {}, answer);
   if (pragma.name == "busy_timeout") busy_timeout(connection, pragma, answer);
@@ -94,7 +104,6 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
   else if (pragma.name == "database_list") database_list(connection, answer);
   // Another connection may have committed at any time, so the program is to read again.
   else if (pragma.name == "data_version") answer.set("data_version", ++connection.data_version);
-  else if (pragma.name == "query_only" && connection.read_only) answer.set("query_only", int64_t{1});
   else return connection.run(sql, {}, answer);
   return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
 }

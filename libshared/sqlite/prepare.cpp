@@ -5,6 +5,7 @@
 
 #include "shell/dump.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -122,6 +123,10 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
   if (parsed.head.kind != sql::StatementKind::pragma) return {};
+  if (sql::DatabaseNumbers::has(parsed.head.pragma)) {
+    if (!statement.writes) statement.about.columns = {{parsed.head.pragma.name, ""}};
+    return {};
+  }
   statement.instead = [](const Statement& self, Answer& answer) { return run_pragma(self.connection, self.sql, answer); };
   // The columns of a PRAGMA are known once it has run.
   Answer answer;
@@ -163,6 +168,7 @@ std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedSta
 std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
   const auto parsed = sql::parse_statement(statement.sql);
+  statement.writes = may_write(parsed.head) || parsed.is(0, "TRUNCATE");
   const bool may_be_virtual = (flags & SQLITE_PREPARE_NO_VTAB) == 0;
   if (may_be_virtual && is_about_module_table(connection, parsed)) return prepare_for_module(statement, parsed, begin);
   if (connection.beside.is_named(connection, parsed)) return prepare_beside(statement, parsed, flags, stmt);

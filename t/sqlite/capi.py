@@ -11,6 +11,7 @@ PREUPDATE_HOOK = c.CFUNCTYPE(None, P, P, I, S, S, L, L)
 COMMIT_HOOK = c.CFUNCTYPE(I, P)
 ROLLBACK_HOOK = c.CFUNCTYPE(None, P)
 BUSY_HANDLER = c.CFUNCTYPE(I, P, I)
+PROGRESS_HANDLER = c.CFUNCTYPE(I, P)
 FUNCTION = c.CFUNCTYPE(None, P, I, P)
 
 lib.sqlite3_value_text.restype = S
@@ -18,10 +19,10 @@ lib.sqlite3_context_db_handle.restype = P
 
 
 class Database:
-    def __init__(self, path):
+    def __init__(self, path, flags=0x46):  # to read, write and create, by URIs
         self.handle = P()
         self.callbacks = []  # Python must not free what SQLite still calls
-        assert lib.sqlite3_open(path.encode(), c.byref(self.handle)) == 0
+        assert lib.sqlite3_open_v2(path.encode(), c.byref(self.handle), flags, None) == 0
 
     def call(self, name, *arguments):
         self.callbacks.append(arguments)
@@ -36,6 +37,11 @@ class Database:
             return 0
 
         return self.call("exec", sql.encode(), ROW_CALLBACK(take), None, None), rows
+
+    def prepare(self, sql):
+        statement = P()
+        assert self.call("prepare_v2", sql.encode(), -1, c.byref(statement), None) == 0
+        return statement
 
     def preupdate_values(self, which):
         values = []

@@ -37,6 +37,19 @@ class Overlaps(unittest.TestCase):
         self.assert_commit_is_busy()
         self.assertEqual(self.one.execute("SELECT who FROM taken").fetchall(), [("other",)])
 
+    def test_a_change_whose_rows_are_being_read_runs_again_after_a_conflict(self):
+        self.one.executescript("CREATE TABLE queue (id INTEGER PRIMARY KEY); INSERT INTO queue VALUES (1), (2)")
+        rows = self.one.execute("DELETE FROM queue RETURNING id")
+        self.other.execute("INSERT INTO queue VALUES (3)")
+        self.assertEqual((rows.fetchall(), self.one.total_changes), ([(1,), (2,), (3,)], 5))
+
+    def test_it_fails_if_it_has_shown_other_rows(self):
+        self.one.executescript("CREATE TABLE line (id INTEGER PRIMARY KEY); INSERT INTO line VALUES (1), (2)")
+        rows = self.one.execute("DELETE FROM line RETURNING id")
+        self.other.execute("INSERT INTO line VALUES (0)")
+        self.assertRaisesRegex(sqlite3.OperationalError, "locked", rows.fetchall)
+        self.assertEqual(self.one.execute("SELECT count(*) FROM line").fetchall(), [(3,)])
+
     def test_a_refused_commit_is_not_repeated(self):
         self.one.executescript("""PRAGMA foreign_keys = ON; CREATE TABLE parent (id INTEGER PRIMARY KEY);
             CREATE TABLE child (up REFERENCES parent DEFERRABLE INITIALLY DEFERRED); CREATE TABLE seen (a);

@@ -131,6 +131,32 @@ class Transactions(Case):
         self.db.executescript("BEGIN; PRAGMA user_version = 3; SAVEPOINT s; PRAGMA user_version = 4; ROLLBACK TO s; COMMIT")
         self.assertEqual(connect().execute("PRAGMA user_version").fetchone(), (3,))
 
+    def test_each_step_of_a_migration_runs_once(self):
+        self.db.executescript("CREATE TABLE step (version); PRAGMA user_version = 0")
+
+        def migrate(db, begin):
+            for _ in range(8):
+                try:
+                    db.execute(begin)
+                    version, steps = db.execute("PRAGMA user_version").fetchone()[0], db.execute("SELECT count(*) FROM step").fetchone()[0]
+                    self.assertEqual(version, steps)
+                    db.execute("INSERT INTO step VALUES (?)", (version,))
+                    db.execute(f"PRAGMA user_version = {version + 1}")
+                    db.execute("COMMIT")
+                except sqlite3.OperationalError:
+                    self.assertEqual(begin, "BEGIN")
+                    db.rollback()
+
+        for begin in "BEGIN IMMEDIATE", "BEGIN":
+            self.assertEqual(in_threads(3, lambda db: migrate(db, begin)), [])
+        self.assertEqual(self.rows("SELECT count(*), count(DISTINCT version) FROM step"), [(self.value("PRAGMA user_version"),) * 2])
+
+    def test_a_commit_hook_can_refuse_a_number(self):
+        db = self.c_database()
+        db.call("commit_hook", capi.COMMIT_HOOK(lambda _: 1), None)
+        self.assertEqual(db.execute("PRAGMA application_id = 7")[0], sqlite3.SQLITE_CONSTRAINT)
+        self.assertEqual(self.value("PRAGMA application_id"), 0)
+
     def test_the_state_of_a_transaction(self):
         db, states = self.c_database(), []
         for sql in "CREATE TABLE state (a)", "BEGIN", "SELECT * FROM state", "INSERT INTO state VALUES (1)", "COMMIT":
@@ -280,6 +306,131 @@ class Hooks(Case):
         self.db.execute("INSERT INTO guarded VALUES (2)")
         self.db.set_authorizer(None)
         self.assertEqual(self.rows("SELECT secret FROM guarded"), [(1,)])
+
+
+class Interrupts(Case):
+    def setUp(self):
+        super().setUp()
+        self.db.executescript("DROP TABLE IF EXISTS cut; CREATE TABLE cut (n UNIQUE); INSERT INTO cut VALUES (1), (2), (3)")
+        self.c = self.c_database()
+
+    def begun(self, sql):
+        statement = self.c.prepare(sql)
+        self.addCleanup(capi.lib.sqlite3_finalize, statement)
+        self.assertEqual(capi.lib.sqlite3_step(statement), sqlite3.SQLITE_ROW)
+        return statement
+
+    def total(self):
+        return self.value("SELECT total(n) FROM cut")
+
+    def test_a_change_is_undone_between_its_rows(self):
+        for before in "", "BEGIN; INSERT INTO cut VALUES (9)", "SAVEPOINT s; DELETE FROM cut WHERE n = 3":
+            for sql in "INSERT INTO cut VALUES (4)", "UPDATE cut SET n = n + 10", "DELETE FROM cut":
+                self.c.execute(before)
+                statement = self.begun(sql + " RETURNING n")
+                self.c.call("interrupt")
+                self.assertEqual(capi.lib.sqlite3_step(statement), sqlite3.SQLITE_INTERRUPT)
+                self.assertEqual((self.c.call("errcode"), self.c.call("get_autocommit"), self.total()), (sqlite3.SQLITE_INTERRUPT, 1, 6))
+
+    def test_a_change_commits_when_it_is_reset(self):
+        statement = self.begun("UPDATE cut SET n = n + 10 RETURNING n")
+        self.assertEqual((self.c.call("get_autocommit"), self.total()), (1, 6))
+        self.c.call("interrupt")
+        self.assertEqual((capi.lib.sqlite3_reset(statement), self.total()), (0, 36))
+        statement = self.c.prepare("INSERT INTO cut VALUES (4) RETURNING n")
+        self.assertEqual((capi.lib.sqlite3_step(statement), capi.lib.sqlite3_finalize(statement), self.total()), (sqlite3.SQLITE_ROW, 0, 40))
+
+    def test_other_statements_run_between_its_rows(self):
+        for (n,) in self.db.execute("DELETE FROM cut WHERE n > 0 RETURNING n"):
+            self.db.execute("INSERT INTO cut VALUES (?)", (-n,))
+        self.assertEqual(self.c.execute("SELECT sum(n) FROM cut"), (0, [[b"-6"]]))
+
+    def test_a_change_with_rows_fails_as_any_other(self):
+        self.assertEqual(self.code_of("INSERT INTO cut VALUES (4), (1) RETURNING n"), "SQLITE_CONSTRAINT_UNIQUE")
+        self.assertEqual(self.code_of("INSERT OR FAIL INTO cut VALUES (5), (1) RETURNING n"), "SQLITE_CONSTRAINT_UNIQUE")
+        self.assertEqual((self.db.in_transaction, self.total()), (False, 11))
+        self.c.call("commit_hook", capi.COMMIT_HOOK(lambda _: 1), None)
+        self.assertEqual(capi.lib.sqlite3_reset(self.begun("DELETE FROM cut RETURNING n")), sqlite3.SQLITE_CONSTRAINT)
+        self.assertEqual(self.total(), 11)
+
+    def test_a_change_takes_its_transaction_along_and_a_query_does_not(self):
+        self.db.create_function("stop", 1, lambda n: self.db.interrupt() or n)
+        self.db.executescript("ATTACH ':memory:' AS near; CREATE TABLE near.few (n); INSERT INTO few VALUES (7), (8), (9)")
+        for sql, lasts in ("SELECT sum(stop(n)) FROM cut", True), ("UPDATE cut SET n = -stop(n)", False), ("UPDATE few SET n = stop(n)", False):
+            self.db.executescript("BEGIN; INSERT INTO cut VALUES (4); INSERT INTO few VALUES (1)")
+            self.assertEqual((self.code_of(sql), self.db.in_transaction), ("SQLITE_INTERRUPT", lasts))
+            self.assertEqual(self.rows("SELECT total(n) FROM cut") + self.rows("SELECT total(n) FROM few"), [(10,), (25,)] if lasts else [(6,), (24,)])
+            self.db.rollback()
+
+    def count_successes(self, times):
+        """Each statement, or transaction, that reports success has added a row, and no other."""
+        scripts = ("INSERT INTO cut VALUES (NULL)", "INSERT INTO cut VALUES (NULL) RETURNING n", "BEGIN; INSERT INTO cut SELECT NULL; COMMIT")
+        done = 0
+        for i in range(times):
+            done += self.c.execute(scripts[i % len(scripts)])[0] == 0
+            while not self.c.call("get_autocommit"):
+                self.c.call("progress_handler", 0, None, None)
+                self.c.execute("ROLLBACK")
+        return done
+
+    def test_the_progress_handler_stops_no_change_that_commits(self):
+        done = 0
+        for steps in range(1, 25):
+            self.c.call("progress_handler", steps, capi.PROGRESS_HANDLER(lambda _: 1), None)
+            done += self.count_successes(3)
+        self.assertEqual(self.value("SELECT count(*) FROM cut"), 3 + done)
+
+    def test_nor_does_another_thread(self):
+        over = threading.Event()
+
+        def interrupt():
+            while not over.wait(0.002):
+                capi.lib.sqlite3_interrupt(self.c.handle)
+
+        thread = threading.Thread(target=interrupt)
+        thread.start()
+        done = self.count_successes(300)
+        over.set()
+        thread.join()
+        self.assertEqual(self.value("SELECT count(*) FROM cut"), 3 + done)
+
+
+class ReadOnly(Case):
+    def setUp(self):
+        super().setUp()
+        self.db.executescript("DROP TABLE IF EXISTS kept; CREATE TABLE kept (id INTEGER PRIMARY KEY AUTOINCREMENT, b); "
+                              "INSERT INTO kept VALUES (1, x'00'); PRAGMA wal_checkpoint")
+
+    def assert_refuses(self, db, schema="main"):
+        for sql in "DELETE FROM {}.kept", "CREATE TABLE {}.more (a)", "PRAGMA {}.user_version = 99", "DELETE FROM {}.sqlite_sequence":
+            self.assertEqual(db.execute(sql.format(schema))[0], sqlite3.SQLITE_READONLY, sql)
+        self.assertEqual(db.call("blob_open", schema.encode(), b"kept", b"b", capi.L(1), 1, capi.c.byref(capi.P())), sqlite3.SQLITE_READONLY)
+        self.assertEqual(db.execute(f"SELECT count(*) FROM {schema}.kept"), (0, [[b"1"]]))
+
+    def open(self, query, flags=0x46):
+        db = capi.Database(f"file:{PATH}?{query}", flags)
+        self.addCleanup(db.call, "close")
+        return db
+
+    def test_only_temporary_tables_change(self):
+        for db in self.open("mode=ro"), self.open("immutable=1"), self.open("", 0x41):
+            self.assertEqual((db.call("db_readonly", b"main"), db.execute("PRAGMA query_only = OFF; PRAGMA query_only")[1]), (1, [[b"0"]]))
+            self.assert_refuses(db)
+            self.assertEqual(db.execute("CREATE TEMP TABLE e AS SELECT * FROM kept; UPDATE e SET id = 5; SELECT id FROM e"), (0, [[b"5"]]))
+
+    def test_attached_files_do_not_change_either(self):
+        with tempfile.TemporaryDirectory() as directory:
+            self.db.execute("VACUUM INTO ?", (directory + "/copy",))
+            for db, first in (self.open("", 0x41), ""), (self.open(""), "PRAGMA query_only = ON"):
+                self.assertEqual(db.execute(f"ATTACH '{directory}/copy' AS copy; {first}")[0], 0)
+                self.assertEqual(db.execute("SELECT count(*) FROM main.kept JOIN copy.kept USING (id)"), (0, [[b"1"]]))
+                self.assert_refuses(db, "copy")
+                self.assert_refuses(db)
+
+    def test_no_backup_goes_there(self):
+        with self.assertRaises(sqlite3.OperationalError) as caught:
+            sqlite3.connect(":memory:").backup(sqlite3.connect(f"file:{PATH}?mode=ro", uri=True))
+        self.assertEqual((caught.exception.sqlite_errorname, self.value("SELECT count(*) FROM kept")), ("SQLITE_READONLY", 1))
 
 
 class Attached(Case):

@@ -34,7 +34,7 @@ constexpr Group as_they_are[] = {
      "bind_blob bind_blob64 bind_double bind_int bind_int64 bind_null bind_parameter_count bind_pointer "
      "bind_text bind_text16 bind_text64 bind_value bind_zeroblob bind_zeroblob64 clear_bindings column_blob "
      "column_bytes column_bytes16 column_double column_int column_int64 column_text column_text16 column_type "
-     "column_value db_handle expired normalized_sql reset stmt_busy stmt_scanstatus "
+     "column_value db_handle expired normalized_sql stmt_busy stmt_scanstatus "
      "stmt_scanstatus_reset stmt_status transfer_bindings"},
     {"of values and contexts, wherever a function runs",
      "aggregate_context aggregate_count get_auxdata result_blob result_blob64 result_double "

@@ -35,6 +35,10 @@ TEST_CASE("the path of what a program opens") {
   CHECK(file_of("file:///srv/app.db?cache=private&mode=ro#x")->read_only);
   CHECK(file_of("file://localhost/srv/app.db")->path == "/srv/app.db");
   CHECK(!file_of("file:app.db?mode=rwc")->read_only);
+  for (const char* query : {"immutable=1", "immutable=TRUE", "a&immutable=yes", "m%6fde=r%6f"})
+    CHECK(file_of(std::string{"file:app.db?"} + query)->read_only);
+  for (const char* query : {"immutable=0", "immutable=off", "immutable", "a#immutable=1"})
+    CHECK(!file_of(std::string{"file:app.db?"} + query)->read_only);
 }
 
 TEST_CASE("the first statement of a script") {
