@@ -11,6 +11,7 @@
 #include "net/keys.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/scram.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::gateway {
 
@@ -180,7 +181,12 @@ Result<void> RpcClient::open() {
     const auto last = log_in(mechanism, *proof);
     return last ? scram.check(*last) : std::unexpected(last.error());
   };
-  const std::string prepared = sql::prepared(*password);
+  std::string prepared;
+  try {
+    prepared = sql::prepared(*password);
+  } catch (const sql::MissingLibrary& error) {
+    return fail(Code::io, error.what(), "a password beyond ASCII needs it");
+  }
   auto proven_by = prove(prepared);
   if (proven_by || proven_by.error().code != Code::refused || prepared == *password) return proven_by;
   // A verifier that an earlier version has made is of what was typed.

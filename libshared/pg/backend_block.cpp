@@ -35,6 +35,8 @@ SqlResult<Flow> done(const SqlResult<void>& result, Flow then) {
 }  // namespace
 
 SqlResult<Backend::BlockRun::Flow> Backend::BlockRun::run(const Block& block) {
+  const StackLevel level{backend_.stack_};  // DO may execute another DO
+  if (auto fits = level.check(); !fits) return std::unexpected(fits.error());
   const size_t outer = variables_.size();
   if (block.conflicts != Block::Conflicts::error) conflicts_ = block.conflicts;
   for (const Block::Variable& variable : block.variables) {

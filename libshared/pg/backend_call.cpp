@@ -14,8 +14,7 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr size_t parameters_max = 65'535;       // as many as the protocol can count
-constexpr ptrdiff_t stack_bytes_max = 1 << 20;  // of functions that call each other; a gateway's stacks have twice that
+constexpr size_t parameters_max = 65'535;  // as many as the protocol can count
 
 std::optional<std::string> text_of(const codec::Value& value) {
   if (codec::is_null(codec::to_view(value))) return std::nullopt;
@@ -104,19 +103,11 @@ SqlResult<RoutineRows> Backend::call_routine(const Routine& routine, std::vector
 }
 
 SqlResult<RoutineRows> Backend::run_routine(BlockRun& run, const Routine& routine) {
-  const char* const here = static_cast<const char*>(__builtin_frame_address(0));
-  const bool outermost = stack_ == nullptr;
-  if (outermost) stack_ = here;
-  const auto end = [&] {
-    if (outermost) stack_ = nullptr;
-  };
-  if (stack_ - here > stack_bytes_max)
-    return refuse("54001", "stack depth limit exceeded", "functions call each other too deeply");
+  const StackLevel level{stack_};
+  if (auto fits = level.check(); !fits) return std::unexpected(fits.error());
   const auto body = [&] { return returned_by(run, routine); };
   const bool is_owners = environment_.role != sql::everybody && routine.definer;
-  auto out = with_settings(routine, [&] { return is_owners ? policies_.needing_all_rows(body) : body(); });
-  end();
-  return out;
+  return with_settings(routine, [&] { return is_owners ? policies_.needing_all_rows(body) : body(); });
 }
 
 SqlResult<RoutineRows> Backend::returned_by(BlockRun& run, const Routine& routine) {

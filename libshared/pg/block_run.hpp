@@ -15,6 +15,28 @@
 
 namespace ddb::pg {
 
+/// A local variable of a function or block that may run others. `base`: where the outermost of them stands on the stack; nullptr: none runs.
+class StackLevel {
+ public:
+  explicit StackLevel(const char*& base) : base_{base}, outer_{base} {
+    if (base == nullptr) base = static_cast<const char*>(__builtin_frame_address(0));
+  }
+  StackLevel(const StackLevel&) = delete;
+  StackLevel& operator=(const StackLevel&) = delete;
+  ~StackLevel() { base_ = outer_; }
+
+  /// 54001: the stack is too deep for this level.
+  SqlResult<void> check() const {
+    constexpr ptrdiff_t bytes_max = 1 << 20;  // a gateway's stacks have twice that
+    if (base_ - static_cast<const char*>(__builtin_frame_address(0)) <= bytes_max) return {};
+    return refuse("54001", "stack depth limit exceeded", "functions call each other too deeply");
+  }
+
+ private:
+  const char*& base_;
+  const char* const outer_;
+};
+
 /// What a function returns. Types are in PostgreSQL's words; empty: that of the value itself.
 struct RoutineRows {
   std::vector<std::string> columns;

@@ -5,10 +5,11 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/values.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
 
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
@@ -23,6 +24,8 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) {
   auto sql = in_sqlite(reading.text);  // PRAGMA and its like
   if (!sql) return std::unexpected(sql.error());
   return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
+} catch (const sql::MissingLibrary& error) {  // for a collation or a literal
+  return refuse(sql::MissingLibrary::sqlstate, error.what());
 }
 
 }  // namespace ddb::pg

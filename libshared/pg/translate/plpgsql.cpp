@@ -199,6 +199,13 @@ class Program {
 
   /// Statements up to END, ELSE or ELSIF. `condition`: when they are reached.
   SqlResult<void> block(const std::string& condition) {
+    if (depth_ == depth_max) return refuse("54001", "blocks of PL/pgSQL are nested too deeply");
+    ++depth_;
+    auto done = statements_of_block(condition);
+    --depth_;
+    return done;
+  }
+  SqlResult<void> statements_of_block(const std::string& condition) {
     while (more() && !is(at_, "END") && !is(at_, "ELSE") && !is(at_, "ELSIF") && !is(at_, "ELSEIF")) {
       live_ = live_ && returned_ != "true";
       if (auto done = statement(both(condition, returned_.empty() ? "" : not_true(returned_))); !done) return done;
@@ -415,6 +422,7 @@ class Program {
     return lower.contains("new." + column) || lower.contains("new.\"" + column + "\"");
   }
 
+  static constexpr size_t depth_max = 200;                   // of blocks
   static constexpr size_t text_bytes_max = size_t{1} << 18;  // a variable may stand in others several times
 
   const Routine& routine_;
@@ -422,6 +430,7 @@ class Program {
   const std::string text_;
   const Tokens tokens_;
   size_t at_ = 0;
+  size_t depth_ = 0;
   bool live_ = true;  // what is read may be run
   std::map<std::string, std::string> variables_;
   std::map<std::string, std::string> fresh_;  // columns of NEW that were set

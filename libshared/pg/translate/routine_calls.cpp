@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "pg/translate/command_words.hpp"
@@ -20,16 +21,60 @@ namespace ddb::pg {
 
 namespace {
 
+bool is_routine(const std::pair<const uint64_t, sql::View>& entry) { return entry.second.name.ends_with(')'); }
+
+/// Whether other functions that it calls, at any depth, call one of its name.
+bool is_called_back(const Routine& routine, const sql::Schema& schema) {
+  const auto bare = [](std::string_view name) {
+    name = name.substr(0, name.find('('));
+    return sql::to_lower(name.substr(name.rfind('.') + 1));
+  };
+  std::set<std::string> called;
+  for (std::vector<std::string> bodies{routine.body}; !bodies.empty();) {
+    const std::string body = std::move(bodies.back());
+    bodies.pop_back();
+    const Tokens tokens = scan(body);
+    for (size_t i = 0; i + 2 < tokens.size(); ++i) {
+      const std::string name =
+          body[tokens[i + 1].offset] == '(' ? bare(sql::unquote(body.substr(tokens[i].offset, tokens[i].size))) : "";
+      if (name.empty() || name == bare(routine.name) || !called.insert(name).second) {
+        if (name == bare(routine.name) && body != routine.body) return true;
+        continue;
+      }
+      for (const auto& entry : schema.views)
+        if (const auto other = is_routine(entry) && bare(entry.second.name) == name ? Routine::of(entry.second) : std::nullopt)
+          bodies.push_back(other->body);
+    }
+  }
+  return false;
+}
+
+/// A text is read for its types while another is being read. That may call for the types of further texts, and these for the first again.
+/// No fiber yields meanwhile.
+class NestedReading {
+ public:
+  NestedReading() { count = depth++ == 0 ? 0 : count + 1; }
+  NestedReading(const NestedReading&) = delete;
+  NestedReading& operator=(const NestedReading&) = delete;
+  ~NestedReading() { --depth; }
+
+  static bool is_outermost() { return depth == 1; }
+  static bool is_exhausted() { return depth > depth_max || count > count_max; }
+
+ private:
+  static constexpr int depth_max = 16, count_max = 5000;
+  static inline thread_local int depth = 0, count = 0;
+};
+
 /// An expression says what it does, and may stand wherever it is called.
-bool inlines(const Routine& routine) {
+bool inlines(const Routine& routine, const sql::Schema& schema) {
   if (routine.procedure || has_effects(routine) || is_program(routine)) return false;
   if (routine.language != "sql" && (!routine.columns.empty() || routine.rows)) return false;
   for (const Token& token : scan(routine.body))  // it calls itself
     if (sql::same_name(sql::unquote(std::string_view{routine.body}.substr(token.offset, token.size)), routine.name)) return false;
-  return routine_value(routine, std::vector<std::string>(routine.arguments.size(), "NULL")).has_value();
+  return routine_value(routine, std::vector<std::string>(routine.arguments.size(), "NULL")).has_value() &&
+         !is_called_back(routine, schema);
 }
-
-bool is_routine(const std::pair<const uint64_t, sql::View>& entry) { return entry.second.name.ends_with(')'); }
 
 /// Whether an expression names a column of the query that it stands in.
 bool names_column(const Node& node) {
@@ -64,6 +109,9 @@ SqlResult<void> returns_its_type(const Routine& routine, const sql::Schema& sche
   const uint32_t type = type_of_cast(routine.returns);
   if (routine.language != "sql" || type == oid::unknown || is_text(type) || scan(routine.body)[1].kind == sql::TokenKind::string)
     return {};
+  const NestedReading nested;
+  if (!NestedReading::is_outermost()) return {};  // its turn comes when the outer text is expanded
+  if (const auto calls = expanded(routine.body, schema); !calls || *calls) return {};  // which would be read at every level
   const auto body = read_query({.text = routine.body, .schema = schema});
   if (!body || body->columns.size() != 1 || !is_text(body->columns.front().kind.type)) return {};
   auto error = refuse("42P13", "return type mismatch in function declared to return " + std::string{type_of(type).words});
@@ -187,7 +235,9 @@ class CallFinder {
     std::vector<std::string> said;
     for (const DefinitionSource::Part part : source().list_at(node.offset())) said.push_back(source().text(part));
     if (said.size() != node["args"].size()) return false;  // ORDER BY a, b
-    auto routine = all.size() == 1 ? std::optional{std::move(all.front())} : chosen_routine(std::move(all), types_of(node, said));
+    const auto types = all.size() == 1 ? std::vector<uint32_t>{} : types_of(node, said);
+    if (!types) return std::unexpected(types.error());
+    auto routine = all.size() == 1 ? std::optional{std::move(all.front())} : chosen_routine(std::move(all), *types);
     if (!routine) return std::unexpected(routine.error());
     if (!*routine) return false;
     auto given = given_to(**routine, node, said);
@@ -209,11 +259,16 @@ class CallFinder {
   }
 
   /// A literal in quotes may be of any.
-  std::vector<uint32_t> types_of(const Node& call, const std::vector<std::string>& said) const {
+  SqlResult<std::vector<uint32_t>> types_of(const Node& call, const std::vector<std::string>& said) const {
     std::vector<uint32_t> out;
     for (const std::string& one : said) {
       const bool literal = static_cast<bool>(call["args"].at(out.size())["sval"]);
+      const NestedReading nested;
+      if (NestedReading::is_exhausted())
+        return refuse("54001", "so many calls of overloaded functions within each other are not supported");
       const auto alone = read_query({.text = "SELECT " + one, .schema = reading_.schema, .path = reading_.path});
+      if (!alone && alone.error().sqlstate == "54001")
+        return std::unexpected(SqlError{alone.error().error, "54001", std::nullopt});
       out.push_back(!literal && alone && alone->columns.size() == 1 ? alone->columns.front().kind.type : oid::unknown);
     }
     return out;
@@ -227,15 +282,15 @@ class CallFinder {
     });
   }
   /// SELECT f(1) is SELECT * FROM f(1).
-  static bool moves_to_from(const Site& site) {
+  bool moves_to_from(const Site& site) const {
     const Routine& routine = site.routine;
     const bool one = routine.columns.empty() ? type_of_cast(routine.returns) != oid::unknown : routine.columns.size() == 1;
-    return routine.rows && one && is_whole_query(site) && inlines(routine);
+    return routine.rows && one && is_whole_query(site) && inlines(routine, reading_.schema);
   }
-  static bool runs_before(const Site& site) {
+  bool runs_before(const Site& site) const {
     const Routine& routine = site.routine;
     if (routine.returns == "trigger" || moves_to_from(site)) return false;
-    const bool expression = inlines(routine) && (routine.language == "sql" || names_column(site.call["args"]));
+    const bool expression = inlines(routine, reading_.schema) && (routine.language == "sql" || names_column(site.call["args"]));
     return !expression || (routine.rows && site.source == nullptr);
   }
 

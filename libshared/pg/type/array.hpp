@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,11 +14,26 @@ namespace ddb::pg {
 
 using Array = std::vector<std::optional<std::string>>;  // nullopt: NULL
 
+/// PostgreSQL has 6. What is deeper is not looked at, which bounds every recursion.
+constexpr size_t dimensions_read_max = 64;
+
 /// Of one dimension. What is no array has no elements.
 Array array_of(std::string_view text);
 /// Of all dimensions.
 Array leaves_of(std::string_view text);
 std::string array_text(const Array& elements);
+/// The {8,9} of [0:1]={8,9}. An array has such bounds if it does not count from 1 in every dimension.
+std::string_view without_bounds(std::string_view text);
+/// The place of the first element in a dimension, which counts from 1. int2vector and oidvector, which have no braces, count from 0.
+int64_t first_place(std::string_view text, size_t dimension = 1);
+/// An array without bounds, beginning at the places where `model` does after its first `skipped` dimensions.
+std::string placed_as(std::string_view model, std::string array, size_t skipped = 0);
+/// The same with these places, one for each dimension; 1 for further ones.
+std::string placed_at(std::span<const int64_t> places, std::string array);
+/// Of each dimension, by its first part.
+std::vector<size_t> sizes_of(std::string_view array);
+/// Whether the bounds that stand before it, if any, are well formed and those of its elements.
+bool fits_bounds(std::string_view text);
 /// {{1,2},{3,4}}
 bool holds_arrays(std::string_view array);
 /// An array's text as array_text() writes it: {1,2} for { 1, "2" }. Of more dimensions than one, or of none, it stays.

@@ -22,7 +22,7 @@ void flatten(std::string_view text, size_t depth, Array& out, std::vector<uint32
   Array elements = array_of(text);
   if (elements.empty()) return;
   if (depth == sizes.size()) sizes.push_back(static_cast<uint32_t>(elements.size()));
-  const bool nested = text.starts_with("{{");
+  const bool nested = text.starts_with("{{") && depth < dimensions_read_max;
   for (auto& element : elements) {
     if (nested) flatten(element.value_or(""), depth + 1, out, sizes);
     else out.push_back(std::move(element));
@@ -54,15 +54,16 @@ std::string unflatten(const Array& elements, const std::vector<uint32_t>& sizes)
 SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text) {
   Array elements;
   std::vector<uint32_t> sizes;
-  flatten(text, 0, elements, sizes);
+  flatten(without_bounds(text), 0, elements, sizes);
   bool nulls = false;
   for (const auto& element : elements) nulls = nulls || !element;
   put_number(out, static_cast<uint32_t>(sizes.size()));
   put_number(out, nulls ? 1 : 0);
   put_number(out, type.element);
-  for (const uint32_t size : sizes) {
-    put_number(out, size);
-    put_number(out, type.oid == oid::int2vector || type.oid == oid::oidvector ? 0 : 1);
+  const bool is_vector = type.oid == oid::int2vector || type.oid == oid::oidvector;
+  for (size_t i = 0; i < sizes.size(); ++i) {
+    put_number(out, sizes[i]);
+    put_number(out, is_vector ? 0 : static_cast<uint32_t>(text.starts_with('[') ? first_place(text, i + 1) : 1));
   }
   for (const auto& element : elements) {
     if (!element) {

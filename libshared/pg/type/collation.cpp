@@ -30,7 +30,7 @@ std::string language_collation(std::string_view name) {
   return out;
 }
 
-const std::vector<std::string>& language_collations() {
+const std::vector<std::string>& language_collations() try {
   static const std::vector<std::string> all = [] {
     std::vector<std::string> out{"und-x-icu"};
     for (int32_t i = 0; i < DDB_ICU(uloc_countAvailable)(); ++i) {
@@ -43,6 +43,9 @@ const std::vector<std::string>& language_collations() {
     return out;
   }();
   return all;
+} catch (const sql::MissingLibrary&) {
+  static const std::vector<std::string> none;
+  return none;
 }
 
 void LanguageOrder::Close::operator()(UCollator* order) const { DDB_ICU(ucol_close)(order); }

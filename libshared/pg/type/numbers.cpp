@@ -58,7 +58,7 @@ SqlResult<codec::Value> fitted_elements(const std::string& array, const Declared
     if (nested) (inner += inner.empty() ? "" : ",") += *item;
     else if (element.oid == oid::bpchar) item->append(static_cast<size_t>(element.modifier - 4 - characters_in(*item)), ' ');
   }
-  return nested ? "{" + inner + "}" : array_text(items);
+  return placed_as(array, nested ? "{" + inner + "}" : array_text(items));
 }
 
 }  // namespace
@@ -120,7 +120,8 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
     auto bits = fitted_bits(std::move(*text), type.oid, type.modifier);
     return bits ? SqlResult<codec::Value>{*std::move(bits)} : std::unexpected(bits.error());
   }
-  if (const auto* text = std::get_if<std::string>(&value); text != nullptr && type.modifier >= 0 && text->starts_with('{'))
+  if (const auto* text = std::get_if<std::string>(&value);
+      text != nullptr && type.modifier >= 0 && without_bounds(*text).starts_with('{'))
     if (const uint32_t element = type_of(type.oid).element; element != oid::unknown)
       return fitted_elements(*text, {.oid = element, .modifier = type.modifier, .exact = element == oid::numeric});
   if (type.oid != oid::numeric) return value;

@@ -24,20 +24,26 @@ std::string text_to_json(std::string_view text, uint32_t type) {
   return codec::json_string(text);
 }
 
+std::string array_to_json(std::string_view array, uint32_t element, const Zone& zone, size_t dimension) {
+  const bool nested = holds_arrays(array) && dimension < dimensions_read_max;
+  std::string out = "[";
+  for (const auto& one : array_of(array)) {
+    if (out.size() > 1) out += ',';
+    out += !one     ? "null"
+           : nested ? array_to_json(*one, element, zone, dimension + 1)
+                    : to_json(std::string_view{*one}, element, zone);
+  }
+  return out + "]";
+}
+
 }  // namespace
 
 std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zone) {
   if (codec::is_null(value)) return "null";
   if (type == oid::unknown) type = type_of_value(value);
   const auto* const written = std::get_if<std::string_view>(&value);
-  if (const uint32_t element = type_of(type).element; element != oid::unknown && written != nullptr) {
-    std::string out = "[";
-    for (const auto& one : array_of(*written)) {
-      if (out.size() > 1) out += ',';
-      out += one ? to_json(std::string_view{*one}, holds_arrays(*written) ? type : element, zone) : "null";
-    }
-    return out + "]";
-  }
+  if (const uint32_t element = type_of(type).element; element != oid::unknown && written != nullptr)
+    return array_to_json(*written, element, zone, 1);
   if ((is_text(type) || type == oid::json) && written != nullptr) return text_to_json(*written, type);
   Bytes text;
   put_text(text, type, value, zone);

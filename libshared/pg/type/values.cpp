@@ -26,6 +26,7 @@
 #include "pg/type/search.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
 
@@ -169,7 +170,14 @@ bool is_broken_array(std::string_view text) {
 
 /// With each element as a value of its type is written. Arrays within arrays stay.
 SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zone& zone) {
-  if (is_broken_array(text)) return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
+  const std::string_view bare = without_bounds(text);
+  if (is_broken_array(bare) || !fits_bounds(text)) return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
+  if (bare.starts_with("{{") && sizes_of(bare).size() == dimensions_read_max)
+    return refuse("54000", "number of array dimensions exceeds the maximum allowed");
+  if (bare.size() < text.size()) {
+    const auto array = array_of_type(bare, element, zone);
+    return array ? Value{placed_as(text, std::get<std::string>(*array))} : array;
+  }
   const std::string plain = element == oid::box ? plain_array(boxes_with_commas(text)) : plain_array(text);
   const bool as_written = element == oid::text || element == oid::varchar || element == oid::name || element == oid::bpchar;
   if (as_written || !plain.starts_with('{') || holds_arrays(plain)) return plain;
@@ -188,7 +196,7 @@ SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zo
   return array_text(out);
 }
 
-SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone) {
+SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone) try {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   if (range_of(type)) return integer_of(text, type);
   if (is_search(type)) return value_of_text(search_text(text, type));
@@ -236,6 +244,8 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     return range ? SqlResult<Value>{range->text()} : std::unexpected(range.error());
   }
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
+} catch (const sql::MissingLibrary& error) {  // for the letters of an ltree
+  return refuse(sql::MissingLibrary::sqlstate, error.what());
 }
 
 SqlResult<Value> moment_of(std::optional<std::string> text) {
@@ -252,8 +262,9 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_bits(type)) return value_of_text(unpacked_bits(bytes));
   if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of_bytes(bytes, type)));
   const Type& known = type_of(type);
-  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
-                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
+  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean ||
+                     type == oid::date || type == oid::time || type == oid::timestamp || type == oid::timestamptz ||
+                     type == oid::interval;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -389,14 +400,14 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
   } else if (const auto* real = std::get_if<double>(&value)) {
     type == oid::float4 ? put_real(out, static_cast<float>(*real)) : put_double(out, *real);
   } else if (const auto* text = std::get_if<std::string_view>(&value)) {
-    if (type == oid::timestamptz_array && text->starts_with('{') && !holds_arrays(*text)) {
+    if (type == oid::timestamptz_array && without_bounds(*text).starts_with('{') && !holds_arrays(*text)) {
       Array shown = array_of(*text);
       for (auto& one : shown) {
         if (!one) continue;
         const std::string stored = std::exchange(*one, {});
         put_text(*one, oid::timestamptz, std::string_view{stored}, zone);
       }
-      out += array_text(shown);
+      out += placed_as(*text, array_text(shown));
       return;
     }
     if (type == oid::tstzrange) {
@@ -419,7 +430,8 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
 SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (is_composite(type))
     return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
-  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type)) return out += packed_bits(*bits), SqlResult<void>{};
+  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type))
+    return out += packed_bits(*bits), SqlResult<void>{};
   if (const auto range = range_of(type)) {
     const auto integer = as_integer(value);
     if (!integer) return no_binary(type, value);
@@ -482,7 +494,8 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (type == oid::hstore || is_geometric(type)) {
     Bytes text;
     put_text(text, type, value);
-    const auto bytes = type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
+    const auto bytes =
+        type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
     if (!bytes) return no_binary(type, value);
     out += *bytes;
     return {};

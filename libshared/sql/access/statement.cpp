@@ -12,6 +12,7 @@
 #include "sql/access/scram.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/token_cursor.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::sql {
 
@@ -257,7 +258,11 @@ class Statement : TokenCursor {
     if (said.empty()) return refuse("22023", "the password is empty");
     if (said.size() > password_bytes_max) return refuse("22023", "a password takes at most {} bytes", password_bytes_max);
     if (said == md5_verifier("", role.name)) return refuse("22023", "the password is empty");
-    role.verifier = kept_of(said, room_.salt);
+    try {
+      role.verifier = kept_of(said, room_.salt);
+    } catch (const MissingLibrary& error) {
+      return fail(Code::io, error.what(), "a password beyond ASCII needs it");
+    }
     return {};
   }
 

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "sql/tsearch/match.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::sql::tsearch {
 
@@ -40,6 +41,8 @@ void as_sql_function(sqlite3_context* context, int count, sqlite3_value** values
     result ? give(context, *result) : sqlite3_result_error(context, to_string(result.error()).c_str(), -1);
   } catch (const std::bad_alloc&) {
     sqlite3_result_error_nomem(context);
+  } catch (const MissingLibrary& error) {
+    sqlite3_result_error(context, error.what(), -1);
   }
 }
 

@@ -45,7 +45,8 @@ bool is_mark(char32_t c) { return c >= first_beyond_ascii && is_of_category(c, U
 
 bool is_white(char32_t c) {
   if (c < first_beyond_ascii) return c == ' ' || (c >= '\t' && c <= '\r');
-  return DDB_ICU(u_isWhitespace)(static_cast<UChar32>(c)) != 0;  // without the spaces that do not break a line
+  // Unicode's, without those that do not break a line. Stored vectors are parsed where no library may be missing, so ICU is not asked.
+  return c == 0x1680 || (c >= 0x2000 && c <= 0x200a && c != 0x2007) || c == 0x2028 || c == 0x2029 || c == 0x205f || c == 0x3000;
 }
 
 std::string lower_case(std::string_view text) {

@@ -4,19 +4,20 @@
 #include <dlfcn.h>
 #include <unicode/uvernum.h>
 
-#include <cstdio>
+#include <string>
 
-#include "base/assert.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::sql {
 
-/// The library stays loaded. If it is not installed, the process says so and stops. Any thread.
+/// The library stays loaded. Throws a MissingLibrary if it cannot be loaded; the next call tries again. Any thread.
 inline void* symbol_of_library(const char* file, const char* name) {
   void* const library = dlopen(file, RTLD_LAZY | RTLD_LOCAL);
   void* const symbol = library != nullptr ? dlsym(library, name) : nullptr;
-  if (symbol == nullptr) std::fprintf(stderr, "%s: install the package of %s\n", dlerror(), file);
-  DDB_ASSERT(symbol != nullptr);
-  return symbol;
+  if (symbol != nullptr) return symbol;
+  const char* const why = dlerror();
+  throw MissingLibrary{std::string{"could not load library: "} + (why != nullptr ? why : name) + ": install the package of " +
+                       file};
 }
 
 }  // namespace ddb::sql
