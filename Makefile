@@ -168,7 +168,7 @@ $(BUILD)/lib/ddb-sqlite.so: $(call objects,tools/sqlite-preload)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -nodefaultlibs -o $@ $^ -lc
 
 # Boost.Context is linked in, because PHP exports other functions under the same names, which would be found first.
-$(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine) $(call layers,$(needs_sqlite)) tools/sqlite-engine/exports
+$(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine) $(call layers,$(needs_sqlite) pg) tools/sqlite-engine/exports
 	@mkdir -p $(@D)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -Wl,--version-script=$(lastword $^) -o $@ $(filter-out %/exports,$^) $(subst -lboost_context,-l:libboost_context.a,$(filter-out $(ALLOCATOR),$(LIBS)))
 

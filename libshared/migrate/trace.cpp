@@ -11,6 +11,7 @@
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::migrate {
@@ -188,6 +189,7 @@ struct Trace::Impl {
       if (!table) return refuse(table.error());
       return rewrite(table->id, table->sql);
     }
+    if (s.head.kind == sql::StatementKind::alter) sql::add_called_functions(db->get(), ddl);
     Readers readers{db->get()};
     {
       auto statement = prepare(s);

@@ -241,7 +241,7 @@ sql::SqlResult<sql::StatementResult> Backend::execute_sql(const Statement& state
   reword(error, late_);
   if (statement.kind == StatementKind::create && error.error.message.starts_with("no such function: pg_"))
     return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
-                  "an index can have SQLite's functions, md5(), digest() and sha256() of columns");
+                  "it cannot depend on the session, or on a type that CREATE TYPE has made");
   if (!environment_.raised.empty()) error.sqlstate = std::exchange(environment_.raised, {});
   return result;
 }

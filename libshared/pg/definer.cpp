@@ -45,6 +45,17 @@ bool stores_type(const sql::Schema& schema, uint32_t type) {
   return false;
 }
 
+/// One statement may change the types of several columns.
+std::vector<AlterCommand::Action> one_change_each(std::vector<AlterCommand::Action> actions) {
+  for (const AlterCommand::Action& action : std::vector{actions}) {
+    const sql::ParsedStatement s = sql::parse_statement(action.sql);
+    if (!s.is(3, "ALTER")) continue;
+    for (const sql::TokenSpan part : sql::split_row(s, {3, s.tokens.size()}))
+      if (part.first > 3) actions.push_back({.sql = "ALTER TABLE t " + std::string{s.cut(part)}, .column = {}});
+  }
+  return actions;
+}
+
 }  // namespace
 
 Backend::Tag Backend::Definer::run(const Definition& definition, bool alone) {
@@ -117,7 +128,7 @@ SqlResult<void> Backend::Definer::may_alter(const AlterCommand& command) {
   if (table == nullptr) return {};
   const auto key = PartitionKey::of(*table).value_or(PartitionKey{});
   const auto policies = policies_of(*schema, command.table);
-  for (const AlterCommand::Action& action : command.actions) {
+  for (const AlterCommand::Action& action : one_change_each(command.actions)) {
     const auto altered = sql::parse_alter_table(action.sql);
     const std::string changed = altered && altered->change == sql::AlterTable::Change::type ? altered->name : action.dropped;
     if (std::ranges::any_of(key.columns, [&](const std::string& one) { return sql::same_name(one, changed); }))

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sql/read/generate_series.hpp"
+#include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 
@@ -52,7 +53,8 @@ void Mirror::copy_functions(sqlite3* inner) {
     const int arguments = static_cast<int>(row.integer(4));
     if (known.contains(name + "/" + row.text(4))) return;
     if (row.text(2) == "s")
-      own.sqlite3_create_function_v2(db_, name.c_str(), arguments, SQLITE_UTF8, nullptr, nothing, nullptr, nullptr, nullptr);
+      own.sqlite3_create_function_v2(db_, name.c_str(), arguments, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr, nothing, nullptr,
+                                     nullptr, nullptr);
     else
       own.sqlite3_create_window_function(db_, name.c_str(), arguments, SQLITE_UTF8, nullptr, nothing, no_result, no_result,
                                          nothing, nullptr);
@@ -70,7 +72,7 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   own.sqlite3_collation_needed(db_, nullptr, [](void*, sqlite3* db, int, const char* name) {
     own.sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, same, nullptr);
   });
-  const auto run = [&](const std::string& sql) { ::sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr); };
+  const auto run = [&](const std::string& sql) { (void)sql::run_with_library(db_, sql); };
   run("BEGIN");
   for (const auto& [id, table] : schema->tables) run(table.sql);
   for (const auto& [id, table] : schema->tables)

@@ -12,6 +12,7 @@
 #include "backup/save.hpp"
 #include "backup/times.hpp"
 #include "history_rows.hpp"
+#include "pg/function/library.hpp"
 
 namespace {
 
@@ -98,6 +99,7 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  pg::share_functions();
   cli::Tool tool{"ddb-backup", "take, check, prune and restore backups"};
   Arguments arguments;
   ::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files is a full disk

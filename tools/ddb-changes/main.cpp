@@ -7,9 +7,11 @@
 #include "backup/file.hpp"
 #include "backup/program.hpp"
 #include "backup/times.hpp"
+#include "pg/function/library.hpp"
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-changes", "print the changes of rows in commit order, as JSON lines or as SQL"};
 
   backup::ClusterArguments cluster;

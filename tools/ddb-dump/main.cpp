@@ -2,10 +2,12 @@
 #include <filesystem>
 
 #include "dump.hpp"
+#include "pg/function/library.hpp"
 #include "server/cluster.hpp"
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-dump", "export a snapshot of the database as SQL, or to a SQLite file"};
 
   DumpArguments arguments;

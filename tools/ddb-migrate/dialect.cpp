@@ -107,7 +107,7 @@ class Rewriter {
   }
 
   Result<void> plain(const pg::Statement& statement) {
-    // Every gateway computes columns, for clients of both protocols, and only those of PostgreSQL have these functions.
+    // Every gateway computes these columns, also one of an earlier release, in which only PostgreSQL's clients have these functions.
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());
     const bool computes = statement.kind == sql::StatementKind::update || statement.kind == sql::StatementKind::insert;
     for (size_t i = 0; computes && i + 1 < s.tokens.size(); ++i) {

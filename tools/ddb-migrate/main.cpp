@@ -3,6 +3,7 @@
 
 #include "lint.hpp"
 #include "list.hpp"
+#include "pg/function/library.hpp"
 #include "plan.hpp"
 #include "roll_out.hpp"
 
@@ -27,6 +28,7 @@ ddb::Result<void> with_cluster(ddb::cli::Context& context, const std::string& di
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-migrate", "migrate the schema by an application's own SQL files"};
 
   constexpr const char* files_help = "files or directories; -: the standard input; default: migrations";

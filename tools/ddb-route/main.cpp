@@ -4,6 +4,7 @@
 #include "filter.hpp"
 #include "import.hpp"
 #include "outcome.hpp"
+#include "pg/function/library.hpp"
 #include "serve.hpp"
 #include "server/cluster.hpp"
 #include "sessions.hpp"
@@ -95,6 +96,7 @@ ddb::Result<void> check_node(const ddb::server::NodeServerOptions& node, const W
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-route", "run SQL against a ddb cluster, from -c, files or the standard input, or serve clients with --listen and --pg"};
 
   route::FilterOptions filter;

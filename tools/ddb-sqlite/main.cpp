@@ -2,12 +2,14 @@
 #include "adopt.hpp"
 #include "cli/tool.hpp"
 #include "give_back.hpp"
+#include "pg/function/library.hpp"
 #include "run.hpp"
 #include "serve.hpp"
 #include "status.hpp"
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-sqlite", "let programs written for SQLite work on a cluster"};
 
   sqlite::AdoptArguments adopt;

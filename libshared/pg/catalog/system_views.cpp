@@ -9,10 +9,12 @@
 #include "pg/catalog/row_locks.hpp"
 #include "pg/catalog/setting_words.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/retranslation.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/extensions.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
@@ -184,6 +186,19 @@ Rows pg_available_extension_versions(const Environment&, const Schema& schema, s
   return out;
 }
 
+Rows ddb_outdated_expressions(const Environment&, const Schema& schema, sqlite3*) {
+  Rows out;
+  for (const auto& [id, table] : schema.tables) {
+    const Place place = place_of(schema, table.name);
+    const std::string relation = shown_place(place, place.schema != "public");
+    for (const Retranslation& one : outdated_expressions(schema, table))
+      if (!one.words.empty())
+        out.push_back({text(relation), text(one.kind), text(one.name), text(one.words),
+                       text("ALTER TABLE " + relation + " UPDATE EXPRESSIONS")});
+  }
+  return out;
+}
+
 }  // namespace
 
 std::span<const CatalogTable> system_views() {
@@ -197,6 +212,7 @@ std::span<const CatalogTable> system_views() {
       CatalogTable{"pg_prepared_statements", pg_prepared_statements, true},
       CatalogTable{"pg_locks", pg_locks, true},
       CatalogTable{"ddb_row_locks", ddb_row_locks, true},
+      CatalogTable{"ddb_outdated_expressions", ddb_outdated_expressions},
       CatalogTable{"pg_settings", pg_settings, true},
       CatalogTable{"pg_stat_activity", pg_stat_activity, true},
       CatalogTable{"pg_stat_statements", pg_stat_statements, true},

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "pg/define/columns.hpp"
 #include "pg/define/readers.hpp"
@@ -66,6 +67,13 @@ bool is_own_value(const Text& text, const Node& value, const sql::Column& column
          is_own_value(text, value["arg"], column, to);
 }
 
+/// A table's text as far as declaration_of() reads it, once its INTEGER PRIMARY KEY has this type.
+std::string with_key_type(std::string create, uint32_t type) {
+  for (const uint32_t old : {oid::int2, oid::int4})
+    if (const size_t at = create.find(key_mark(old)); at != std::string::npos) create.erase(at, key_mark(old).size());
+  return type == oid::int8 ? create : create + key_mark(type);
+}
+
 void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
   if (expression.is("ColumnRef")) names.insert(expression["fields"].back().text());
   for (const Node& child : expression) add_columns_of(child, names);
@@ -95,7 +103,48 @@ std::string TableChanges::check_name(const Node& expression) {
 
 void TableChanges::pass(const std::string& change) { command_.actions.push_back({.sql = alter_ + change, .column = {}}); }
 
-AlterCommand TableChanges::take() { return {command_.table, command_.if_exists, std::exchange(command_.actions, {})}; }
+AlterCommand TableChanges::take() {
+  if (retyping_) end_retyping();
+  return {command_.table, command_.if_exists, std::exchange(command_.actions, {})};
+}
+
+void TableChanges::replace(const std::vector<Retranslation>& definitions, const std::vector<std::string>& before,
+                           std::string changes) {
+  for (const Retranslation& one : definitions | std::views::reverse)
+    if (!one.drop.empty()) run({one.drop});
+  run(before);
+  for (const Retranslation& one : definitions)
+    if (one.kind == "generated") append(changes, one.create);
+  if (!changes.empty()) pass(changes);
+  for (const Retranslation& one : definitions)
+    if (one.kind != "generated") run({one.create});
+}
+
+void TableChanges::update_expressions() {
+  if (table.sql.empty() && !command_.if_exists) stop("42P01", fmt::format("relation \"{}\" does not exist", table.name));
+  replace(outdated_expressions(schema_, table), {}, {});
+}
+
+void TableChanges::end_retyping() {
+  const Retyping all = *std::exchange(retyping_, std::nullopt);
+  auto& actions = command_.actions;
+  // As in PostgreSQL, what the statement drops is not in the way of a new type.
+  const auto first =
+      std::stable_partition(actions.begin() + static_cast<ptrdiff_t>(all.place), actions.end(), [](const auto& one) {
+        return !one.constraint.empty() || one.sql.ends_with(" DROP DEFAULT") || one.sql.ends_with(" DROP NOT NULL");
+      });
+  std::vector<AlterCommand::Action> later{std::make_move_iterator(first), std::make_move_iterator(actions.end())};
+  actions.erase(first, actions.end());
+  const sql::Table* const stored = schema_.find_table(table.name);
+  std::vector<Retranslation> dependents;
+  if (stored != nullptr && stored->id < temporary_ids) dependents = retyped_expressions(schema_, *stored, table);
+  std::erase_if(dependents, [&](const Retranslation& one) {
+    return std::ranges::any_of(
+        actions, [&](const auto& action) { return sql::same_name(action.constraint, place_of(schema_, one.name).name); });
+  });
+  replace(dependents, all.keeping, all.converting);
+  std::ranges::move(later, std::back_inserter(actions));
+}
 
 void TableChanges::add(const Element& element, bool if_not_exists) {
   const std::string column{(*element.node)["colname"].text()};
@@ -142,7 +191,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   (void)node["behavior"];
   if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
   if (kind == "AT_AlterColumnType") {
-    pass(column + " TYPE " + retype(text, node, part));
+    retype(text, node, part);
     const sql::Column* const now = table.find_column(name);
     const bool draws = now != nullptr && now->id != table.rowid_alias && sql::identity_of(*now) != sql::Identity::none;
     if (const auto found = draws ? sequence_of(schema_, table, *now) : std::nullopt)
@@ -190,8 +239,8 @@ void TableChanges::validate(const std::string& name) {
   }
 }
 
-/// "type [USING (value)]": it says what the values become, unless they stay as they are.
-std::string TableChanges::retype(const Text& text, const Node& node, Part part) {
+/// TYPE type [USING (value)]: it says what the values become, unless they stay as they are.
+void TableChanges::retype(const Text& text, const Node& node, Part part) {
   const Node &type = node["def"]["typeName"], &collation = node["def"]["collClause"], &value = node["def"]["raw_default"];
   if (Domain::find(text.schema(), text.named(type["names"])) && type["names"].at(0).text() != "pg_catalog")
     unsupported("ALTER COLUMN to a domain", type.offset(), "name the type below it, and add its constraints");
@@ -202,16 +251,25 @@ std::string TableChanges::retype(const Text& text, const Node& node, Part part) 
   const DeclaredType from = declared_type(declaration_of(table, column)), to = declared_type(declared);
   const bool plain = is_own_value(text, value, column, to),
              counts = column.id != 0 && column.id == table.rowid_alias && is_integer(to.oid);
-  std::string out = counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation);
+  const std::string change =
+      "ALTER COLUMN " + plain_name(name) + " TYPE " +
+      (counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation));
+  if (!retyping_) retyping_.emplace().place = command_.actions.size();
+  if (column.id != 0 && !retyping_->types.emplace(column.id, column.type).second)
+    stop("0A000", fmt::format("cannot alter type of column \"{}\" twice", name));
   const bool sorts_alike =
       column.id == 0 || (from.oid == oid::citext ? column.collation == sql::Collation::nocase
                                                  : !from.exact || column.collation == sql::Collation::decimal);
   column.type = declared;
   if (plain && (counts || (sorts_alike && keeps_values(from, to)))) {
     value.skip();
+    retyping_->keeping.push_back(alter_ + change);
   } else if (value || converts_itself(from.oid, to.oid)) {
     const Expression converted{text, value, {text.behind(type.offset(), "USING"), part.end}};
-    out += " USING (" + converted.for_column(table, column).sql + ")";
+    sql::Table before = table;
+    for (sql::Column& one : before.columns)
+      if (retyping_->types.contains(one.id)) one.type = retyping_->types.at(one.id);
+    append(retyping_->converting, change + " USING (" + converted.for_column(before, column).sql + ")");
   } else {
     const std::string words = type_words(to.oid, to.modifier);
     stop(refuse("42804", "column \"" + name + "\" cannot be cast automatically to type " + words,
@@ -219,7 +277,7 @@ std::string TableChanges::retype(const Text& text, const Node& node, Part part) 
              .error());
   }
   if (found != table.columns.end() && !counts) found->type = declared;
-  return out;
+  if (counts) table.sql = with_key_type(table.sql, to.oid);
 }
 
 Command alter_table(const Text& text, const Node& root) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/translate/routine_calls.hpp"
@@ -159,15 +160,15 @@ std::optional<queries::Value> called_default(const Expression& value, const sql:
   return Expression{value.text, *selected, value.part}.for_column({}, column);
 }
 
-std::string without_comments(std::string_view expression) {
-  std::string out;
-  size_t behind = 0;
-  for (const Token& token : scan(expression)) {
-    if (token.offset > behind) out += ' ';
-    out += expression.substr(token.offset, token.size);
-    behind = token.end();
+/// Of an expression that SQLite can compute by itself, as `loose`: that, if it gives the value that PostgreSQL does.
+std::string exact_default(const Expression& value, const sql::Column& column, const std::string& loose) {
+  try {
+    const std::string typed = value.for_column({}, column).sql;
+    if (const auto constant = constant_value(typed)) return constant == constant_value(loose) ? loose : *constant;
+    return is_same_sql(value.value({}, queries::Stored::exactly).sql, loose) ? loose : typed;
+  } catch (const queries::Refusal&) {  // it is in SQLite's dialect
+    return loose;
   }
-  return out;
 }
 
 }  // namespace
@@ -198,17 +199,20 @@ std::string default_value(const Expression& value, const std::string& declared) 
   if (!written) written = shared_default(node);
   if (node.is("ColumnRef")) written = value.text.words(value.part);  // to SQLite such a name is a text
   if (written) return node.skip(), *std::move(written);
-  const queries::Value portable = value.value({}, true);
+  const queries::Value portable = value.value({}, queries::Stored::loosely);
   if (node.is("SQLValueFunction") && portable.sql.starts_with("CURRENT_")) return portable.sql;
   const bool differs =
       portable.sql.contains("random()") || portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
   const sql::Column column{.name = "default", .type = declared, .default_sql = {}, .missing = {}};
   const auto called = portable.sql.contains("(SELECT ") ? called_default(value, column) : std::nullopt;
-  if (!called && !differs && queries::session_function(portable.sql).empty()) return "(" + portable.sql + ")";
-  const queries::Value typed = called ? *called : value.for_column({}, column);
+  const bool is_sqlites = !called && !differs && queries::session_function(portable.sql).empty();
+  const std::string sql = called       ? called->sql
+                          : is_sqlites ? exact_default(value, column, portable.sql)
+                                       : value.for_column({}, column).sql;
+  if (is_sqlites && sql == portable.sql) return "(" + sql + ")";
   std::string said = without_comments(value.text.words(value.part));
   for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");
-  return fmt::format("({} /* default: {} */)", typed.sql, said);
+  return fmt::format("({} /* default: {} */)", sql, said);
 }
 
 }  // namespace ddb::pg::define

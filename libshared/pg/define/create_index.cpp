@@ -6,7 +6,9 @@
 
 #include "pg/define/columns.hpp"
 #include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/writer.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/index_words.hpp"
@@ -48,7 +50,8 @@ std::optional<queries::Value> constructed_range(const Text& text, const Node& ca
   const std::vector<Part> parts = text.list_at(call.offset());
   std::vector<std::string> ends;
   for (size_t i = 0; i < 2; ++i) {
-    const queries::Value end = Expression{text, given.at(i), parts.at(i)}.stored(table);
+    const queries::Value end = stored_key({text, given.at(i), parts.at(i)}, table);
+    if (kept_words(end.sql, table)) return std::nullopt;
     const uint32_t element = element_of_range(type);
     if (end.type() != element && end.sql != "NULL" && !(is_integer(end.type()) && queries::is_number(element)))
       unsupported(fmt::format("{}() of other values than {} in an index", name, type_of(element).words), given.at(i).offset());
@@ -74,7 +77,7 @@ std::string range_kind(uint32_t type) {
 queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words) {
   queries::Value value{.sql = queries::sql_name(key["name"].text())};
   if (auto range = constructed_range(text, key["expr"], table)) value = *std::move(range);
-  else if (key["expr"]) value = Expression{text, key["expr"], {part.begin, text.behind_list(part.begin)}}.stored(table);
+  else if (key["expr"]) value = stored_key({text, key["expr"], {part.begin, text.behind_list(part.begin)}}, table);
   else if (const sql::Column* const column = table.find_column(key["name"].text())) value.kind = kind_of(column->type, true);
   const std::string_view order = key["ordering"].text(), nulls = key["nulls_ordering"].text();
   key["opclassopts"].skip();
@@ -83,7 +86,7 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   // With this class it is a token index (sql/catalog/token_conditions.hpp).
   if (words.columns.size() == 1 && (words.method == "gin" || words.method == "gist") && value.type() == oid::tsvector)
     words.columns.front().operator_class = "tsvector_ops";
-  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value)) +
+  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value, queries::Level::collation)) +
               own_collation(key["collation"]) + (order == "SORTBY_DESC" ? " DESC" : "");
   return value;
 }
@@ -134,7 +137,7 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
   for (const sql::Exclusion::Key& key : all.keys) append(keys, key.expression);
   out.exclusion = fmt::format("({}{}{})", keys, all.mark(), words.mark());
   if (const Node& where = node["where_clause"])
-    out.exclusion += " WHERE " + Expression{text, where, text.list_at(text.find(node.offset(), "WHERE")).at(0)}.stored(table).sql;
+    out.exclusion += " WHERE " + stored_immutable({text, where, text.list_at(text.find(node.offset(), "WHERE")).at(0)}, table);
   return out;
 }
 
@@ -172,7 +175,7 @@ Command create_index(const Text& text, const Node& root) {
       fmt::format("CREATE {}INDEX {}{} ON {} ({}{})", root["unique"] ? "UNIQUE " : "",
                   root["if_not_exists"] ? "IF NOT EXISTS " : "", plain_name(name), plain_name(table.name), keys, words.mark());
   if (const Node& where = root["whereClause"])
-    sql += " WHERE " + Expression{text, where, {text.behind(relation.offset(), "WHERE"), text.end()}}.stored(table).sql;
+    sql += " WHERE " + stored_immutable({text, where, {text.behind(relation.offset(), "WHERE"), text.end()}}, table);
   return CreateCommand{.sql = std::move(sql)};
 }
 

@@ -5,6 +5,7 @@
 #include <list>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -59,7 +60,7 @@ class Dialect {
       if (!is(i, "(") || std::ranges::count(inside, Form::cast, &Token::form) == 0) continue;
       const std::string said = "SELECT " + text_.text({offset(i), inside.back().end()});
       const Parsed value{respelled_tokens(said, text_.schema()).apply(), text_};
-      edits.replace(offset(i), inside.back().end(), "(" + sole_expression(value).stored({}).sql + ")");
+      edits.replace(offset(i), inside.back().end(), "(" + stored_condition(sole_expression(value), {}) + ")");
     }
     return must(in_sqlite(trimmed(edits.apply(part.begin, std::max(part.begin, part.end)))));
   }
@@ -119,6 +120,8 @@ class Dialect {
       const Parsed whole{"ALTER TABLE t " + text_.text(part), text_};
       if (whole && whole.root().is("AlterTableStmt")) {
         changes.change(whole.text(), whole.root()["cmds"].at(0), {whole.text().tokens()[3].offset, whole.text().end()});
+      } else if (is(at_, "update") && is(at_ + 1, "expressions") && offset(at_ + 2) >= part.end) {
+        changes.update_expressions();
       } else if (!accept("add")) {
         changes.pass(text_.words(part));
       } else {

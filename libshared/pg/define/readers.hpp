@@ -1,12 +1,14 @@
 // The readers that read_definition.cpp chooses from. Each takes the root node of its kind of statement, and throws as text.hpp says.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
 
 #include "pg/define/definition.hpp"
+#include "pg/define/retranslation.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/define/text.hpp"
 #include "pg/translate/command.hpp"
@@ -35,6 +37,8 @@ class TableChanges {
   void change(const Text& text, const Node& node, Part part);
   void add(const Element& element, bool if_not_exists = false);
   void add(const Unique& unique);
+  /// UPDATE EXPRESSIONS: those of retranslation.hpp.
+  void update_expressions();
   /// One in SQLite's words.
   void pass(const std::string& change);
   /// Those since the last call.
@@ -43,7 +47,11 @@ class TableChanges {
   sql::Table table;
 
  private:
-  std::string retype(const Text& text, const Node& node, Part part);
+  void retype(const Text& text, const Node& node, Part part);
+  /// The changes of types, with what has to be written again for them.
+  void end_retyping();
+  /// `changes`: to be made by the same copy of the table as those of generated columns.
+  void replace(const std::vector<Retranslation>& definitions, const std::vector<std::string>& before, std::string changes);
   std::string check_name(const Node& expression);
   void validate(const std::string& name);
   // identity.cpp
@@ -59,6 +67,14 @@ class TableChanges {
   const sql::Schema& schema_;
   std::vector<std::string> indexes_;  // that it has named
   std::set<std::string> checks_;      // their names
+  /// All USINGs of a statement read the old row, so its changes of types are made together, where the first of them stands.
+  struct Retyping {
+    size_t place = 0;                            // among the actions
+    std::map<uint32_t, std::string> types = {};  // that the columns had, by their ids
+    std::vector<std::string> keeping = {};       // statements that leave the values as they are
+    std::string converting = {};                 // the other changes, with commas between them
+  };
+  std::optional<Retyping> retyping_;
   AlterCommand command_;
   const std::string alter_;
 };

@@ -8,6 +8,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -187,9 +188,10 @@ class ElementWriter {
     if (is_kind(node, "EXCLUSION")) return out_.uniques.push_back(exclusion_of(clause.text, node, table_)), "";
     if (is_kind(node, "IDENTITY")) return {};
     if (is_kind(node, "NULL") || is_kind(node, "NOTNULL")) return name + (is_kind(node, "NULL") ? "NULL" : "NOT NULL");
-    if (is_kind(node, "CHECK")) return name + "CHECK (" + clause.in_parentheses().stored(table_).sql + ")";
-    if (is_kind(node, "GENERATED"))
-      return name + "GENERATED ALWAYS AS (" + clause.in_parentheses().stored(table_).sql + ") STORED";
+    if (is_kind(node, "CHECK")) return name + "CHECK (" + stored_condition(clause.in_parentheses(), table_) + ")";
+    if (is_kind(node, "GENERATED") && column != nullptr)
+      return name + "GENERATED ALWAYS AS (" +
+             stored_immutable(clause.in_parentheses(), table_, table_.find_column(column->name)) + ") STORED";
     if (is_kind(node, "FOREIGN")) return name + foreign_key(clause);
     if (is_kind(node, "DEFAULT") && column != nullptr) {
       const Part value{clause.text.behind(node.offset(), "DEFAULT"), clause.end};

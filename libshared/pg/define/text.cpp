@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "pg/query/portable.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/routine_calls.hpp"
 #include "pg/type/namespaces.hpp"
@@ -18,16 +17,6 @@ namespace {
 Reading reading_of(std::string_view text, Reading outer) {
   outer.text = text;
   return outer;
-}
-
-/// to_tsvector('text') asks the session for a configuration.
-void check_immutable(const Node& node) {
-  const std::string_view function = node["funcname"].back().text();
-  if (takes_search_config(function) && node["args"].size() == 1)
-    stop(refuse("42P17", "functions in a definition must be marked IMMUTABLE",
-                fmt::format("name the configuration: {}('english', ...)", function))
-             .error());
-  for (const Node& child : node) check_immutable(child);
 }
 
 }  // namespace
@@ -137,41 +126,30 @@ Expression sole_expression(const Parsed& select) {
   return {select.text(), select.root()["targetList"].at(0)["val"], {select.text().tokens()[1].offset, select.text().end()}};
 }
 
-queries::Value Expression::value(const sql::Table& table, bool portable, const sql::Column* column, size_t depth) const {
+queries::Value Expression::value(const sql::Table& table, queries::Stored stored, const sql::Column* column, size_t depth) const {
   if (auto edits = node ? must(expanded(node, text.reading())) : std::nullopt) {
     if (depth == calls_depth_max) stop("54001", "so many calls of functions in one definition are not supported");
     node.skip();
     const Parsed again{"SELECT " + edits->apply(part.begin, part.end), text};
     const Expression meant = sole_expression(again);
-    queries::Value out = meant.value(table, portable, column, depth + 1);
+    queries::Value out = meant.value(table, stored, column, depth + 1);
     check_read(meant.node);
     return out;
   }
   std::vector<queries::Source> row{queries::source_of(table, "")};
   row.front().name = place_of(text.schema(), table.name).name;
-  return text.reading().part(node, std::move(row), portable, column);
+  return text.reading().part(node, std::move(row), stored, column);
 }
 
 queries::Value Expression::for_column(const sql::Table& table, const sql::Column& column) const {
   try {
-    return value(table, false, &column);
+    return value(table, queries::Stored::no, &column);
   } catch (const queries::Refusal& refusal) {
     const bool of_sqlite =
         refusal.error.sqlstate == "42883" || refusal.error.sqlstate == "42P18" || refusal.error.sqlstate == "42703";
     if (!of_sqlite) throw;
   }
-  return value(table, true);
-}
-
-queries::Value Expression::stored(const sql::Table& table) const {
-  check_immutable(node);
-  queries::Value out = value(table, true);
-  const std::string function = table.id >= temporary_ids ? "" : queries::session_function(out.sql);
-  if (!function.empty())
-    stop(refuse("0A000", "a cast, an operator or a function of this definition is not supported there: " + function,
-                "a CHECK, an index or a generated column can have SQLite's functions, md5(), digest() and sha256()")
-             .error());
-  return out;
+  return value(table, queries::Stored::loosely);
 }
 
 }  // namespace ddb::pg::define

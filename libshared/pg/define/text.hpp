@@ -103,11 +103,10 @@ struct Expression {
   const Node& node;
   Part part;
 
-  /// Over a row of the table. `portable`: see query/portable.hpp. `column`: that stores it.
-  queries::Value value(const sql::Table& table, bool portable, const sql::Column* column = nullptr, size_t depth = 0) const;
-  /// Of a CHECK, an index or a generated column. 0A000, 42P17: some connection could not evaluate it.
-  queries::Value stored(const sql::Table& table) const;
-  /// As the column stores it, with PostgreSQL's functions; portable if it is in SQLite's dialect.
+  /// Over a row of the table. `column`: that stores it.
+  queries::Value value(const sql::Table& table, queries::Stored stored, const sql::Column* column = nullptr,
+                       size_t depth = 0) const;
+  /// As the column stores it, with PostgreSQL's functions; loosely if it is in SQLite's dialect.
   queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/lateral.hpp"
 #include "pg/query/unnest.hpp"
 #include "pg/translate/folding.hpp"
@@ -67,8 +68,9 @@ class TriggerWriter {
       if (must(expanded(node, parsed.text().reading())))  // its body may change
         unsupported("a call of a user's function, or a cast to a domain, in this trigger", std::string_view::npos,
                     "write the trigger in PL/pgSQL");
-      std::string sql = parsed.text().reading().part(node, rows_, true).sql;
+      std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::loosely).sql;
       check_read(node);
+      sql = exact(parsed, node, std::move(sql));
       if (sql.contains(unnest_prefix) || sql.contains(lateral_prefix))  // a connection declares these as its statements need them
         unsupported("a function that returns rows, or LATERAL, in this trigger", std::string_view::npos,
                     "write the trigger in PL/pgSQL");
@@ -78,6 +80,17 @@ class TriggerWriter {
       // It may be in SQLite's dialect, or name a table that is yet to come.
       for (size_t i = first; i < end; ++i)
         if (text_.word(offset(i)) == "public" && text_.word(offset(i), 1) == ".") edits_.replace(offset(i), offset(i + 2), "");
+    }
+  }
+
+  /// `loose` stays if it computes the same, if it is in SQLite's dialect, or if only PostgreSQL's clients could run the other.
+  std::string exact(const Parsed& parsed, const Node& node, std::string loose) const {
+    try {
+      std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::exactly).sql;
+      const bool declares = sql.contains(unnest_prefix) || sql.contains(lateral_prefix);
+      return declares || is_same_sql(sql, loose) || !needs_no_session(sql, loose) ? loose : sql;
+    } catch (const queries::Refusal&) {
+      return loose;
     }
   }
 

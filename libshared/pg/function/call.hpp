@@ -10,6 +10,7 @@
 
 #include "pg/catalog/environment.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
 
@@ -23,6 +24,12 @@ class Call {
   Call(sqlite3_context* context, int count, sqlite3_value** values) : context_{context}, count_{count}, values_{values} {}
 
   Environment& environment() const { return *static_cast<Environment*>(sqlite3_user_data(context_)); }
+  /// In microseconds since 1970: when the transaction began, or now, where no PostgreSQL client has one.
+  int64_t beginning() const {
+    const Environment& known = environment();
+    return known.transaction_microseconds != 0 || !known.unix_microseconds ? known.transaction_microseconds
+                                                                           : known.unix_microseconds();
+  }
   int count() const { return count_; }
   bool null(int i) const { return i >= count_ || sqlite3_value_type(values_[i]) == SQLITE_NULL; }
   int type(int i) const { return sqlite3_value_type(values_[i]); }
@@ -56,6 +63,8 @@ template <Body body>
 void run(const Call& call) {
   try {
     body(call);
+  } catch (const sql::MissingLibrary& error) {
+    call.fail(error.what());
   } catch (const std::exception& error) {
     call.fail(std::string{"internal error: "} + error.what());
   }
@@ -75,6 +84,13 @@ void strict(sqlite3_context* context, int count, sqlite3_value** values) {
   run<body>(call);
 }
 
+/// What the result of a function depends on, besides its arguments.
+enum class Needs : uint8_t {
+  nothing,  // but for the time zone, where the types of the arguments call for one: an index may have it
+  moment,   // the clock, chance, or a setting that has a default
+  session,  // the schema or the client: other connections do not have it
+};
+
 /// A body under the name by which SQL calls it.
 struct Function {
   using Entry = void (*)(sqlite3_context*, int, sqlite3_value**);
@@ -89,16 +105,28 @@ struct Function {
     out.steady = true;
     return out;
   }
+  constexpr Function needing(Needs what) const {
+    Function out = *this;
+    out.needs = what;
+    return out;
+  }
 
   const char* name;
   int arguments;  // -1: any number
   Entry entry;
+  Needs needs = Needs::nothing;
   bool steady =
       false;  // within a statement it makes the same of the same arguments: a constant's is computed once, and not for each row
 };
 
 /// All of them, once for each number of arguments. Made once; any thread.
 std::span<const Function> scalar_functions();
+/// SQLite's code. `forget`: is called with the environment when the connection has no more use for it.
+int add_function(sqlite3* db, const Function& function, Environment* environment, void (*forget)(void*) = nullptr);
+/// Aggregates and collations, except those that are made on demand. They need no environment. SQLite's code.
+int add_aggregates_and_orders(sqlite3* db);
+/// The collation with this name, if it is that of a language: de-x-icu.
+void add_language_order(sqlite3* db, const char* name);
 
 /// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: the call has failed.
 std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <chrono>
+#include <ranges>
 
 #include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
@@ -24,13 +25,13 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/letters.hpp"
 #include "pg/type/money.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/record.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
 #include "sql/row/sqlite_values.hpp"
-#include "sql/tsearch/letters.hpp"
 
 namespace ddb::pg {
 
@@ -46,7 +47,7 @@ void give_moment(const Call& call, int64_t unix_microseconds) {
 }
 /// What a clock in the session's time zone shows now.
 std::string local_now(const Call& call) {
-  const int64_t now = call.environment().transaction_microseconds - since_1970;
+  const int64_t now = call.beginning() - since_1970;
   return timestamp_text(call.environment().settings->zone().to_wall(now), false).value_or("");
 }
 
@@ -89,11 +90,11 @@ void session_user(const Call& call) {
   call.give(call.environment().login.empty() ? call.environment().user : call.environment().login);
 }
 void backend_pid(const Call& call) { call.give(int64_t{call.environment().process}); }
-void now(const Call& call) { give_moment(call, call.environment().transaction_microseconds); }
+void now(const Call& call) { give_moment(call, call.beginning()); }
 void local_timestamp(const Call& call) { call.give(local_now(call)); }
 void current_date(const Call& call) { call.give(local_now(call).substr(0, 10)); }
 /// The moment of its beginning: no two of one session have the same, and later ones have more.
-void transaction_number(const Call& call) { call.give(call.environment().transaction_microseconds); }
+void transaction_number(const Call& call) { call.give(call.beginning()); }
 void clock_timestamp(const Call& call) { give_moment(call, call.environment().unix_microseconds()); }
 
 void current_setting(const Call& call) {
@@ -138,9 +139,7 @@ std::string zoned_wall_time(const Call& call, int64_t moment) {
   const Zone& zone = call.environment().settings->zone();
   return time_text((zone.to_wall(moment) % day + day) % day) + zone.offset(moment);
 }
-void current_time(const Call& call) {
-  call.give(zoned_wall_time(call, call.environment().transaction_microseconds - since_1970));
-}
+void current_time(const Call& call) { call.give(zoned_wall_time(call, call.beginning() - since_1970)); }
 void local_time(const Call& call) { call.give(local_now(call).substr(11)); }
 
 // Arrays.
@@ -168,13 +167,17 @@ void record(const Call& call) {
   }
   call.give(record_text(out));
 }
-/// From 1, and of what the catalogs keep with spaces from 0.
+/// In a dimension from 1; nullopt: there is none.
+std::optional<int64_t> size_in_dimension(const Call& call) {
+  const std::vector<size_t> sizes = sizes_of(call.text(0));
+  if (call.integer(1) < 1 || call.integer(1) > std::ssize(sizes)) return std::nullopt;
+  return sizes[static_cast<size_t>(call.integer(1) - 1)];
+}
+int64_t first_in_dimension(const Call& call) { return first_place(call.text(0), static_cast<size_t>(call.integer(1))); }
 void subscripts(const Call& call) {
-  const std::string text = call.text(0);
-  const int64_t first = text.starts_with('{') ? 1 : 0;
+  const int64_t first = first_in_dimension(call);
   Array out;
-  for (size_t i = 0; i < array_of(text).size() && call.integer(1) == 1; ++i)
-    out.emplace_back(std::to_string(first + static_cast<int64_t>(i)));
+  for (int64_t i = 0, size = size_in_dimension(call).value_or(0); i < size; ++i) out.emplace_back(std::to_string(first + i));
   if (call.integer(2) != 0) std::ranges::reverse(out);
   call.give(array_text(out));
 }
@@ -203,56 +206,33 @@ void array_element(const Call& call) {
     return call.give(text.substr(at, 1));  // and a name's letters
   if (at < elements.size() && elements[at]) call.give(*elements[at]);
 }
-/// In a dimension from 1; NULL: there is none.
 void array_length(const Call& call) {
-  if (call.null(0) || call.integer(1) < 1) return;
-  std::string text = call.text(0);
-  for (int64_t dimension = 1;; ++dimension) {
-    const Array elements = array_of(text);
-    if (elements.empty()) return;
-    if (dimension == call.integer(1)) return call.give(static_cast<int64_t>(elements.size()));
-    text = elements.front().value_or("");
-    if (!text.starts_with('{')) return;
-  }
+  if (const auto size = size_in_dimension(call)) call.give(*size);
+}
+void array_lower(const Call& call) {
+  if (size_in_dimension(call)) call.give(first_in_dimension(call));
+}
+void array_upper(const Call& call) {
+  if (const auto size = size_in_dimension(call)) call.give(first_in_dimension(call) + *size - 1);
 }
 /// [1:2][1:3]
 void array_dims(const Call& call) {
+  const std::string text = call.text(0);
   std::string out;
-  for (Array elements = array_of(call.text(0)); !elements.empty(); elements = array_of(*elements.front())) {
-    out += "[1:" + std::to_string(elements.size()) + "]";
-    if (!elements.front().value_or("").starts_with('{')) break;
+  for (size_t dimension = 1; const size_t size : sizes_of(text)) {
+    const int64_t first = first_place(text, dimension++);
+    out += fmt::format("[{}:{}]", first, first + static_cast<int64_t>(size) - 1);
   }
   if (!out.empty()) call.give(out);
 }
-/// int2vector and oidvector, which catalogs have, count from 0.
-bool counts_from_zero(std::string_view array) { return !array.contains('{'); }
-void array_lower(const Call& call) {
-  const std::string text = call.text(0);
-  if (call.integer(1) == 1 && !array_of(text).empty()) call.give(int64_t{counts_from_zero(text) ? 0 : 1});
-}
-void array_upper(const Call& call) {
-  const std::string text = call.text(0);
-  if (!counts_from_zero(text)) return array_length(call);
-  if (call.integer(1) == 1 && !array_of(text).empty()) call.give(static_cast<int64_t>(array_of(text).size()) - 1);
-}
 void array_dimensions(const Call& call) {
-  const size_t count = call.text(0).find_first_not_of('{');
-  if (count != std::string::npos && count > 0 && call.text(0)[count] != '}') call.give(static_cast<int64_t>(count));
-}
-/// From a place on.
-void array_position(const Call& call) {
-  if (call.null(0)) return;
-  const Array elements = array_of(call.text(0));
-  const auto wanted = call.null(1) ? std::nullopt : std::optional{call.text(1)};
-  const int64_t from = call.count() > 2 ? std::clamp<int64_t>(call.integer(2) - 1, 0, std::ssize(elements)) : 0;
-  const auto found = std::find(elements.begin() + from, elements.end(), wanted);
-  if (found != elements.end()) call.give(found - elements.begin() + 1);
+  if (const size_t count = sizes_of(call.text(0)).size(); count > 0) call.give(static_cast<int64_t>(count));
 }
 void array_to_string(const Call& call) {
   if (call.null(0) || call.null(1)) return;
   std::string out;
   bool first = true;
-  for (const auto& element : array_of(call.text(0))) {
+  for (const auto& element : leaves_of(call.text(0))) {
     if (!element && call.null(2)) continue;
     out += (std::exchange(first, false) ? "" : call.text(1)) + (element ? *element : call.text(2));
   }
@@ -313,8 +293,13 @@ long double by_number(const std::string& a, const std::string& b) {
   return std::strtold(a.c_str(), nullptr) - std::strtold(b.c_str(), nullptr);
 }
 long double by_bytes(const std::string& a, const std::string& b) { return a.compare(b); }
+/// A collation cannot fail, so where nothing is installed that knows other letters, only those of ASCII have a case.
 long double by_lower_case(const std::string& a, const std::string& b) {
-  return sql::tsearch::lower_case(a).compare(sql::tsearch::lower_case(b));
+  try {
+    return lower_letters(a).compare(lower_letters(b));
+  } catch (const sql::MissingLibrary&) {
+    return sql::to_lower(a).compare(sql::to_lower(b));
+  }
 }
 long double by_moment(const std::string& a, const std::string& b) { return with_rank(a).compare(with_rank(b)); }
 long double by_amount(const std::string& a, const std::string& b) {
@@ -338,10 +323,8 @@ int compare_arrays(void*, int size_a, const void* a, int size_b, const void* b) 
 }
 
 int compare_without_case(void*, int size_a, const void* a, int size_b, const void* b) {
-  const auto lower = [](const void* text, int size) {
-    return sql::tsearch::lower_case({static_cast<const char*>(text), static_cast<size_t>(size)});
-  };
-  return lower(a, size_a).compare(lower(b, size_b));
+  return static_cast<int>(by_lower_case({static_cast<const char*>(a), static_cast<size_t>(size_a)},
+                                        {static_cast<const char*>(b), static_cast<size_t>(size_b)}));
 }
 
 int compare_jsons(void*, int size_a, const void* a, int size_b, const void* b) {
@@ -402,6 +385,12 @@ void to_array(const Call& call) {
   if (call.null(0)) return;
   if (call.count() == 1) return call.give(plain_array(call.text(0)));
   cast(call, static_cast<uint32_t>(call.integer(1)));
+}
+std::vector<std::string> names_of_array_casts() {
+  std::vector<std::string> out;
+  for (const Type& type : types())
+    if (type.element != oid::unknown) out.push_back("pg_" + std::string{type.name});
+  return out;
 }
 void owner_name(const Call& call) { call.give(role_name(call.environment(), call.integer(0))); }
 void encoding(const Call& call) { call.give("UTF8"); }
@@ -690,28 +679,7 @@ void interval_final(sqlite3_context* context) {
   if (result) set_result(context, std::string_view{interval_text(*result)});
 }
 
-constexpr std::array functions{
-    Function{"version", entry<version>},
-    Function{"current_database", entry<current_database>},
-    Function{"current_catalog", 0, entry<current_database>},
-    Function{"current_schema", entry<current_schema>},
-    Function{"current_schemas", entry<current_schemas>},
-    Function{"current_user", 0, entry<current_user>},
-    Function{"session_user", 0, entry<session_user>},
-    Function{"current_role", 0, entry<current_user>},
-    Function{"pg_backend_pid", entry<backend_pid>},
-    Function{"pg_is_in_recovery", entry<no>},
-    Function{"now", entry<now>},
-    Function{"transaction_timestamp", entry<now>},
-    Function{"statement_timestamp", entry<now>},
-    Function{"pg_current_timestamp", 0, entry<now>},
-    Function{"pg_localtimestamp", 0, entry<local_timestamp>},
-    Function{"pg_current_date", 0, entry<current_date>},
-    Function{"pg_current_time", 0, entry<current_time>},
-    Function{"pg_localtime", 0, entry<local_time>},
-    Function{"clock_timestamp", entry<clock_timestamp>},
-    Function{"current_setting", entry<current_setting>},
-    Function{"set_config", entry<set_config>},
+constexpr std::array of_values{
     Function{"pg_bool", 1, entry<to_bool>}.steadily(),
     Function{"pg_bytea", 1, entry<to_bytea>}.steadily(),
     Function{"pg_uuid", 1, entry<to_uuid>}.steadily(),
@@ -719,15 +687,7 @@ constexpr std::array functions{
     Function{"pg_cidr", 1, entry<to_cidr>}.steadily(),
     Function{"pg_macaddr", 1, entry<to_macaddr>}.steadily(),
     Function{"pg_as", 2, strict<to_named_type>}.steadily(),
-    Function{"raise_error", -1, entry<raise_error>},
-    Function{"pg_regclass", 1, entry<regclass>}.steadily(),
-    Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
-    Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
-    Function{"pg_relation", 1, strict<relation>}.steadily(),
     Function{"pg_vector", 1, strict<vector>}.steadily(),
-    Function{"pg_type_words", 1, strict<give_type_words>}.steadily(),
-    Function{"pg_regtype", 1, entry<regtype>}.steadily(),
-    Function{"to_regclass", entry<regclass_or_null>}.steadily(),
     Function{"pg_array", -1, entry<array>},
     Function{"pg_arrays", -1, entry<array_of_arrays>},
     Function{"pg_record", -1, entry<record>},
@@ -742,8 +702,44 @@ constexpr std::array functions{
     Function{"array_length", entry<array_length>},
     Function{"array_upper", strict<array_upper>},
     Function{"array_lower", strict<array_lower>},
-    Function{"array_position", entry<array_position>},
     Function{"array_to_string", entry<array_to_string>},
+    Function{"pg_size_pretty", strict<size_words>},
+    Function{"pg__range", 2, entry<to_array>},
+};
+
+constexpr std::array of_the_clock{
+    Function{"now", entry<now>},
+    Function{"transaction_timestamp", entry<now>},
+    Function{"statement_timestamp", entry<now>},
+    Function{"pg_current_timestamp", 0, entry<now>},
+    Function{"pg_localtimestamp", 0, entry<local_timestamp>},
+    Function{"pg_current_date", 0, entry<current_date>},
+    Function{"pg_current_time", 0, entry<current_time>},
+    Function{"pg_localtime", 0, entry<local_time>},
+    Function{"clock_timestamp", entry<clock_timestamp>},
+};
+
+constexpr std::array of_the_session{
+    Function{"version", entry<version>},
+    Function{"current_database", entry<current_database>},
+    Function{"current_catalog", 0, entry<current_database>},
+    Function{"current_schema", entry<current_schema>},
+    Function{"current_schemas", entry<current_schemas>},
+    Function{"current_user", 0, entry<current_user>},
+    Function{"session_user", 0, entry<session_user>},
+    Function{"current_role", 0, entry<current_user>},
+    Function{"pg_backend_pid", entry<backend_pid>},
+    Function{"pg_is_in_recovery", entry<no>},
+    Function{"current_setting", entry<current_setting>},
+    Function{"set_config", entry<set_config>},
+    Function{"raise_error", -1, entry<raise_error>},
+    Function{"pg_regclass", 1, entry<regclass>}.steadily(),
+    Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
+    Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
+    Function{"pg_relation", 1, strict<relation>}.steadily(),
+    Function{"pg_type_words", 1, strict<give_type_words>}.steadily(),
+    Function{"pg_regtype", 1, entry<regtype>}.steadily(),
+    Function{"to_regclass", entry<regclass_or_null>}.steadily(),
     Function{"format_type", entry<format_type>}.steadily(),
     Function{"pg_get_userbyid", entry<owner_name>},
     Function{"pg_encoding_to_char", entry<encoding>},
@@ -768,7 +764,6 @@ constexpr std::array functions{
     Function{"pg_get_triggerdef", entry<trigger_definition>},
     Function{"pg_get_ruledef", entry<nothing>},
     Function{"pg_partition_ancestors", 1, entry<nothing>},
-    Function{"pg_size_pretty", strict<size_words>},
     Function{"pg_notify", entry<notify>},
     Function{"pg_tablespace_location", entry<nothing>},
     Function{"pg_advisory_lock", strict<lock_when_free<false>>},
@@ -788,7 +783,6 @@ constexpr std::array functions{
     Function{"obj_description", entry<comment<false>>},
     Function{"col_description", entry<comment<true>>},
     Function{"shobj_description", entry<nothing>},
-    Function{"pg__range", 2, entry<to_array>},
     Function{"pg_function_number", 1, strict<function_number>},
 };
 
@@ -797,38 +791,30 @@ constexpr std::array functions{
 std::span<const Function> scalar_functions() {
   static const std::vector<Function> all = [] {
     std::vector<Function> out;
-    for (const std::span<const Function> group : {text_functions(),
-                                                  time_functions(),
-                                                  pattern_functions(),
-                                                  array_functions(),
-                                                  made_json_functions(),
-                                                  json_path_functions(),
-                                                  json_operator_functions(),
-                                                  format_functions(),
-                                                  byte_functions(),
-                                                  bit_functions(),
-                                                  numeric_functions(),
-                                                  real_functions(),
-                                                  answer_functions(),
-                                                  client_functions(),
-                                                  range_functions(),
-                                                  composite_functions(),
-                                                  enumeration_functions(),
-                                                  search_functions(),
-                                                  catalog_functions(),
-                                                  query_functions(),
-                                                  hstore_functions(),
-                                                  ltree_functions(),
-                                                  money_functions(),
-                                                  geometry_functions(),
-                                                  std::span<const Function>{functions}}) {
-      for (Function one : group) {
+    const auto add = [&](Needs needs, std::initializer_list<std::span<const Function>> groups) {
+      for (Function one : groups | std::views::join) {
         const std::set<int> counts =
             one.arguments == Function::as_in_table ? queries::argument_counts(one.name) : std::set{one.arguments};
         DDB_ASSERT(!counts.empty());  // it lacks its line in the table
+        one.needs = std::max(one.needs, needs);
         for (const int count : counts) one.arguments = count, out.push_back(one);
       }
-    }
+    };
+    add(Needs::nothing, {text_functions(),          time_functions(),
+                         pattern_functions(),       array_functions(),
+                         made_json_functions(),     json_path_functions(),
+                         json_operator_functions(), format_functions(),
+                         byte_functions(),          bit_functions(),
+                         numeric_functions(),       real_functions(),
+                         answer_functions(),        range_functions(),
+                         composite_functions(),     search_functions(),
+                         query_functions(),         hstore_functions(),
+                         ltree_functions(),         money_functions(),
+                         geometry_functions(),      of_values});
+    add(Needs::moment, {of_the_clock});
+    add(Needs::session, {client_functions(), enumeration_functions(), catalog_functions(), of_the_session});
+    static const std::vector<std::string> casts = names_of_array_casts();
+    for (const std::string& name : casts) out.emplace_back(name.c_str(), -1, entry<to_array>);
     return out;
   }();
   return all;
@@ -839,20 +825,22 @@ bool is_steady_cast(std::string_view function) {
          std::ranges::any_of(scalar_functions(), [&](const Function& one) { return one.steady && one.name == function; });
 }
 
+int add_function(sqlite3* db, const Function& function, Environment* environment, void (*forget)(void*)) {
+  const int flags = SQLITE_UTF8 | (function.steady || function.needs == Needs::nothing ? SQLITE_DETERMINISTIC : 0) |
+                    (function.needs == Needs::session ? 0 : SQLITE_INNOCUOUS);
+  return sqlite3_create_function_v2(db, function.name, function.arguments, flags, environment, function.entry, nullptr, nullptr,
+                                    forget);
+}
+
 Result<void> add_functions(sqlite3* db, Environment* environment) {
-  for (const Function& one : scalar_functions()) {
-    const int flags = SQLITE_UTF8 | (one.steady ? SQLITE_DETERMINISTIC : 0);
-    const int rc =
-        sqlite3_create_function_v2(db, one.name, one.arguments, flags, environment, one.entry, nullptr, nullptr, nullptr);
-    if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
-  }
-  for (const Type& type : types()) {  // casts to arrays
-    const int rc = type.element == oid::unknown
-                       ? SQLITE_OK
-                       : sqlite3_create_function_v2(db, ("pg_" + std::string{type.name}).c_str(), -1, SQLITE_UTF8, environment,
-                                                    entry<to_array>, nullptr, nullptr, nullptr);
-    if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
-  }
+  for (const Function& one : scalar_functions())
+    if (add_function(db, one, environment) != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
+  if (add_enumerations(db, environment) != SQLITE_OK || add_aggregates_and_orders(db) != SQLITE_OK)
+    return std::unexpected(sql::sqlite_error(db));
+  return {};
+}
+
+int add_aggregates_and_orders(sqlite3* db) {
   struct Aggregation {
     const char* name;
     void (*step)(sqlite3_context*, int, sqlite3_value**);
@@ -863,7 +851,7 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
         Aggregation{"every", truth_step, truth_final<&Truth::all>},
         Aggregation{"bool_or", truth_step, truth_final<&Truth::any>}}) {
     const int rc = sqlite3_create_function_v2(db, name, 1, SQLITE_UTF8, nullptr, nullptr, step, final, nullptr);
-    if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
+    if (rc != SQLITE_OK) return rc;
   }
   int rc = sqlite3_create_window_function(db, "pg_sum", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<false>,
                                           interval_final<false>, interval_step<true>, nullptr);
@@ -871,7 +859,6 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
     rc = sqlite3_create_window_function(db, "pg_avg", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<true>,
                                         interval_final<true>, interval_step<true>, nullptr);
   }
-  if (rc == SQLITE_OK) rc = add_enumerations(db, environment);
   if (rc == SQLITE_OK) rc = add_sorted_aggregates(db);
   if (rc == SQLITE_OK) rc = add_rows_aggregate(db);
   if (rc == SQLITE_OK) rc = add_json_aggregates(db);
@@ -890,8 +877,7 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
                                       {"pg_citexts", compare_arrays<by_lower_case>},
                                       {"pg_texts", compare_arrays<by_bytes>}})
     if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, compare, nullptr);
-  if (rc != SQLITE_OK) return std::unexpected(sql::sqlite_error(db));
-  return {};
+  return rc;
 }
 
 }  // namespace ddb::pg

@@ -1,7 +1,5 @@
 // Functions in whose place SQLite has others with other answers: LIKE that minds case, letters beyond ASCII, and values as text.
 #include <fmt/format.h>
-#include <locale.h>
-#include <wctype.h>
 
 #include <algorithm>
 #include <array>
@@ -11,6 +9,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/letters.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/utf8.hpp"
@@ -20,41 +19,9 @@ namespace ddb::pg {
 
 namespace {
 
-// Letters, as the locale C.UTF-8 has them, which is what clients are told.
-
-locale_t letters() {
-  static const locale_t locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  return locale;
-}
-
-template <typename Change>
-std::string changed(std::string_view text, const Change& change) {
-  std::string out;
-  out.reserve(text.size());
-  while (!text.empty()) append_utf8(out, change(take_utf8(text)));
-  return out;
-}
-uint32_t lower(uint32_t c) {
-  return c < 0x80               ? (c >= 'A' && c <= 'Z' ? c + 32 : c)
-         : letters() == nullptr ? c
-                                : static_cast<uint32_t>(towlower_l(static_cast<wint_t>(c), letters()));
-}
-uint32_t upper(uint32_t c) {
-  return c < 0x80               ? (c >= 'a' && c <= 'z' ? c - 32 : c)
-         : letters() == nullptr ? c
-                                : static_cast<uint32_t>(towupper_l(static_cast<wint_t>(c), letters()));
-}
-bool is_letter(uint32_t c) {
-  return (c >= '0' && c <= '9') || lower(c) != upper(c) ||
-         (c >= 0x80 && letters() != nullptr && iswalnum_l(static_cast<wint_t>(c), letters()) != 0);
-}
-
-void to_lower(const Call& call) { call.give(changed(call.text(0), lower)); }
-void to_upper(const Call& call) { call.give(changed(call.text(0), upper)); }
-void to_capitals(const Call& call) {
-  bool inside = false;
-  call.give(changed(call.text(0), [&](uint32_t c) { return std::exchange(inside, is_letter(c)) ? lower(c) : upper(c); }));
-}
+void to_lower(const Call& call) { call.give(lower_letters(call.text(0))); }
+void to_upper(const Call& call) { call.give(upper_letters(call.text(0))); }
+void to_capitals(const Call& call) { call.give(capital_letters(call.text(0))); }
 
 /// From 1 on, or before it; a length that is negative is an error.
 void substring_of(const Call& call) {
@@ -135,7 +102,7 @@ void like(const Call& call, std::string text, std::string pattern) {
   call.give(int64_t{matches(text, pattern, escape) == Likeness::yes});
 }
 void like_case(const Call& call) { like(call, call.text(0), call.text(1)); }
-void like_nocase(const Call& call) { like(call, changed(call.text(0), lower), changed(call.text(1), lower)); }
+void like_nocase(const Call& call) { like(call, lower_letters(call.text(0)), lower_letters(call.text(1))); }
 
 // Values as text.
 
@@ -234,8 +201,8 @@ constexpr std::array of_answers{
     Function{"pg_text8", 1, strict<real_text<oid::float8>>},
     Function{"pg_digits", 1, strict<digits<15>>},
     Function{"pg_digits4", 1, strict<digits<6>>},
-    Function{"pg_local", 1, strict<local>},
-    Function{"pg_local", 2, strict<local>},
+    Function{"pg_local", 1, strict<local>}.needing(Needs::moment),
+    Function{"pg_local", 2, strict<local>}.needing(Needs::moment),
     Function{"pg_json_text", 1, strict<json_text>},
     Function{"pg_json_as_list", 1, strict<json_list>},
     Function{"pg_jsonb", 1, strict<jsonb>},

@@ -1,4 +1,5 @@
 // What operators and functions do with arrays.
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -11,6 +12,9 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/forms.hpp"
+#include "pg/type/interval.hpp"
+#include "pg/type/json.hpp"
+#include "pg/type/letters.hpp"
 #include "pg/type/utf8.hpp"
 
 namespace ddb::pg {
@@ -21,18 +25,8 @@ namespace {
 std::string array_text_of(const Call& call, int i) {
   if (call.null(i)) return "{}";
   const std::string text = call.text(i);
-  return text.starts_with('{') && text.ends_with('}') ? text : array_text({text});
-}
-/// Of each dimension, by its first part.
-std::vector<size_t> sizes_of(std::string_view array) {
-  std::vector<size_t> out;
-  std::string text{array};
-  while (text.starts_with('{')) {
-    const Array elements = array_of(text);
-    out.push_back(elements.size());
-    text = !elements.empty() && elements.front() && array[out.size()] == '{' ? *elements.front() : "";
-  }
-  return out;
+  const std::string_view bare = without_bounds(text);
+  return bare.starts_with('{') && bare.ends_with('}') ? std::string{bare} : array_text({text});
 }
 
 /// One behind the other, or one as a part of the other, which has a dimension more.
@@ -40,13 +34,15 @@ void array_join(const Call& call) {
   if (call.null(0) && call.null(1)) return;
   const std::string a = array_text_of(call, 0);
   const std::string b = array_text_of(call, 1);
-  if (a == "{}" || b == "{}") return call.give(a == "{}" ? b : a);
+  if (a == "{}" || b == "{}") return call.give(a == "{}" ? placed_as(call.text(1), b) : placed_as(call.text(0), a));
   const auto first = sizes_of(a), second = sizes_of(b);
+  if (first.empty() || second.empty()) return call.give(first.empty() ? b : a);
+  const auto give = [&](int model, const std::string& elements) { call.give(placed_as(call.text(model), "{" + elements + "}")); };
   const auto inside = [](std::string_view text) { return std::string{text.substr(1, text.size() - 2)}; };
   const auto parts = [](const std::vector<size_t>& sizes) { return std::span{sizes}.subspan(1); };
-  if (std::ranges::equal(parts(first), parts(second))) return call.give("{" + inside(a) + "," + inside(b) + "}");
-  if (std::ranges::equal(parts(first), second)) return call.give("{" + inside(a) + "," + b + "}");
-  if (std::ranges::equal(first, parts(second))) return call.give("{" + a + "," + inside(b) + "}");
+  if (std::ranges::equal(parts(first), parts(second))) return give(0, inside(a) + "," + inside(b));
+  if (std::ranges::equal(parts(first), second)) return give(0, inside(a) + "," + b);
+  if (std::ranges::equal(first, parts(second))) return give(1, a + "," + inside(b));
   call.fail("cannot concatenate incompatible arrays");
 }
 
@@ -59,22 +55,54 @@ void array_add(const Call& call) {
   Array all = call.null(whole) ? Array{} : array_of(call.text(whole));
   const int one = 1 - whole;
   all.insert(in_front ? all.begin() : all.end(), call.null(one) ? std::nullopt : std::optional{call.text(one)});
-  call.give(array_text(all));
+  call.give(placed_as(call.text(whole), array_text(all)));
 }
 
-bool has(const Array& array, const std::optional<std::string>& element) {
-  return element && std::ranges::find(array, element) != array.end();
-}
-template <int whole>
+/// The arguments of a function that compares elements. Where equal ones may have different texts, as 1.0 and 1.00, the number of their type
+/// follows the other arguments.
+class Comparing {
+ public:
+  using Element = Array::value_type;
+  Comparing(const Call& call, bool typed)
+      : call_{call},
+        count_{call.count() - (typed ? 1 : 0)},
+        type_{typed ? static_cast<uint32_t>(call.integer(count_)) : oid::text} {}
+
+  int count() const { return count_; }
+  Element element(int i) const { return call_.null(i) ? std::nullopt : std::optional{call_.text(i)}; }
+  /// NULL is the same as NULL.
+  bool same(const Element& a, const Element& b) const {
+    if (a == b || !a || !b) return a == b;
+    if (type_ == oid::citext) return lower_letters(*a) == lower_letters(*b);
+    if (type_ == oid::jsonb) return std::is_eq(compare_json(*a, *b));
+    if (const auto x = type_ == oid::interval ? interval_of(*a) : std::nullopt) {
+      const auto y = interval_of(*b);
+      return y && length_of(*x) == length_of(*y);
+    }
+    const auto number = type_ == oid::numeric ? Decimal::of(*a) : std::nullopt, other = number ? Decimal::of(*b) : std::nullopt;
+    return other && std::is_eq(*number <=> *other);
+  }
+  bool has(const Array& array, const Element& wanted) const {
+    return wanted && std::ranges::any_of(array, [&](const Element& one) { return same(one, wanted); });
+  }
+
+ private:
+  const Call& call_;
+  const int count_;
+  const uint32_t type_;
+};
+
+template <int whole, bool typed = false>
 void array_contains(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const Array all = array_of(call.text(whole));
-  call.give(int64_t{std::ranges::all_of(array_of(call.text(1 - whole)), [&](const auto& element) { return has(all, element); })});
+  const Comparing given{call, typed};
+  const Array all = leaves_of(call.text(whole));
+  call.give(int64_t{std::ranges::all_of(leaves_of(call.text(1 - whole)), [&](const auto& one) { return given.has(all, one); })});
 }
+template <bool typed>
 void array_overlaps(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const Array all = array_of(call.text(0));
-  call.give(int64_t{std::ranges::any_of(array_of(call.text(1)), [&](const auto& element) { return has(all, element); })});
+  const Comparing given{call, typed};
+  const Array all = leaves_of(call.text(0));
+  call.give(int64_t{std::ranges::any_of(leaves_of(call.text(1)), [&](const auto& one) { return given.has(all, one); })});
 }
 
 /// string_to_array(text, separator[, null]); without a separator each character is an element.
@@ -105,27 +133,56 @@ void string_to_array(const Call& call) {
 void cardinality(const Call& call) {
   if (!call.null(0)) call.give(static_cast<int64_t>(leaves_of(call.text(0)).size()));
 }
+template <bool typed>
 void array_remove(const Call& call) {
   if (call.null(0)) return;
+  if (holds_arrays(call.text(0)))
+    return call.fail(refuse("0A000", "removing elements from multidimensional arrays is not supported").error());
+  const Comparing given{call, typed};
   Array all = array_of(call.text(0));
-  std::erase(all, call.null(1) ? std::nullopt : std::optional{call.text(1)});
-  call.give(array_text(all));
+  std::erase_if(all, [&, wanted = given.element(1)](const auto& one) { return given.same(one, wanted); });
+  call.give(placed_as(call.text(0), array_text(all)));
 }
 
-void array_replace(const Call& call) {
-  if (call.null(0)) return;
-  Array all = array_of(call.text(0));
-  std::ranges::replace(all, call.null(1) ? std::nullopt : std::optional{call.text(1)},
-                       call.null(2) ? std::nullopt : std::optional{call.text(2)});
-  call.give(array_text(all));
+std::string with_replaced(const std::string& array, const Comparing& given, size_t dimensions) {
+  Array all = array_of(array);
+  if (dimensions <= 1) {
+    std::ranges::replace_if(
+        all, [&, old = given.element(1)](const auto& one) { return given.same(one, old); }, given.element(2));
+    return array_text(all);
+  }
+  std::string inner;
+  for (const auto& one : all) (inner += inner.empty() ? "" : ",") += with_replaced(one.value_or(""), given, dimensions - 1);
+  return "{" + inner + "}";
 }
+template <bool typed>
+void array_replace(const Call& call) {
+  const std::string array = call.text(0);
+  if (!call.null(0)) call.give(placed_as(array, with_replaced(array, {call, typed}, sizes_of(array).size())));
+}
+
+/// Where an element is, from the place on that a third argument may give; nullopt: the result is NULL, or the call has failed.
+std::optional<std::vector<int64_t>> places_of(const Call& call, bool typed) {
+  const std::string text = call.text(0);
+  if (holds_arrays(text))
+    call.fail(refuse("0A000", "searching for elements in multidimensional arrays is not supported").error());
+  if (call.null(0) || holds_arrays(text)) return std::nullopt;
+  const Comparing given{call, typed};
+  const Comparing::Element wanted = given.element(1);
+  std::vector<int64_t> out;
+  for (int64_t place = text.contains('{') ? first_place(text) : 1; const auto& one : array_of(text)) {
+    if ((given.count() < 3 || place >= call.integer(2)) && given.same(one, wanted)) out.push_back(place);
+    ++place;
+  }
+  return out;
+}
+template <bool typed>
+void array_position(const Call& call) {
+  if (const auto places = places_of(call, typed); places && !places->empty()) call.give(places->front());
+}
+template <bool typed>
 void array_positions(const Call& call) {
-  if (call.null(0)) return;
-  const Array all = array_of(call.text(0));
-  Array out;
-  for (size_t i = 0; i < all.size(); ++i)
-    if (call.null(1) ? !all[i].has_value() : all[i] == call.text(1)) out.emplace_back(std::to_string(i + 1));
-  call.give(array_text(out));
+  if (const auto places = places_of(call, typed)) call.give(fmt::format("{{{}}}", fmt::join(*places, ",")));
 }
 /// a[first:last], of which either may be NULL: from the beginning, to the end.
 void array_slice(const Call& call) {
@@ -139,9 +196,14 @@ void array_slice(const Call& call) {
 /// array_fill(x, '{2,3}'): two arrays of three each.
 void array_fill(const Call& call) {
   if (call.null(1) || (call.count() > 2 && call.null(2))) return call.fail("dimension array or low bound array cannot be null");
-  for (const auto& bound : call.count() > 2 ? array_of(call.text(2)) : Array{})
-    if (bound != "1") return call.fail("arrays whose places do not count from 1 are not supported");
   const Array sizes = array_of(call.text(1));
+  std::vector<int64_t> places;
+  for (const auto& bound : array_of(call.text(2))) {
+    if (!bound) return call.fail("dimension values cannot be null");
+    places.push_back(std::strtoll(bound->c_str(), nullptr, 10));
+  }
+  if (call.count() > 2 && places.size() != sizes.size())
+    return call.fail(refuse("2202E", "wrong number of array subscripts").error());
   std::string out;
   for (size_t i = sizes.size(); i-- > 0;) {
     if (!sizes[i]) return call.fail("dimension values cannot be null");
@@ -158,13 +220,13 @@ void array_fill(const Call& call) {
     for (int64_t one = 0; one < size; ++one) (out += one > 0 ? "," : "") += inner;
     out += "}";
   }
-  call.give(out.empty() ? "{}" : out);
+  call.give(out.empty() ? "{}" : placed_at(places, out));
 }
 /// Without so many at its end.
 void trim_array(const Call& call) {
   Array all = array_of(call.text(0));
   const auto size = static_cast<int64_t>(all.size());
-  if (call.text(0).find('{', 1) != std::string::npos) return call.fail("trim_array() of arrays of arrays is not supported");
+  if (holds_arrays(call.text(0))) return call.fail("trim_array() of arrays of arrays is not supported");
   if (call.integer(1) < 0 || call.integer(1) > size)
     return call.fail("number of elements to trim must be between 0 and " + std::to_string(size));
   all.resize(static_cast<size_t>(size - call.integer(1)));
@@ -204,12 +266,13 @@ constexpr std::array of_arrays{
     Function{"array_fill", entry<array_fill>},
     Function{"trim_array", strict<trim_array>},
     Function{"width_bucket", 2, strict<bucket_in>},
-    Function{"array_replace", entry<array_replace>},
-    Function{"array_positions", entry<array_positions>},
+    Function{"array_replace", entry<array_replace<false>>},
+    Function{"array_position", entry<array_position<false>>},
+    Function{"array_positions", entry<array_positions<false>>},
     Function{"pg_slice", 3, entry<array_slice>},
     Function{"string_to_array", entry<string_to_array>},
     Function{"cardinality", entry<cardinality>},
-    Function{"array_remove", entry<array_remove>},
+    Function{"array_remove", entry<array_remove<false>>},
     Function{"array_append", 2, entry<array_join>},
     Function{"array_prepend", 2, entry<array_join>},
     Function{"array_cat", 2, entry<array_join>},
@@ -217,9 +280,18 @@ constexpr std::array of_arrays{
     Function{"pg_array_alone", 1, strict<array_of_one>},
     Function{"pg_array_append", entry<array_add<false>>},
     Function{"pg_array_prepend", entry<array_add<true>>},
-    Function{"pg_array_contains", entry<array_contains<0>>},
-    Function{"pg_array_within", entry<array_contains<1>>},
-    Function{"pg_array_overlaps", entry<array_overlaps>},
+    Function{"pg_array_contains", strict<array_contains<0>>},
+    Function{"pg_array_within", strict<array_contains<1>>},
+    Function{"pg_array_overlaps", strict<array_overlaps<false>>},
+    // The same with the type of the elements.
+    Function{"pg_array_contains_as", 3, strict<array_contains<0, true>>},
+    Function{"pg_array_within_as", 3, strict<array_contains<1, true>>},
+    Function{"pg_array_overlaps_as", 3, strict<array_overlaps<true>>},
+    Function{"array_remove_as", 3, entry<array_remove<true>>},
+    Function{"array_replace_as", 4, entry<array_replace<true>>},
+    Function{"array_position_as", 3, entry<array_position<true>>},
+    Function{"array_position_as", 4, entry<array_position<true>>},
+    Function{"array_positions_as", 3, entry<array_positions<true>>},
 };
 
 }  // namespace

@@ -55,8 +55,8 @@ void domain(const Call& call) {
 
 constexpr std::array of_composites{
     Function{"pg_domain", entry<domain>},
-    Function{"pg_composite", 2, strict<composite>},
-    Function{"pg__composite", 2, strict<composite_array>},
+    Function{"pg_composite", 2, strict<composite>}.needing(Needs::session),
+    Function{"pg__composite", 2, strict<composite_array>}.needing(Needs::session),
     Function{"pg_field", 2, strict<field>},
     Function{"pg_record_is", 2, entry<record_is>},
 };

@@ -47,17 +47,10 @@ int compare_texts(void* order, int size_a, const void* a, int size_b, const void
   return found < 0 ? -1 : found > 0 ? 1 : 0;
 }
 
-void add_language(sqlite3* db, const char* name) {
-  auto order = LanguageOrder::open(language_collation(name));
-  if (!order) return;
-  const auto forget = [](void* one) { delete static_cast<LanguageOrder*>(one); };
-  if (sqlite3_create_collation_v2(db, name, SQLITE_UTF8, order.get(), compare_texts, forget) == SQLITE_OK) (void)order.release();
-}
-
 /// What SQLite has come upon and does not know yet.
 void add_order(void* environment, sqlite3* db, int, const char* name) {
   const std::string_view wanted{name};
-  if (!language_collation(wanted).empty()) return add_language(db, name);
+  if (!language_collation(wanted).empty()) return add_language_order(db, name);
   const std::string_view prefix = "pg_enum_";
   uint32_t type = 0;
   if (!wanted.starts_with(prefix)) return;
@@ -93,6 +86,18 @@ constexpr std::array of_enumerations{
 }  // namespace
 
 std::span<const Function> enumeration_functions() { return of_enumerations; }
+
+void add_language_order(sqlite3* db, const char* name) {
+  std::unique_ptr<LanguageOrder> order;
+  try {
+    order = LanguageOrder::open(language_collation(name));
+  } catch (const sql::MissingLibrary&) {
+    return;  // SQLite says that there is no such collation
+  }
+  if (!order) return;
+  const auto forget = [](void* one) { delete static_cast<LanguageOrder*>(one); };
+  if (sqlite3_create_collation_v2(db, name, SQLITE_UTF8, order.get(), compare_texts, forget) == SQLITE_OK) (void)order.release();
+}
 
 int add_enumerations(sqlite3* db, Environment* environment) { return sqlite3_collation_needed(db, environment, add_order); }
 

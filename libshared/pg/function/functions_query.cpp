@@ -75,8 +75,9 @@ void kept_value(const Call& call) {
 void array_item(const Call& call) {
   const std::string text = call.text(0);
   const Array items = array_of(text);
-  const auto place = static_cast<size_t>(call.integer(1) - (text.starts_with('{') ? 1 : 0));
-  if (place < items.size() && items[place] && holds_arrays(text) == (call.integer(2) == 0)) call.give(*items[place]);
+  const auto place = static_cast<size_t>(call.integer(1) - first_place(text));
+  if (place < items.size() && items[place] && holds_arrays(text) == (call.integer(2) == 0))
+    call.give(placed_as(text, *items[place], 1));
 }
 
 std::string array_of_parts(std::span<const std::optional<std::string>> parts, bool nested) {
@@ -88,7 +89,7 @@ std::string array_of_parts(std::span<const std::optional<std::string>> parts, bo
 void array_part(const Call& call) {
   const std::string text = call.text(0);
   const Array items = array_of(text);
-  const int64_t origin = text.starts_with('{') ? 1 : 0;
+  const int64_t origin = first_place(text);
   const int64_t first = std::max<int64_t>(call.integer(1) - origin, 0),
                 end = std::min(call.integer(2) - origin + 1, std::ssize(items));
   call.give(first >= end ? "{}" : array_of_parts({items.begin() + first, items.begin() + end}, holds_arrays(text)));
@@ -100,16 +101,18 @@ void array_set(const Call& call) {
   if (call.null(3)) return call.give_value(call.view(0));
   Array items = call.null(0) ? Array{} : array_of(call.text(0));
   const Array given = leaves_of(call.text(3));
-  const int64_t first = call.integer(1), last = call.integer(2);
+  const int64_t origin = items.empty() ? call.integer(1) : std::min(first_place(call.text(0)), call.integer(1));
+  const int64_t added = items.empty() ? 0 : first_place(call.text(0)) - origin;  // before the first element
+  const int64_t first = call.integer(1) - origin + 1, last = call.integer(2) - origin + 1;
   if (holds_arrays(call.text(0))) return fail_with(call, "0A000", "assignment to a part of an array of arrays is not supported");
   if (last < first) return fail_with(call, "2202E", "upper bound cannot be less than lower bound");
   if (last - first >= std::ssize(given)) return fail_with(call, "2202E", "source array too small");
-  if (first < 1 || (items.empty() && first > 1))
-    return fail_with(call, "0A000", "arrays that do not begin at 1 are not supported");
-  if (std::cmp_greater(first, result_bytes_max / 16)) return fail_with(call, "54000", "array size exceeds the maximum allowed");
+  if (std::cmp_greater(first + added, result_bytes_max / 16))
+    return fail_with(call, "54000", "array size exceeds the maximum allowed");
+  items.insert(items.begin(), static_cast<size_t>(added), std::nullopt);
   items.resize(std::max(items.size(), static_cast<size_t>(last)));
   std::copy_n(given.begin(), last - first + 1, items.begin() + first - 1);
-  call.give(array_text(items));
+  call.give(placed_at({&origin, 1}, array_text(items)));
 }
 
 /// {1,2,...}, one for each element.
@@ -150,7 +153,7 @@ SqlResult<std::string> cast_elements(const std::string& array, uint32_t from, co
     if (!made) return made;
     item = *std::move(made);
   }
-  return array_of_parts(items, nested);
+  return placed_as(array, array_of_parts(items, nested));
 }
 
 /// pg_array_cast(array, its elements' type, the other type[, modifier])
@@ -171,11 +174,11 @@ void array_fitted(const Call& call) {
 // JSON.
 
 /// Of a record, or of an array of records. `shape` has three items for each field: its name, its type, and its own shape.
-std::string json_by_shape(const std::optional<std::string>& text, const Array& shape, const Zone& zone) {
+std::string json_by_shape(const std::optional<std::string>& text, const Array& shape, const Zone& zone, size_t dimension = 0) {
   if (!text) return "null";
   std::string out;
-  if (text->starts_with('{')) {
-    for (const auto& item : array_of(*text)) (out += out.empty() ? "" : ",") += json_by_shape(item, shape, zone);
+  if (without_bounds(*text).starts_with('{') && dimension < dimensions_read_max) {
+    for (const auto& item : array_of(*text)) (out += out.empty() ? "" : ",") += json_by_shape(item, shape, zone, dimension + 1);
     return fmt::format("[{}]", out);
   }
   RecordFields fields = fields_of(*text).value_or(RecordFields{});
@@ -257,8 +260,8 @@ void interval_of_parts(const Call& call) {
 constexpr std::array of_queries{
     Function{"pg_quantified", 3, entry<quantified>},
     Function{"pg_amount", 2, entry<amount>},
-    Function{"pg_keep", -1, entry<keep>},
-    Function{"pg_kept", 2, entry<kept_value>},
+    Function{"pg_keep", -1, entry<keep>}.needing(Needs::session),
+    Function{"pg_kept", 2, entry<kept_value>}.needing(Needs::session),
     Function{"pg_array_set", 4, entry<array_set>},
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},

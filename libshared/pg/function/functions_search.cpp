@@ -134,14 +134,16 @@ void remove_accents(const Call& call) {
 
 constexpr std::array search_table{
     Function{"unaccent", strict<remove_accents>}.steadily(),
-    Function{"get_current_ts_config", entry<current_config>}.steadily(),
+    Function{"get_current_ts_config", entry<current_config>}.steadily().needing(Needs::moment),
     Function{"pg_config_number", 1, strict<config_number>},
     Function{"pg_searched", 1, strict<searched_value>},
-    Function{"to_tsvector", 1, strict<with_default_config<ts::Vector::of_document>>}.steadily(),
-    Function{"to_tsquery", 1, strict<with_default_config<ts::Query::of_operators>>}.steadily(),
-    Function{"plainto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::both>>}.steadily(),
-    Function{"phraseto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::phrase>>}.steadily(),
-    Function{"websearch_to_tsquery", 1, strict<with_default_config<ts::Query::of_web_search>>}.steadily(),
+    Function{"to_tsvector", 1, strict<with_default_config<ts::Vector::of_document>>}.steadily().needing(Needs::moment),
+    Function{"to_tsquery", 1, strict<with_default_config<ts::Query::of_operators>>}.steadily().needing(Needs::moment),
+    Function{"plainto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::both>>}.steadily().needing(
+        Needs::moment),
+    Function{"phraseto_tsquery", 1, strict<with_default_config<ts::Query::of_words, ts::Op::phrase>>}.steadily().needing(
+        Needs::moment),
+    Function{"websearch_to_tsquery", 1, strict<with_default_config<ts::Query::of_web_search>>}.steadily().needing(Needs::moment),
     Function{"ts_rank", strict<search_rank<ts::rank>>},
     Function{"ts_rank_cd", strict<search_rank<ts::cover_density>>},
     Function{"ts_headline", 2, strict<search_headline>},
@@ -151,8 +153,8 @@ constexpr std::array search_table{
     Function{"array_to_tsvector", strict<array_to_vector>},
     Function{"similarity", strict<trigram_similarity>},
     Function{"similarity_dist", strict<trigram_distance>},
-    Function{"similarity_op", strict<is_similar_enough>},
-    Function{"show_limit", entry<show_threshold>},
+    Function{"similarity_op", strict<is_similar_enough>}.needing(Needs::moment),
+    Function{"show_limit", entry<show_threshold>}.needing(Needs::moment),
     Function{"show_trgm", strict<show_trigrams>},
 };
 

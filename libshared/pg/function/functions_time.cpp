@@ -348,8 +348,7 @@ void interval_quotient(const Call& call) {
 /// age(a, b): years, months and days as a calendar counts them, from the earlier one on.
 void age(const Call& call) {
   const auto a = wall_time(call, call.text(0));
-  const int64_t today =
-      call.environment().settings->zone().to_wall(call.environment().transaction_microseconds - 946'684'800'000'000);
+  const int64_t today = call.environment().settings->zone().to_wall(call.beginning() - 946'684'800'000'000);
   const auto b = call.count() > 1 ? wall_time(call, call.text(1)) : Parts{today}.days * day_length;
   if (!a || !b) return call.fail("invalid input syntax for type timestamp: \"" + call.text(a ? 1 : 0) + "\"");
   const int64_t end = call.count() > 1 ? *a : *b;
@@ -416,6 +415,13 @@ void make_time(const Call& call) {
     return call.fail("time field value out of range");
   call.give(time_text((call.integer(0) * 60 + call.integer(1)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6))));
 }
+/// +02:00 is east of Greenwich here, and not west as in the name of a zone.
+std::optional<Zone> zone_as_in_literals(const std::string& name) {
+  if (!name.starts_with('+') && !name.starts_with('-')) return Zone::find(name);
+  const auto moment = take_value("2000-01-01 00:00:00" + name, oid::timestamptz, Format::text);
+  const auto since = moment ? timestamp_number(std::get<std::string>(*moment)) : std::nullopt;
+  return since ? Zone::find(fmt::format("interval {} seconds", -*since / 1'000'000)) : std::nullopt;
+}
 template <bool zone>
 void make_timestamp(const Call& call) {
   const auto day = day_in_arguments(call);
@@ -425,7 +431,7 @@ void make_timestamp(const Call& call) {
     return call.fail("date/time field value out of range");
   const int64_t wall =
       *day * day_length + (call.integer(3) * 60 + call.integer(4)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6));
-  const auto there = call.count() > 6 ? Zone::find(call.text(6)) : std::nullopt;
+  const auto there = call.count() > 6 ? zone_as_in_literals(call.text(6)) : std::nullopt;
   if (call.count() > 6 && !there) return call.fail("time zone \"" + call.text(6) + "\" not recognized");
   give_moment(call, zone ? (there ? *there : call.environment().settings->zone()).to_moment(wall) : wall, zone);
 }
@@ -470,7 +476,7 @@ void at_time_zone(const Call& call) {
 
 // Casts: of values, which are in the form of datetime.hpp, and of texts as they are written.
 
-int64_t beginning(const Call& call) { return call.environment().transaction_microseconds - 946'684'800'000'000; }
+int64_t beginning(const Call& call) { return call.beginning() - 946'684'800'000'000; }
 
 int64_t clock_at(int64_t wall) {
   constexpr int64_t day = 86'400'000'000;

@@ -148,6 +148,10 @@ Conversions::Conversions(const Context& context) : context_{context} {
   }
 }
 
+void Conversions::note_mutable(size_t offset) const {
+  if (refuses_mutable()) stop("42P17", "functions in a definition must be marked IMMUTABLE", offset);
+}
+
 Value Conversions::parameter(size_t number) {
   Value value{.sql = fmt::format("?{}", number), .form = Form::parameter, .said = std::to_string(number)};
   const auto found = parameters_.find(number);
@@ -227,6 +231,7 @@ Value Conversions::literal(Value value, uint32_t type) const {
   // 'now' is another moment at each run, and so is the zone of a time that names none.
   const bool depends = (inner == oid::timetz && !names_zone(value.said)) ||
                        (is_time(inner) && inner != oid::interval && is_named_moment(value.said));
+  if (depends) note_mutable(offset);
   if (depends && type == oid::timetz && !is_named_moment(value.said))
     (void)known(take_value(value.said, oid::time, Format::text), offset);
   if (depends || is_read_by_cast(inner) || is_record(inner) || is_enumeration(inner) || type == oid::int2vector ||
@@ -316,6 +321,7 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (value.form == Form::untyped) return literal(std::move(value), type);
   if (from == oid::unknown) return first_use(std::move(value), type);
   if (from == dynamic) return of_string(value, type);
+  if (is_zoned(from) || is_zoned(type) || (is_string(from) && is_time(type))) note_mutable(value.offset);
   if (is_string(type)) return to_string(std::move(value), type);
   if (is_string(from)) {
     const bool lacks_zone = type == oid::date || type == oid::time || type == oid::timestamp;
@@ -387,12 +393,12 @@ Value Conversions::cast(Value value, const Kind& type) {
 Value Conversions::resolved(Value value) {
   if (value.form == Form::untyped || (value.form == Form::null && value.type() == oid::unknown))
     return convert(std::move(value), oid::text);
-  const bool keeps_digits = value.form == Form::constant && value.type() == oid::numeric && !context_.portable;
+  const bool keeps_digits = value.form == Form::constant && value.type() == oid::numeric && !context_.is_loose();
   return keeps_digits ? as_exact(std::move(value)) : checked(std::move(value));
 }
 
 Value Conversions::condition(Value value) {
-  if (context_.portable) return as_literal_of(std::move(value), oid::boolean);
+  if (context_.is_loose()) return as_literal_of(std::move(value), oid::boolean);
   const bool has_year = value.type() == oid::date || value.type() == oid::timestamp || value.type() == oid::timestamptz;
   if ((is_plain(value.type()) || has_year) && !is_implicit(value.type(), oid::boolean))  // TY3: WHERE deleted_at
     return retyped(convert(std::move(value), dynamic), oid::boolean);
@@ -406,7 +412,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   // What SQLite cannot convert by affinity.
   const bool converts =
       is_renamed(type) || is_renamed(from) || (type == oid::interval && value.form == Form::untyped && kind.modifier >= 0);
-  if (context_.portable && !converts) {
+  if (context_.is_loose() && !converts) {
     if (is_string(type) && (from == oid::date || from == oid::timestamp)) value = as_text(std::move(value));
     value = as_literal_of(checked(std::move(value)), type);
     return kind.exact && value.form == Form::constant && is_number(value.type()) ? as_exact(std::move(value)) : value;

@@ -214,7 +214,7 @@ const sql::Table& Writer::changed_table(const Node& change, Scope& scope, std::v
   std::optional<UpdatableView> through;
   if (table == nullptr && view != nullptr) {
     // In a trigger's body SQLite decides each time.
-    if (!context_.portable) through = updatable_view(*view, change, context_);
+    if (!context_.is_stored()) through = updatable_view(*view, change, context_);
     table = through ? through->table : &changed_view(*view);
   }
   if (table == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
@@ -268,7 +268,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   std::string names;
   for (const sql::Column* const column : columns) append(names, sql_name(column->name));
   // In a trigger both tables may get more columns.
-  const bool grows = context_.portable && !node["cols"] && count == table.columns.size() && rows.contains(".*");
+  const bool grows = context_.is_stored() && !node["cols"] && count == table.columns.size() && rows.contains(".*");
   return fmt::format("INSERT{} INTO {} {}{}", conflict_policy(node["relation"]), sql_name(table.name),
                      names.empty() ? "DEFAULT VALUES"
                      : grows       ? rows

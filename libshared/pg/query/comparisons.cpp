@@ -65,6 +65,14 @@ Value Conversions::in_one_form(Value value) const {
 }
 
 void Conversions::compare_numbers(Value& left, Value& right, bool equality) const {
+  // A table's column has the collation, and makes a text of a constant. NEW.a of a trigger does not.
+  const auto has_digits_stored = [](const Value& value) {
+    return value.form == Form::column && value.kind.exact && !value.sql.contains('.');
+  };
+  const auto is_taken_as_text = [&](const Value& value) {
+    return has_digits_stored(value) || (value.form == Form::constant && !is_real(value.type()) && has_few_digits(value));
+  };
+  if (context_.is_stored() && has_digits_stored(left) && is_taken_as_text(right)) return;
   const auto as_float4 = [&](Value& value, const Value& other) {
     const sql::Column* const column = other.type() == oid::float4 ? column_of(value) : nullptr;
     if (column != nullptr && sql::equal_nocase(column->type, "real") && (equality || !is_indexed(value)))
@@ -137,7 +145,7 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   }
   if (is_geometric(left.type()) || is_geometric(right.type()))  // PostgreSQL compares some, by area or length
     stop("42883", "operator does not exist: geometric values cannot be compared; use ~= or area()", left.offset);
-  if (context_.portable && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
+  if (context_.is_loose() && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
     left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
     return;
   }
@@ -221,7 +229,7 @@ Value Conversions::conform(Value value, const Kind& common) {
 }
 
 Kind Conversions::unify(std::span<Value> values, bool strictly) {
-  if (context_.portable) {
+  if (context_.is_loose()) {
     const auto typed = std::ranges::find_if(values, [](const Value& value) { return value.type() != oid::unknown; });
     const uint32_t type = typed == values.end() ? oid::text : typed->type();
     for (Value& value : values) value = as_literal_of(checked(std::move(value)), type);

@@ -24,10 +24,10 @@ std::string Context::stored_name(std::string_view space, std::string_view name) 
                                                            : sql::twin_or_same(schema, pg::stored_name(space, name));
   }
   for (const std::string& one : path) {
-    std::string stored = sql::twin_or_same(schema, pg::stored_name(one, name));
-    if (schema.find_table(stored) != nullptr || schema.find_view(stored) != nullptr ||
-        schema.find_table_of_index(stored) != nullptr || sql::find_sequence(schema, sql::quote_name(stored)))
-      return stored;
+    std::string found = sql::twin_or_same(schema, pg::stored_name(one, name));
+    if (schema.find_table(found) != nullptr || schema.find_view(found) != nullptr ||
+        schema.find_table_of_index(found) != nullptr || sql::find_sequence(schema, sql::quote_name(found)))
+      return found;
   }
   return sql::twin_or_same(schema, std::string{name});
 }
@@ -38,9 +38,9 @@ std::string Context::stored_text(std::string_view text) const {
   const bool qualified = s.tokens.size() == 3 && s.symbol(1, ".");
   if (!qualified && s.tokens.size() != 1) return std::string{text};
   const std::string name = s.name(s.tokens.size() - 1);
-  const std::string stored = stored_name(qualified ? s.name(0) : "", text.ends_with('"') ? name : sql::to_lower(name));
-  const std::string_view space = place_of(schema, stored).schema;
-  return space == "public" || space == temporary_schema ? std::string{text} : sql::quote_name(stored);
+  const std::string found = stored_name(qualified ? s.name(0) : "", text.ends_with('"') ? name : sql::to_lower(name));
+  const std::string_view space = place_of(schema, found).schema;
+  return space == "public" || space == temporary_schema ? std::string{text} : sql::quote_name(found);
 }
 
 std::vector<NamedKind> Context::described(const std::string& query) const {

@@ -23,20 +23,30 @@ using Describe = std::function<SqlResult<std::vector<sql::ColumnInfo>>(const std
 /// nextval() and its like, whose first argument is the name of a relation.
 bool names_relation_first(std::string_view function);
 
+/// How an expression is written that a schema stores: see portable.hpp.
+enum class Stored : uint8_t {
+  no,
+  exactly,    // it computes what a query does
+  immutably,  // the same, but what depends on the time zone or the date is refused (42P17)
+  loosely,    // with SQLite's operators and functions, whatever they compute
+};
+
 struct Context {
   const sql::Schema& schema;
   Zone zone = {};                             // in which literals are read
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
-  bool portable = false;                      // every connection evaluates it: see portable.hpp
-  std::span<const std::string> path = {};     // the schemas that are searched for names; empty: public
-  std::string_view alias_prefix = {};         // of all aliases, if it becomes a part of another statement
+  Stored stored = Stored::no;
+  std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public
+  std::string_view alias_prefix = {};      // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
   std::function<SqlResult<Tree>(const sql::View&)> query_of_view = {};  // where columns_of_view is set
   Describe describe = {};  // without it, only the schema and the table of functions tell what there is
 
+  bool is_stored() const { return stored != Stored::no; }
+  bool is_loose() const { return stored == Stored::loosely; }
   /// What the schema calls the relation or type with this name, whether there is one or not. `space`: its schema; empty: any of the path.
   std::string stored_name(std::string_view space, std::string_view name) const;
   /// The same for a name within a literal, as nextval() and regclass take it.

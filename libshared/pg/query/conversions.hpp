@@ -21,6 +21,11 @@ bool is_preferred(uint32_t type);
 /// That both can become; an unknown one takes the other's. nullopt: there is none.
 std::optional<uint32_t> shared_type(uint32_t a, uint32_t b);
 
+/// What is computed from it may depend on the session's time zone.
+constexpr bool is_zoned(uint32_t type) {
+  return type == oid::timestamptz || type == oid::timetz || type == oid::timestamptz_array;
+}
+
 /// For one statement, whose parameters get their types on the way.
 class Conversions {
  public:
@@ -31,6 +36,9 @@ class Conversions {
   const std::map<size_t, uint32_t>& parameters() const { return parameters_; }
 
   // casts.cpp
+  /// The value that is being written depends on the time zone or the date. 42P17 where it may not.
+  void note_mutable(size_t offset) const;
+  bool refuses_mutable() const { return context_.stored == Stored::immutably; }
   /// Of a TypeName. 42704.
   Kind named(const Node& type) const;
   /// By any cast that there is. 42846; errors of a literal.

@@ -89,9 +89,10 @@ Value Writer::expression(const Node& node, Scope& scope) {
     return node.skip(), ++scope.references, scope.groups->column(*key);
   const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
                              (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
-  Value value = returns_query       ? returned_subquery(node, scope)
-                : context_.portable ? portable(node, scope)
-                                    : any_expression(node, scope);
+  Value value = returns_query          ? returned_subquery(node, scope)
+                : context_.is_loose()  ? portable(node, scope)
+                : context_.is_stored() ? exact(node, scope)
+                                       : any_expression(node, scope);
   if (value.sql.size() > bytes_max_)
     stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
@@ -281,8 +282,9 @@ Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool las
   };
   Kind kind{.type = value.type(), .fields = value.kind.fields};
   if (indices["is_slice"])
-    return {.sql = fmt::format("pg_array_slice({}, {}, {})", value.sql, bound("lidx", "1"), bound("uidx", "2147483647")),
-            .kind = kind};
+    return {
+        .sql = fmt::format("pg_array_slice({}, {}, {})", value.sql, bound("lidx", "-2147483648"), bound("uidx", "2147483647")),
+        .kind = kind};
   std::string sql = fmt::format("pg_array_item({}, {}, {:d})", value.sql, bound("uidx", ""), last);
   return last ? of_element(std::move(sql), element_kind(kind)) : Value{.sql = std::move(sql), .kind = kind};
 }

@@ -175,7 +175,7 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
   const auto has_number = [](const Value& value) { return is_number(value.type()); };
   // 1 IN ('1.0', 2.5): literals get the type that all share.
   const bool mixed =
-      !context_.portable && (has_number(left) || left.type() == oid::unknown) && std::ranges::any_of(items, has_number);
+      !context_.is_loose() && (has_number(left) || left.type() == oid::unknown) && std::ranges::any_of(items, has_number);
   uint32_t shared_number = left.type();
   for (const Value& item : items)
     shared_number = mixed ? shared_type(shared_number, item.type()).value_or(shared_number) : shared_number;

@@ -5,6 +5,7 @@
 
 #include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
+#include "pg/type/identifier.hpp"
 
 namespace ddb::pg::queries {
 
@@ -29,6 +30,19 @@ size_t named_target(const Node& key, const std::vector<Target>& targets) {
     if (found == no_target) found = i;
   }
   return found;
+}
+
+/// t.a, in PostgreSQL's words; empty: no name means this column alone.
+std::string reference_to(const Column& column, const Scope& scope) {
+  const auto is_it = [&](const Column& other) { return other.sql == column.sql && other.name == column.name; };
+  const auto namesakes = [&](const Source& source) { return std::ranges::count(source.columns, column.name, &Column::name); };
+  ptrdiff_t visible = 0;
+  for (const Source& source : scope.sources) {
+    if (!source.name.empty() && namesakes(source) == 1 && std::ranges::any_of(source.columns, is_it))
+      return shown_identifier(source.name) + "." + shown_identifier(column.name);
+    visible += source.joined ? 0 : namesakes(source);
+  }
+  return visible == 1 ? shown_identifier(column.name) : "";
 }
 
 }  // namespace
@@ -147,7 +161,9 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
   return out;
 }
 
+/// The columns of a view are fixed when it is created, so its SQL has no *.
 void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out) {
+  std::optional<std::string> listed = context_.view ? std::optional{std::string{}} : std::nullopt;
   const auto add = [&](Scope& owner, const Source& source) {
     const size_t first = out.size();
     if (context_.awaits_tables && source.table == 0) {  // its columns may not be known yet
@@ -155,8 +171,18 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
       return out.push_back({source.star, {.sql = source.star, .kind = {.type = dynamic}}, source.star, 1, source.star});
     }
     for (const Column& column : source.columns)
-      out.push_back({.name = column.name, .value = owner.seen(column.value()), .column = column.sql, .is_own = &owner == &scope});
-    if (first < out.size() && &owner == &scope) out[first].star = source.star, out[first].star_size = source.columns.size();
+      out.push_back({.name = column.name,
+                     .value = owner.seen(column.value()),
+                     .column = column.sql,
+                     .keeps_name = context_.view,
+                     .is_own = &owner == &scope});
+    for (const Column& column : source.columns) {
+      const std::string words = listed ? reference_to(column, owner) : "";
+      words.empty() ? listed.reset() : append(*listed, words);
+    }
+    listed && !listed->empty() ? void(stars_[reference.offset()] = *listed) : void(stars_.erase(reference.offset()));
+    if (first < out.size() && &owner == &scope && !context_.view)
+      out[first].star = source.star, out[first].star_size = source.columns.size();
   };
   const Node& names = reference["fields"];
   if (names.size() == 1) {

@@ -93,6 +93,32 @@ Value matching(const Value& text, std::string_view symbol, const Value& pattern,
   return out;
 }
 
+/// It is compared byte by byte, and has no padding.
+bool is_plain_text(const Value& value) {
+  return value.form == Form::untyped ||
+         ((value.type() == oid::text || value.type() == oid::varchar) && value.kind.collation.empty());
+}
+
+/// SQLite's operator computes what PostgreSQL's does, although a query has a function in its place.
+bool is_same_operator(std::string_view symbol, const Value& left, const Value& right) {
+  if (symbol == "/" || symbol == "%")
+    return is_integer(left.type()) && !left.unchecked && right.type() == oid::int4 && right.form == Form::constant &&
+           right.said.find_first_of("-0") != 0;
+  if (symbol == "~~" || symbol == "!~~") return is_plain_text(left) && right.form == Form::untyped && glob_pattern(right.said);
+  return is_listed(" ~ !~ ~* !~* ", symbol) && is_plain_text(left) && is_plain_text(right);
+}
+
+bool has_call_of_rows(const Node& node) {
+  const auto known = node.is("FuncCall") ? signatures_of(node["funcname"].back().text()) : std::span<const Signature>{};
+  return (!known.empty() && known.front().role != Role::scalar) || std::ranges::any_of(node, has_call_of_rows);
+}
+
+/// SELECT x, which has exactly one row.
+bool is_bare_value(const Node& select) {
+  const auto is_plain_clause = [](const Node& clause) { return is_listed(" targetList limitOption op ", clause.member()); };
+  return select["targetList"].size() == 1 && std::ranges::all_of(select, is_plain_clause) && !has_call_of_rows(select);
+}
+
 /// What the casts around it are of.
 const Node& uncast(const Node& node) { return node.is("TypeCast") ? uncast(node["arg"]) : node; }
 
@@ -123,6 +149,45 @@ std::optional<std::string> glob_pattern(std::string_view like, char escape) {
     else out += c;
   }
   return out;
+}
+
+Value Writer::exact(const Node& node, Scope& scope) {
+  const bool is_binary = node.is("A_Expr") && node["lexpr"] && !node["lexpr"].is("RowExpr");
+  if (is_binary && node["kind"].text() != "AEXPR_NULLIF") return portable_operation(node, scope);
+  if (auto value = node.is("FuncCall") ? exact_call(node, scope) : std::nullopt) return *std::move(value);
+  if (const Node& select = node["subselect"]; node["subLinkType"].text() == "EXPR_SUBLINK" && is_bare_value(select)) {
+    node.skip();  // the body of a user's function: SQLite takes no subquery in a CHECK
+    return expression(select["targetList"].at(0)["val"], scope);
+  }
+  const bool is_hash = node.is("TypeCast") && node["arg"]["funcname"].back().text() == "md5";
+  return is_hash && conversions_.named(node["typeName"]).type == oid::uuid ? portable_cast(node, scope)
+                                                                           : any_expression(node, scope);
+}
+
+/// Calls that SQLite's own functions can stand for, and those that only triggers have. nullopt: it is another.
+std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
+  const std::string_view name = node["funcname"].back().text();
+  const Node& given = node["args"];
+  if (name == "raise") {
+    const std::string message = given.size() > 1 ? ", " + expression(given.at(1), scope).sql : "";
+    return Value{.sql = fmt::format("RAISE({}{})", given.at(0)["fields"].back().text(), message), .kind = {.type = dynamic}};
+  }
+  if (name == "raise_error")
+    return Value{.sql = fmt::format("raise_error({})", listed(arguments(node, scope))), .kind = {.type = dynamic}};
+  if (name == "set_new" && given.size() == 2 && given.at(0)["sval"]) {
+    const std::string_view target = given.at(0)["sval"].text();
+    const auto old = scope.column("new", target, node.offset());
+    Value value = expression(given.at(1), scope);
+    if (old && old->type() != dynamic)
+      value = conversions_.stored(std::move(value), old->kind,
+                                  {.name = std::string{target}, .type = {}, .default_sql = {}, .missing = {}});
+    return Value{.sql = fmt::format("set_new({}, {})", sql::quote_text(target), value.sql), .kind = {.type = dynamic}};
+  }
+  const bool cuts = is_listed(" substr substring left ", name) && given.size() > 1 && given.size() <= (name == "left" ? 2 : 3) &&
+                    std::all_of(given.begin() + 1, given.end(), [](const Node& one) { return one["ival"].number() > 0; });
+  if (!given.at(0).is("ColumnRef") || (!cuts && name != "jsonb_typeof")) return std::nullopt;
+  const Value first = expression(given.at(0), scope);
+  return (cuts ? is_plain_text(first) : first.type() == oid::jsonb) ? std::optional{portable_call(node, scope)} : std::nullopt;
 }
 
 /// A value that has no type of PostgreSQL's counts as a text, which SQLite's operators take as it is.
@@ -185,8 +250,10 @@ Value Writer::portable_operation(const Node& node, Scope& scope) {
   }
   const bool escapes = second.is("FuncCall") && function_name(second) == "like_escape";
   Value right = expression(escapes ? second["args"].at(0) : second, scope);
-  if (is_listed(" ~~ !~~ ~~* !~~* ", symbol))
+  if (is_listed(" ~~ !~~ ~~* !~~* ", symbol)) {
+    if (!context_.is_loose() && (escapes || !is_same_operator(symbol, left, right))) return like(node, scope);
     return matching(left, symbol, right, escapes ? std::optional{expression(second["args"].at(1), scope)} : std::nullopt);
+  }
   if (kind == "AEXPR_OP") return portable_operator(symbol, std::move(left), std::move(right), node.offset());
   conversions_.compare(left, right, true);
   if (kind == "AEXPR_NULLIF")
@@ -199,7 +266,8 @@ Value Writer::portable_operator(std::string_view symbol, Value left, Value right
   const bool is_label = right.form == Form::untyped || right.form == Form::constant;
   if (is_enumeration(left.type()) && left.form == Form::column && is_label && is_listed(" < <= > >= ", symbol))
     if (const auto type = Enumeration::find(context_.schema, left.type())) return by_labels(*type, left, symbol, right);
-  if (is_renamed(left.type()) || is_renamed(right.type())) return apply(symbol, std::move(left), std::move(right), offset);
+  if (is_renamed(left.type()) || is_renamed(right.type()) || (!context_.is_loose() && !is_same_operator(symbol, left, right)))
+    return apply(symbol, std::move(left), std::move(right), offset);
   if (symbol == "->" || symbol == "->>")
     return joined_by(left, symbol, right, Level::concatenation, symbol == "->" && is_json(left.type()) ? left.type() : oid::text);
   const auto is_joined = [](const Value& one) {

@@ -1,6 +1,8 @@
-// Expressions that a schema stores: CHECKs, indexes, generated columns, DEFAULTs and triggers. Every connection evaluates them, and only those of
-// PostgreSQL's clients have the functions pg_...; so with Context::portable they are written with SQLite's own operators and functions, as far as
-// there are any. What SQLite alone knows, such as rowid or typeof(), is passed on.
+// Expressions that a schema stores: CHECKs, indexes, generated columns, DEFAULTs and triggers. Context::stored chooses one of two ways to write them.
+//
+// Exactly: as in a query, but with SQLite's own operator wherever that computes the same, so that a dump of an ordinary table loads into SQLite.
+// Loosely: with SQLite's operators and functions, as far as there are any. That is for what PostgreSQL refuses: SQLite's dialect, and what depends on
+// the time zone in an index or a generated column. What SQLite alone knows, such as rowid or typeof(), is passed on.
 #pragma once
 
 #include <optional>
@@ -9,7 +11,7 @@
 
 namespace ddb::pg::queries {
 
-/// The first function or collation in the SQL that other connections lack; empty: there is none.
+/// The first function or collation in the SQL that SQLite lacks; empty: there is none.
 std::string session_function(std::string_view sql);
 
 /// GLOB's pattern for what LIKE's matches, with `escape` before what stands for itself. nullopt: it ends with that.

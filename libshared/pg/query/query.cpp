@@ -60,7 +60,8 @@ Written Writer::statement(const Node& node) {
   Written out{.sql = select.text(context_.view),
               .parameters = conversions_.parameters(),
               .lock_mode = lock_mode_,
-              .minds_locks = minds_locks_};
+              .minds_locks = minds_locks_,
+              .stars = std::move(stars_)};
   for (Target& target : select.targets) {
     if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;
     out.columns.push_back({std::move(target.name), std::move(target.value.kind)});

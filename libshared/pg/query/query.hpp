@@ -25,7 +25,9 @@ struct Written {
   std::map<size_t, uint32_t> parameters = {};
   env::LockMode lock_mode = env::LockMode::none;  // the strongest of FOR UPDATE and its weaker forms
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
-  bool by_tree = true;                            // else SQLite reads it as the client wrote it, and nothing is known of it
+  /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
+  std::map<size_t, std::string> stars = {};
+  bool by_tree = true;  // else SQLite reads it as the client wrote it, and nothing is known of it
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.

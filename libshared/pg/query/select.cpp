@@ -30,7 +30,7 @@ std::string target_list(const std::vector<Target>& targets, const std::vector<st
     const Value& value = targets[i].value;
     append(out, value.sql);
     const std::string name = names[i].empty() ? "" : sql_name(names[i]);
-    const bool has_name = value.form == Form::column && value.sql.ends_with("." + name);
+    const bool has_name = value.form == Form::column && value.sql.ends_with("." + name) && !targets[i].keeps_name;
     if (!name.empty() && !has_name) (out += " AS ") += name;
   }
   return out.empty() ? "NULL" : out;

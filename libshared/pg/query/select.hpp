@@ -15,6 +15,7 @@ struct Target {
   std::string star = {};
   size_t star_size = 0;
   std::string column = {};  // the SQL of the column that a star gave
+  bool keeps_name = false;  // when SQLite renames that column
   bool is_own = false;      // it reads a source of its own query, so an aggregate of it would be that query's
 };
 

@@ -210,6 +210,33 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
   }
 }
 
+/// The SQL function compares elements of arrays, and equal ones of this type may have different texts: its twin takes the type.
+bool compares_by_value(std::string_view sql, uint32_t element) {
+  static constexpr std::array<std::string_view, 7> functions{"pg_array_contains", "pg_array_within", "pg_array_overlaps",
+                                                             "array_remove",      "array_replace",   "array_position",
+                                                             "array_positions"};
+  return (element == oid::numeric || element == oid::interval || element == oid::jsonb || element == oid::citext) &&
+         std::ranges::count(functions, sql) > 0;
+}
+
+/// Whether the result depends on the session's time zone or on the date, or the SQL has the number of a user's type, which a dump changes.
+bool is_mutable(const Signature& signature, std::span<const Value> arguments) {
+  const std::string_view name = signature.name;
+  if (std::ranges::any_of(arguments, [](const Value& one) { return is_made_range(one.type()); })) return true;
+  if (name == "age" && arguments.size() == 1) return true;
+  const bool names_zone = name == "timezone" || (name == "date_trunc" && arguments.size() == 3) ||
+                          (name == "make_timestamptz" && arguments.size() == 7);
+  const bool of_moments = name == "isfinite" || name == "date_bin" || (name == "to_timestamp" && arguments.size() == 1) ||
+                          (name == "-" && signature.returns.front().second == oid::interval);
+  if (names_zone || of_moments) return false;
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    const uint32_t wanted = wanted_at(signature, i);
+    const bool is_shown = wanted == pseudo::shown || wanted == pseudo::in_text || wanted == pseudo::in_json;
+    if (is_zoned(wanted) || (is_shown && is_zoned(arguments[i].type()))) return true;
+  }
+  return is_zoned(signature.returns.front().second);
+}
+
 }  // namespace
 
 bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
@@ -256,6 +283,7 @@ Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversion
   };
   if (!choose(signatures_of(name), false) && !choose(sqlite_signatures_of(name), false)) choose(signatures_of(name), true);
   if (best == nullptr) no_such(name, arguments, offset);
+  if (conversions.refuses_mutable() && is_mutable(*best, arguments)) conversions.note_mutable(offset);
   // One check of the result does for a chain of sums.
   const bool sums = infix_level(best->sql) >= Level::sums && is_integer(best->returns.front().second);
   for (size_t i = 0; i < arguments.size(); ++i) {
@@ -266,6 +294,7 @@ Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversion
 }
 
 std::string Resolved::filled(std::string_view sql) const {
+  if (compares_by_value(sql, element.type)) return fmt::format("{}_as({}, {})", sql, listed(arguments), element.type);
   if (!sql.contains('$') && !sql.contains('(')) return fmt::format("{}({})", sql, listed(arguments));
   std::string out;
   for (size_t i = 0; i < sql.size(); ++i) {

@@ -70,7 +70,7 @@ std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::str
   if (name.empty() || (name != "json_each" && !signatures_of(name).empty())) return std::nullopt;
   std::vector<Value> given = arguments(call, scope);
   const uint32_t type = given.size() == 1 ? given.front().type() : oid::text;
-  if (name == "json_each" && (context_.portable ? type == oid::json : is_implicit(type, oid::json))) return std::nullopt;
+  if (name == "json_each" && (context_.is_stored() ? type == oid::json : is_implicit(type, oid::json))) return std::nullopt;
   Source source = sqlite_source(
       fmt::format("{}({})", sql_name(name), fmt::join(std::vector<std::string_view>(given.size(), "''"), ", ")), alias);
   if (source.columns.empty()) return std::nullopt;

@@ -56,7 +56,7 @@ Value Writer::sole_value(Select select) {
   });
   Kind kind = select.targets.front().value.kind;
   kind.nullable = true, kind.table = 0;
-  if (select.single || context_.view || context_.portable || (!select.order.empty() && select.limit.empty()))
+  if (select.single || context_.view || context_.is_stored() || (!select.order.empty() && select.limit.empty()))
     return {.sql = fmt::format("({})", select.text()), .kind = kind};
   if (!select.is_editable() || !select.limit.empty() || select.aggregates || select.windows || !select.targets.front().is_own)
     select = wrapped(std::move(select));

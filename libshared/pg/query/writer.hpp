@@ -122,6 +122,8 @@ class Writer {
   std::optional<Value> compare_each(const Value& left, std::vector<Value>& others, bool equality);
 
   // portable.cpp
+  Value exact(const Node& node, Scope& scope);
+  std::optional<Value> exact_call(const Node& node, Scope& scope);
   Value portable(const Node& node, Scope& scope);
   Value portable_column(const Node& node, Scope& scope);
   Value portable_operation(const Node& node, Scope& scope);
@@ -246,6 +248,7 @@ class Writer {
   Returning* returning_ = nullptr;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
+  std::map<size_t, std::string> stars_;  // as Written has them
   size_t depth_ = 0;
   size_t steps_left_;  // some nodes are read twice, and nested ones would take for ever
   const size_t bytes_max_;

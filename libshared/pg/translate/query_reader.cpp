@@ -75,13 +75,13 @@ class QueryReader {
     return in_dialect(reading, view, std::move(written.error()), parsed);
   }
 
-  queries::Context context(const Reading& reading, bool view, bool portable = false) {
+  queries::Context context(const Reading& reading, bool view, queries::Stored stored = queries::Stored::no) {
     return {.schema = reading.schema,
             .zone = reading.zone,
             .parameters = reading.parameters,
             .view = view,
             .awaits_tables = reading.awaits_tables,
-            .portable = portable,
+            .stored = stored,
             .path = reading.path ? *reading.path : std::span<const std::string>{},
             .alias_prefix = reading.alias_prefix,
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
@@ -111,6 +111,8 @@ class QueryReader {
     if (!tree) return draft.placed(tree.error());
     auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
     if (!written) return draft.placed(std::move(written.error().error));
+    for (auto& [offset, columns] : std::exchange(written->stars, {}))
+      if (offset != std::string_view::npos) written->stars.emplace(draft.original_offset(offset), std::move(columns));
     return *std::move(written);
   }
 
@@ -290,9 +292,9 @@ SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool
 
 SqlResult<Written> read_query(const Reading& reading) { return read_query(reading, Tree::of(reading.text)); }
 
-queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, bool portable,
+queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
                              const sql::Column* column) const {
-  return queries::write_part(node, text.size(), QueryReader{}.context(*this, false, portable), std::move(rows), column);
+  return queries::write_part(node, text.size(), QueryReader{}.context(*this, false, stored), std::move(rows), column);
 }
 
 }  // namespace ddb::pg

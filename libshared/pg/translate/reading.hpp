@@ -30,7 +30,7 @@ struct Reading {
   bool awaits_tables = false;                 // the same
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
-  queries::Value part(const Node& node, std::vector<queries::Source> rows, bool portable,
+  queries::Value part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
                       const sql::Column* column = nullptr) const;
 };
 

@@ -1,8 +1,10 @@
 #include "pg/translate/view_source.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
+#include "pg/parse/scan.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
@@ -55,14 +57,36 @@ std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema
   return out;
 }
 
+/// One that stands in the body of a function is not in the query.
+std::string with_stars_listed(const std::string& query, const std::map<size_t, std::string>& stars) {
+  sql::Edits edits{query};
+  for (const auto& [offset, columns] : stars) {
+    const std::string_view rest = std::string_view{query}.substr(std::min(offset, query.size()));
+    const Tokens tokens = scan(rest);
+    const auto at = [&](size_t i) { return i < tokens.size() ? rest.substr(tokens[i].offset, tokens[i].size) : ""; };
+    size_t last = 0;
+    while (at(last + 1) == ".") last += 2;
+    if (at(last) != "*") continue;
+    const size_t end = offset + tokens[last].end();
+    const auto gap = [&](size_t place) {
+      return place < query.size() && std::isalpha(static_cast<unsigned char>(query[place])) != 0 ? " " : "";
+    };
+    edits.replace(offset, end, gap(offset - 1) + columns + gap(end));  // SELECT*FROM
+  }
+  return edits.apply();
+}
+
 }  // namespace
 
 SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, bool of_view) {
+  if (const Token first = first_token(query); of_view && sql::equal_nocase(query.substr(first.offset, first.size), "TABLE"))
+    return stored_query("SELECT * FROM" + query.substr(first.end()), std::move(reading), true);
   reading.text = query;
   auto written = read_query(reading, Tree::of(query), of_view);
   if (!written) return std::unexpected(std::move(written.error()));
-  auto names = of_view && reading.path ? qualified_names(query, reading.schema, *reading.path) : std::nullopt;
-  return StoredQuery{names ? names->apply() : query, std::move(written->sql), std::move(written->columns)};
+  const std::string source = with_stars_listed(query, written->stars);
+  auto names = of_view && reading.path ? qualified_names(source, reading.schema, *reading.path) : std::nullopt;
+  return StoredQuery{names ? names->apply() : source, std::move(written->sql), std::move(written->columns)};
 }
 
 std::string with_source(const StoredQuery& query) {

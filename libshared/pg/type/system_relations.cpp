@@ -102,6 +102,7 @@ constexpr std::array declared_relations{
              "lanvalidator oid, lanacl _aclitem"},
     Declared{"pg_largeobject", 2613, "loid oid, pageno int4, data bytea"},
     Declared{"pg_largeobject_metadata", 2995, "oid oid, lomowner oid, lomacl _aclitem"},
+    Declared{"ddb_outdated_expressions", 0, "relation text, kind text, name text, expression text, remedy text"},
     Declared{"ddb_row_locks", 0, "relation text, key text, pid int4, mode text, granted bool, seconds float8, blocked_by _int4"},
     Declared{"pg_locks", 0,
              "locktype text, database oid, relation oid, page int4, tuple int2, virtualxid text, transactionid xid, classid oid, "

@@ -61,8 +61,11 @@ std::string renamed(const ParsedStatement& create, Edits edits, const std::strin
   return edits.apply();
 }
 
-/// `column` is what `value` says, all others are as they were.
-std::string copying(const Table& table, const std::string& to, const Column* column, const std::string& value) {
+/// Expressions over the old row, by the ids of the columns that get their values.
+using NewValues = std::map<uint32_t, std::string>;
+
+/// Other columns are as they were.
+std::string copying(const Table& table, const std::string& to, const NewValues& changed) {
   std::string names;
   std::string values;
   const auto add = [&](const std::string& name, const std::string& from) {
@@ -72,7 +75,8 @@ std::string copying(const Table& table, const std::string& to, const Column* col
   const std::string rowid = table.clustering == Clustering::rowid && table.rowid_alias == 0 ? rowid_name(table) : "";
   if (!rowid.empty()) add(rowid, rowid);
   for (const Column& one : table.columns) {
-    if (one.generated == Generated::no) add(quote_name(one.name), &one == column ? value : quote_name(one.name));
+    if (one.generated == Generated::no)
+      add(quote_name(one.name), changed.contains(one.id) ? changed.at(one.id) : quote_name(one.name));
   }
   return "INSERT INTO main." + quote_name(to) + " (" + names + ") SELECT " + values + " FROM main." + quote_name(table.name);
 }
@@ -98,10 +102,31 @@ TokenSpan added_column(const ParsedStatement& s) {
 /// What becomes of the table's definition.
 struct Change {
   Edits edits;
-  const Column* column = nullptr;  // whose values become `value`
-  std::string value = {};
+  NewValues values = {};
+  std::set<uint32_t> generated = {};  // columns that get another expression
   bool new_values = false;
 };
+
+/// ALTER [COLUMN] name TYPE ... USING value, or SET EXPRESSION AS (value), which stands in `part`. False: it is neither.
+Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const ParsedStatement& create, const Table& table,
+                           Change& out) {
+  const size_t name = part.first + (s.is(part.first + 1, "COLUMN") ? 2 : 1);
+  const bool generates = s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
+                         s.symbol(name + 4, "(") && skip_parentheses(s, name + 4, part.last) == part.last;
+  const auto wanted = parse_alter_table("ALTER TABLE t " + std::string{s.cut(part)});
+  const bool converts = wanted && wanted->change == AlterTable::Change::type && !wanted->value.empty();
+  if (!s.is(part.first, "ALTER") || (!generates && !converts)) return false;
+  const Column* const column = table.find_column(s.name(name));
+  if (column == nullptr) return fail(Code::failed, "no such column: " + s.name(name));
+  if (generates && column->generated == Generated::no) return fail(Code::failed, "column " + column->name + " is not generated");
+  if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
+    return fail(Code::failed, "column " + column->name + " is changed twice");
+  if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
+  const TokenSpan definition = column_definition(create, column->name);
+  const size_t open = find_word(create, definition, "AS") + 1, end = skip_parentheses(create, open, definition.last);
+  out.edits.replace(create.tokens[open].offset, create.tokens[end - 1].end(), std::string{s.cut({name + 4, part.last})});
+  return true;
+}
 
 Result<std::optional<Change>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
   Change out{.edits = Edits{create.text}};
@@ -113,16 +138,17 @@ Result<std::optional<Change>> change_of(const ParsedStatement& s, const ParsedSt
     out.new_values = true;
     return out;
   }
+  for (const TokenSpan part : split_row(s, {s.symbol(3, ".") ? size_t{5} : size_t{3}, s.tokens.size()})) {
+    const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
+    if (!changed) return std::unexpected(changed.error());
+    if (!*changed && out.new_values)
+      return fail(Code::failed, "only TYPE ... USING and SET EXPRESSION can be in one ALTER TABLE");
+    if (!*changed) break;
+    out.new_values = true;
+  }
+  if (out.new_values) return out;
   const auto wanted = parse_alter_table(s.text);
   if (!wanted) return std::nullopt;
-  if (wanted->change == AlterTable::Change::type && !wanted->value.empty()) {
-    out.column = table.find_column(wanted->name);
-    if (out.column == nullptr) return fail(Code::failed, "no such column: " + wanted->name);
-    replace_type(create, wanted->name, wanted->text, out.edits);
-    out.value = wanted->value;
-    out.new_values = true;
-    return out;
-  }
   const TokenSpan clause =
       wanted->change == AlterTable::Change::drop_constraint ? key_constraint(create, table, wanted->name) : TokenSpan{};
   if (clause.empty()) return std::nullopt;
@@ -150,7 +176,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
                    .before = {},
                    .copy = {},
                    .after = {}};
-  out.copy = copying(*table, out.name, (*change)->column, (*change)->value);
+  out.copy = copying(*table, out.name, (*change)->values);
   out.after = {"DROP TABLE main." + quote_name(table->name),
                "ALTER TABLE main." + quote_name(out.name) + " RENAME TO " + quote_name(table->name)};
   for (const Index& index : table->indexes)

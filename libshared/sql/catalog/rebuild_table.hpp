@@ -22,7 +22,7 @@ struct TableRebuild {
   std::vector<std::string> after;   // the old table goes; its name, indexes, triggers and what spoke of it come back
 };
 
-/// For ALTER TABLE ... TYPE ... USING, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
+/// For ALTER TABLE ... TYPE ... USING and SET EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
 /// that is STORED, or with a DEFAULT that is no constant. nullopt: another statement, or it leaves rows as they are. Errors: failed, there
 /// is no such table or column.
 Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema);

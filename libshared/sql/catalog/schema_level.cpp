@@ -55,12 +55,19 @@ bool takes_level_8(const Table& table) {
          std::ranges::any_of(table.columns, always) || std::ranges::any_of(table.indexes, says);
 }
 
+bool takes_level_9(const Table& table) {
+  const auto says = [](const Index& index) { return index.sql.contains(postgres_words_mark); };
+  return table.sql.contains(postgres_words_mark) || std::ranges::any_of(table.indexes, says);
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  const auto opens_level_9 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_9); };
+  if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.2.0"};
   const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };
   if (any(takes_level_8) || std::ranges::any_of(schema.open, opens_level_8) ||
       std::ranges::any_of(schema.views, [](const auto& entry) { return is_twin(entry.second.name); }))

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "base/result.hpp"
 #include "proto/schema_head.hpp"
@@ -17,9 +18,12 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 8;
+constexpr uint32_t known_level = 9;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
+
+/// Begins a comment within a stored expression, which has the expression in PostgreSQL's words (pg/translate/expression_words.hpp).
+constexpr std::string_view postgres_words_mark = "/* pg: ";
 
 /// What this schema takes.
 ///   1  a migration is open: its two sides, and what one asks of those who write the other
@@ -31,6 +35,8 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///   7  a table has row-level security: whoever does not know it would show all rows. Or an index or a generated column computes a hash, as in 6
 ///   8  an exclusion constraint, MATCH FULL or an identity that is ALWAYS: whoever does not know it would not enforce it. A sequence that
 ///      counts down, or names that differ only in case (twin_names.hpp): an earlier program would misread them. An index on a range, as in 6
+///   9  a definition computes as PostgreSQL does (`postgres_words_mark`): as in 6, and an earlier program would keep the expression when the
+///      type of its column changes
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

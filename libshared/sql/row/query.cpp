@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/function_library.hpp"
 
 namespace ddb::sql {
 
@@ -13,8 +14,7 @@ Result<Query> Query::prepare(sqlite3* db, std::string_view sql, bool keep) {
   std::string plain;
   if (sql.size() > short_bytes) sql = plain = unnumbered(std::string{sql});
   sqlite3_stmt* stmt = nullptr;
-  const int rc = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), keep ? SQLITE_PREPARE_PERSISTENT : 0,
-                                    &stmt, nullptr);
+  const int rc = prepare_with_library(db, sql, keep ? SQLITE_PREPARE_PERSISTENT : 0, &stmt);
   if (rc != SQLITE_OK) return std::unexpected(sqlite_error(db));
   return Query{stmt};
 }

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
 #include "sql/row/temporary_files.hpp"
 
@@ -144,10 +145,6 @@ PrivateDb::PrivateDb() {
 
 PrivateDb::~PrivateDb() { sqlite3_close_v2(db_); }
 
-Result<void> PrivateDb::run(std::string_view sql) {
-  if (sqlite3_exec(db_, std::string{sql}.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
-    return std::unexpected(sqlite_error(db_));
-  return {};
-}
+Result<void> PrivateDb::run(std::string_view sql) { return run_with_library(db_, sql); }
 
 }  // namespace ddb::sql

@@ -49,6 +49,12 @@ TEST_CASE("script: tables, indexes and sequences mean what their trees say") { r
 TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }
 TEST_CASE("script: catalogs and calls for servers of APIs, and hashes") { run_script("tools"); }
 TEST_CASE("script: hstore, and CREATE and DROP EXTENSION") { run_script("hstore"); }
+TEST_CASE("script: stored expressions compute what queries do, USING reads the old row, and a view's * is fixed") {
+  run_script("expressions");
+}
+TEST_CASE("script: bounds and equal elements of arrays, signs of zones, and functions that call each other") {
+  run_script("arrays");
+}
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }
 TEST_CASE("script: geometric values") { run_script("shapes"); }

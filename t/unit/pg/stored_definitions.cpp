@@ -49,11 +49,11 @@ TEST_CASE("stored definitions: types, keys and DEFAULTs") {
         "WHERE a > 'x'");
 }
 
-TEST_CASE("stored definitions: expressions call only what every connection has") {
+TEST_CASE("stored definitions: expressions compute as in a query, by what every connection has") {
   CHECK(stored_as("CREATE TABLE t (a int, p numeric, s varchar(5), CHECK (a / 2 + 1 < p * 1.5 AND lower(s) LIKE 'a%'))")
-            .ends_with("CHECK (a / 2 + 1 < p * 1.5 AND lower(s) GLOB 'a*'))"));
-  CHECK(stored_as("CREATE TABLE t (d date CHECK (d + 1 > '2020-01-01'))") == "0A000");
-  CHECK(stored_as("CREATE TABLE t (s text CHECK (lpad(s, 3) <> ''))") == "0A000");
+            .ends_with("AND pg_lower(s) GLOB /* pg: $1 / 2 + 1 < $2 * 1.5 AND lower($3) LIKE 'a%' */ 'a*'))"));
+  CHECK(stored_as("CREATE TABLE t (a int CHECK (a % 2 = 0))") == "CREATE TABLE t (a int CHECK (a % 2 = 0))");
+  CHECK(stored_as("CREATE TABLE t (s text CHECK (s <> current_user))") == "0A000");
   CHECK(stored_as("CREATE INDEX ON t USING gin (to_tsvector(s))") == "42P17");
   CHECK(stored_as("CREATE TABLE t (a int CHECK (sum(a) > 0))") == "42803");
 }

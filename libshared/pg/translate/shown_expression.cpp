@@ -1,4 +1,4 @@
-#include "pg/catalog/shown_expression.hpp"
+#include "pg/translate/shown_expression.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "pg/query/type_rules.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/stored_pattern.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
@@ -29,8 +30,8 @@ struct Shown {
 
 class ShownExpression {
  public:
-  ShownExpression(std::string_view sql, const sql::Table& table, Parentheses parentheses)
-      : s_{sql::parse_statement(sql)}, table_{table}, all_{parentheses == Parentheses::all} {}
+  ShownExpression(std::string_view sql, const sql::Table& table, Parentheses parentheses, bool kept)
+      : s_{sql::parse_statement(sql)}, table_{table}, all_{parentheses == Parentheses::all}, kept_{kept} {}
 
   /// nullopt: there is something in it that is not known here.
   std::optional<std::string> read() {
@@ -207,6 +208,13 @@ class ShownExpression {
     return left;
   }
   Shown sum() {
+    if (kept_) {  // PostgreSQL's || binds less strongly than a sum, and SQLite's more than a product
+      return computed(std::array<std::string_view, 1>{"||"}, Strength::sign, [this] {
+        return computed(std::array<std::string_view, 2>{"+", "-"}, Strength::sum, [this] {
+          return computed(std::array<std::string_view, 3>{"*", "/", "%"}, Strength::product, [this] { return value(); });
+        });
+      });
+    }
     return computed(std::array<std::string_view, 2>{"+", "-"}, Strength::sum, [this] {
       return computed(std::array<std::string_view, 3>{"*", "/", "%"}, Strength::product, [this] {
         return computed(std::array<std::string_view, 1>{"||"}, Strength::sum, [this] { return value(); });
@@ -242,6 +250,8 @@ class ShownExpression {
     at_ += 2;
     Shown part = either();
     ok_ = accept("AS") && at_ < close && ok_;
+    // These mean other types to SQLite.
+    if (ok_ && kept_) ok_ = !word("integer") && !word("real") && checked_type(s_.cut({at_, close})) != oid::unknown;
     if (!ok_) return part;
     const DeclaredType type = declared_type(s_.cut({at_, close}));
     at_ = close + 1;
@@ -290,6 +300,7 @@ class ShownExpression {
   const sql::ParsedStatement s_;
   const sql::Table& table_;
   const bool all_;
+  const bool kept_;  // the text is PostgreSQL's, and no translation
   size_t at_ = 0;
   int depth_ = 0;
   bool ok_ = true;
@@ -298,8 +309,9 @@ class ShownExpression {
 }  // namespace
 
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses) {
-  const std::string words = in_postgres_words(sql);
-  return ShownExpression{words, table, parentheses}.read().value_or(words);
+  const auto kept = kept_words(sql, table);
+  const std::string words = kept ? *kept : in_postgres_words(sql);
+  return ShownExpression{words, table, parentheses, kept.has_value()}.read().value_or(words);
 }
 
 }  // namespace ddb::pg

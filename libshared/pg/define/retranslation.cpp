@@ -1,0 +1,169 @@
+#include "pg/define/retranslation.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+
+#include "pg/define/columns.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/stored_expression.hpp"
+#include "pg/translate/expression_words.hpp"
+#include "pg/translate/shown_expression.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/stage_ddl.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using define::Expression;
+
+class Retranslator {
+ public:
+  /// `retyped`: nullptr if the types stay, and what is outdated is wanted.
+  Retranslator(const sql::Schema& schema, const sql::Table& table, const sql::Table* retyped)
+      : reading_{.text = "", .schema = schema},
+        table_{table},
+        retyped_{retyped},
+        create_{sql::parse_statement(table.sql)},
+        alter_{"ALTER TABLE " + sql::quote_name(table.name) + " "} {}
+
+  std::vector<Retranslation> all() {
+    for (const sql::Column& column : table_.columns)
+      if (column.generated != sql::Generated::no) generated(column);
+      else if (retyped_ == nullptr) default_of(column);
+    for (const sql::NamedConstraint& one : sql::named_constraints(create_, table_, {})) check(one);
+    for (const sql::Index& one : table_.indexes)
+      if (!one.sql.empty()) index(one);
+    return std::move(out_);
+  }
+
+ private:
+  using Write = std::function<std::string(const Expression&, const sql::Table&)>;
+
+  std::string written(const std::string& words, const sql::Table& table, const Write& write) const {
+    const define::Parsed parsed{"SELECT " + words, text_};
+    return write(sole_expression(parsed), table);
+  }
+
+  bool is_retyped(const sql::Column* column) const {
+    const sql::Column* const now = retyped_->column(column->id);
+    return now != nullptr && declaration_of(*retyped_, *now) != declaration_of(table_, *column);
+  }
+
+  /// nullopt: it stays. `own`: the column that it generates.
+  std::optional<std::string> again(std::string_view sql, const Write& write, const sql::Column* own = nullptr) const {
+    const auto kept = kept_words(sql, table_);
+    if (serves_partitions(sql) || (kept && retyped_ == nullptr)) return std::nullopt;
+    if (retyped_ != nullptr) {
+      auto columns = named_columns(sql, table_);
+      if (own != nullptr) columns.push_back(own);
+      const auto is_dropped = [&](const sql::Column* one) { return retyped_->column(one->id) == nullptr; };
+      if (std::ranges::any_of(columns, is_dropped) ||
+          std::ranges::none_of(columns, std::bind_front(&Retranslator::is_retyped, this)))
+        return std::nullopt;
+    }
+    std::string now;
+    try {
+      const std::string words = kept ? *kept : shown_expression(sql, table_);
+      if (!kept && retyped_ != nullptr && !define::is_same_sql(written(words, table_, write), sql)) return std::nullopt;
+      now = written(words, retyped_ != nullptr ? *retyped_ : table_, write);
+    } catch (queries::Refusal& refusal) {
+      refusal.error.position.reset();
+      if (kept) throw;
+      return std::nullopt;  // it is in SQLite's dialect
+    }
+    const bool is_exact = kept || kept_words(now, table_);
+    return is_exact && !define::is_same_sql(now, sql) ? std::optional{now} : std::nullopt;
+  }
+
+  void generated(const sql::Column& column) {
+    const sql::TokenSpan whole = sql::column_definition(create_, column.name);
+    const size_t open = sql::find_word(create_, whole, "AS") + 1;
+    const std::string_view sql = create_.cut({open + 1, sql::skip_parentheses(create_, open, whole.last) - 1});
+    const auto write = [&](const Expression& value, const sql::Table& table) {
+      return stored_immutable(value, table, table.column(column.id));
+    };
+    if (const auto now = again(sql, write, &column))
+      out_.push_back({.kind = "generated",
+                      .name = column.name,
+                      .words = shown_expression(sql, table_),
+                      .create = fmt::format("ALTER COLUMN {} SET EXPRESSION AS ({})", sql::quote_name(column.name), *now)});
+  }
+
+  /// Only one that always has the same value: others have been PostgreSQL's from the start, or are those of sequences and clocks.
+  void default_of(const sql::Column& column) {
+    const std::string& sql = column.default_sql;
+    if (sql::tokenize(sql).size() <= 3 || sql.contains("/*") || !define::constant_value(sql)) return;
+    const std::string words = shown_expression(sql, table_);
+    try {
+      const std::string now =
+          written(words, table_, [&](const Expression& value, const sql::Table&) { return default_value(value, column.type); });
+      if (now.contains("/*"))
+        out_.push_back({.kind = "default",
+                        .name = column.name,
+                        .words = words,
+                        .create = fmt::format("{}ALTER COLUMN {} SET DEFAULT {}", alter_, sql::quote_name(column.name), now)});
+    } catch (const queries::Refusal&) {
+      return;  // it is in SQLite's dialect
+    }
+  }
+
+  void check(const sql::NamedConstraint& one) {
+    const size_t open = sql::find_word(create_, one.text, "CHECK") + 1;
+    const std::string_view sql = create_.cut({open + 1, one.text.last - 1});
+    const auto now = again(sql, define::stored_condition);
+    // t_a_check1 would become t_a_check while that is gone.
+    const auto numbers_it = [&](const Retranslation& other) {
+      return other.kind == "check" && one.name.starts_with(other.name.substr(0, other.name.find_last_not_of("0123456789") + 1));
+    };
+    if (!now && (create_.is(one.text.first, "CONSTRAINT") || std::ranges::none_of(out_, numbers_it))) return;
+    const std::string name = sql::quote_name(one.name);
+    const std::string_view opening =
+        create_.text.substr(create_.tokens[open].offset, create_.tokens[open + 1].offset - create_.tokens[open].offset);
+    out_.push_back({"check", one.name, now ? shown_expression(sql, table_) : "", alter_ + "DROP CONSTRAINT " + name,
+                    fmt::format("{}ADD CONSTRAINT {} CHECK {}{})", alter_, name, opening, now.value_or(std::string{sql}))});
+  }
+
+  void index(const sql::Index& one) {
+    const sql::IndexText parts = sql::parse_index(one.sql);
+    const sql::ParsedStatement s = sql::parse_statement(one.sql);
+    sql::Edits edits{one.sql};
+    std::string words;
+    size_t at = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") + 2].offset;
+    const auto replace = [&](const std::string& sql, const std::optional<std::string>& now) {
+      at = one.sql.find(sql, at) + sql.size();
+      if (now) edits.replace(at - sql.size(), at, *now), queries::append(words, shown_expression(sql, table_));
+    };
+    const auto key = [](const Expression& value, const sql::Table& table) {
+      return queries::operand(stored_key(value, table), queries::Level::collation);
+    };
+    const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
+    for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i)
+      replace(parts.columns[i], one.columns[i].expression.empty() ? std::nullopt : again(parts.columns[i], key));
+    if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
+    if (!edits.empty()) out_.push_back({"index", one.name, words, "DROP INDEX " + sql::quote_name(one.name), edits.apply()});
+  }
+
+  const Reading reading_;
+  const define::Text text_{reading_};
+  const sql::Table& table_;
+  const sql::Table* const retyped_;
+  const sql::ParsedStatement create_;
+  const std::string alter_;
+  std::vector<Retranslation> out_;
+};
+
+}  // namespace
+
+std::vector<Retranslation> outdated_expressions(const sql::Schema& schema, const sql::Table& table) {
+  return table.text ? std::vector<Retranslation>{} : Retranslator{schema, table, nullptr}.all();
+}
+
+std::vector<Retranslation> retyped_expressions(const sql::Schema& schema, const sql::Table& table, const sql::Table& retyped) {
+  return Retranslator{schema, table, &retyped}.all();
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,52 @@
+#include "pg/function/library.hpp"
+
+#include <chrono>
+#include <memory>
+
+#include "pg/function/call.hpp"
+#include "pg/query/signatures.hpp"
+#include "sql/row/function_library.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+std::unique_ptr<Environment> environment_without_client() {
+  // Parsed at once, since all threads read them.
+  static Settings defaults;
+  static const Settings::Parsed& parsed = defaults.parsed();
+  (void)parsed;
+  auto out = std::make_unique<Environment>();
+  out->settings = &defaults;
+  out->schema = [none = std::make_shared<const sql::Schema>()] { return none; };
+  out->unix_microseconds = [] {
+    return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
+  };
+  return out;
+}
+
+void add_shared_function(sqlite3* db, std::string_view name) {
+  bool is_scalar = false;
+  for (const Function& one : scalar_functions()) {
+    if (one.name != name) continue;
+    is_scalar = true;
+    if (one.needs == Needs::session) continue;
+    (void)add_function(db, one, environment_without_client().release(),
+                       [](void* kept) { std::default_delete<Environment>{}(static_cast<Environment*>(kept)); });
+  }
+  const auto lines = queries::signatures_of(name);
+  const bool aggregates = !lines.empty() && lines.front().role == queries::Role::aggregate;
+  if (!is_scalar && (aggregates || name.starts_with("pg_"))) (void)add_aggregates_and_orders(db);
+}
+
+void add_from_library(sqlite3* db, sql::Missed kind, std::string_view name) {
+  if (kind == sql::Missed::function) add_shared_function(db, name);
+  else if (name.starts_with("pg_")) (void)add_aggregates_and_orders(db);
+  else add_language_order(db, std::string{name}.c_str());
+}
+
+}  // namespace
+
+void share_functions() { sql::use_function_library(add_from_library); }
+
+}  // namespace ddb::pg

@@ -1,0 +1,25 @@
+// A stored expression in PostgreSQL's words, which stand in a comment before its last token. The catalogs show them, and they are translated again
+// when a column gets another type. SQLite renames a column in the SQL alone, so $n is the n-th column that the SQL names:
+//
+//   CHECK (pg_lower(mail) = /* pg: lower($1) = $1 */ mail)
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg {
+
+/// Those that an expression in SQLite's words names, each once, in the order in which it does.
+std::vector<const sql::Column*> named_columns(std::string_view sql, const sql::Table& table);
+
+/// The SQL with the comment. `words`: one expression in PostgreSQL's grammar.
+std::string with_words(std::string_view sql, std::string_view words, const sql::Table& table);
+
+/// What the comment has, with the present names of the columns; nullopt: there is none.
+std::optional<std::string> kept_words(std::string_view sql, const sql::Table& table);
+
+}  // namespace ddb::pg

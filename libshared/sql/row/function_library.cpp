@@ -1,0 +1,63 @@
+#include "sql/row/function_library.hpp"
+
+#include <sqlite3.h>
+
+#include <atomic>
+#include <string>
+
+#include "sql/parse/head.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+std::atomic<FunctionLibrary> library_in_use{nullptr};
+
+/// The function or collation that a message of SQLite's misses; empty: it is another message.
+std::string missed_by(std::string_view message) {
+  for (const std::string_view words : {"no such function: ", "unknown function: ", "no such collation sequence: "}) {
+    const size_t at = message.find(words);
+    if (at == std::string_view::npos) continue;
+    message.remove_prefix(at + words.size());
+    return to_lower(message.substr(0, message.find('(')));
+  }
+  return {};
+}
+
+}  // namespace
+
+void use_function_library(FunctionLibrary library) { library_in_use = library; }
+
+int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqlite3_stmt** statement, const char** tail) {
+  for (std::string last_message;;) {
+    const int code = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), flags, statement, tail);
+    if (code == SQLITE_OK) return code;
+    const FunctionLibrary library = library_in_use;
+    const std::string message = sqlite3_errmsg(db), name = missed_by(message);
+    if (library == nullptr || name.empty() || message == last_message) return code;
+    library(db, message.contains("collation sequence") ? Missed::collation : Missed::function, name);
+    last_message = message;
+  }
+}
+
+Result<void> run_with_library(sqlite3* db, std::string_view sql) {
+  const std::string text{sql};  // SQLite copies a text that does not end with a zero
+  for (const char* rest = text.c_str(); *rest != '\0';) {
+    sqlite3_stmt* statement = nullptr;
+    if (prepare_with_library(db, {rest, text.c_str() + text.size() + 1}, 0, &statement, &rest) != SQLITE_OK)
+      return std::unexpected(sqlite_error(db));
+    while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW) {
+    }
+    if (sqlite3_finalize(statement) != SQLITE_OK) return std::unexpected(sqlite_error(db));
+  }
+  return {};
+}
+
+void add_called_functions(sqlite3* db, std::string_view sql) {
+  const ParsedStatement s = parse_statement(sql);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_identifier(i) && s.symbol(i + 1, "(")) (void)Query::prepare(db, "SELECT " + quote_name(s.name(i)) + "()");
+}
+
+}  // namespace ddb::sql
