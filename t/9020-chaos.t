@@ -85,6 +85,19 @@ test_expect_success 'without namespaces no network is cut, and it says so' '
 	test_expect_code 69 ddb-chaos --kinds partition "$cluster" 2>err && test_expect_code 64 ddb-up -N "$cluster" 2>err
 '
 
+test_expect_success 'a cluster of one range is split; a kind that never happens is named, and a run without any fails' '
+	(
+		cluster=$trash/one cluster_base= && cluster_up -n 1 -m 1 &&
+		test_expect_code 69 ddb-chaos --kinds split --duration 1 --calm 1 "$cluster" 2>err && grep "no split: there is no table" err &&
+		test_expect_code 69 ddb-chaos --kinds merge --duration 1 --calm 1 "$cluster" 2>err && grep "no merge: there is only one range" err &&
+		ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY); INSERT INTO item SELECT value FROM generate_series(1, 100)" &&
+		ddb-chaos --kinds split --duration 1 --calm 1 "$cluster" >hits 2>err && test "$(ddb-split list --no-header | wc -l)" -gt 2 && ! grep "no split" err &&
+		ddb-chaos --kinds move,stop --duration 4 --calm 0 --down 0 "$cluster" >hits 2>err && grep "no move: " err && ! grep "no stop" err
+		status=$?
+		cluster_down && exit $status
+	)
+'
+
 test_expect_success 'what it refuses' '
 	test_expect_code 64 ddb-chaos 2>err && grep ^usage err &&
 	test_expect_code 64 ddb-chaos --kinds burn "$cluster" 2>err && grep "burn" err &&
