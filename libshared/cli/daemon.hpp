@@ -80,12 +80,14 @@ class Daemon {
   /// after that, in the same process.
   template <class Server, class Options>
   Result<void> run(const Options& options, const std::string& farewell) {
+    ignore_hangups();
     if (!path_.empty()) {
       if (auto opened = log_.open(path_); !opened) return opened;
     }
     if (auto fit = prepare_keys(log_, options.insecure); !fit) return fit;
     for (;;) {
       auto ended = live<Server>(options, farewell);
+      ignore_hangups();
       if (ended || ended.error().code != Code::bad_data) return ended;
       if constexpr (requires { Server::mend(options, server::Events{}, Error{}); }) {
         const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); }, .failed = {}}, ended.error());
@@ -106,13 +108,15 @@ class Daemon {
       failed = error;
       loop.stop();
     };
-    auto server = Server::open(loop, options, events_in(log_, fail_with));
+    Result<std::unique_ptr<Server>> server;
+    std::function<void()> reload;
+    if constexpr (requires { (*server)->alone({}); }) reload = [&] { (*server)->alone([&] { reload_keys(log_); }); };
+    // Signals wait until the loop runs. Opening a store takes a while, and its port answers before that is done.
+    obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); }, reload);
+    server = Server::open(loop, options, events_in(log_, fail_with));
     if (!server) return std::unexpected(server.error());
     tell_started(log_);
     tell_ready();
-    std::function<void()> reload;
-    if constexpr (requires { (*server)->alone({}); }) reload = [&] { (*server)->alone([&] { reload_keys(log_); }); };
-    obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); }, reload);
     try {
       loop.run();
     } catch (const server::Failure& failure) {

@@ -4,6 +4,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
@@ -31,6 +32,7 @@ void tell(std::string_view state) {
 
 }  // namespace
 
+void ignore_hangups() { (void)std::signal(SIGHUP, SIG_IGN); }
 void tell_ready() { tell("READY=1"); }
 void tell_stopping() { tell("STOPPING=1"); }
 

@@ -16,6 +16,7 @@
 #include "cli/settings.hpp"
 #include "cli/text.hpp"
 #include "net/keys.hpp"
+#include "net/moved.hpp"
 
 namespace ddb::cli {
 
@@ -450,6 +451,11 @@ Result<void> Tool::use_keys() const {
 }
 
 Result<void> Tool::act(Context& context) {
+  if (const char* const text = std::getenv("DDB_MOVED"); text != nullptr && *text != 0) {
+    auto moved = net::MovedAddresses::parse(text);
+    if (!moved) return std::unexpected(moved.error());
+    net::MovedAddresses::use(*std::move(moved));
+  }
   const bool by_command = std::ranges::any_of(impl_->commands, [](const auto& one) { return one->app_->parsed() && one->uses_keys_; });
   if (by_command || (uses_keys_ && impl_->app.get_subcommands().empty())) {
     if (auto used = use_keys(); !used) return used;

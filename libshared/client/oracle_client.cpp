@@ -75,6 +75,8 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
     std::unique_ptr<Channel> channel;
     std::string trouble;  // why its last attempt failed
     bool listed = true;   // a member, as far as is known; else a first hint, or one that was removed
+    bool is_stranger = false;  // the last attempt has found somebody else there
+    bool has_cluster = false;  // by its last Hello
   };
 
   Impl(net::Loop& the_loop, net::Identity& the_identity, OracleClientOptions the_options)
@@ -88,7 +90,8 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
     if (!slot.channel)
       slot.channel = std::make_unique<Channel>(
           loop, identity, slot.address,
-          [this](const proto::Hello& hello) {
+          [this, member](const proto::Hello& hello) {
+            members[member].has_cluster = hello.cluster != 0;
             if (identity.cluster == 0) identity.cluster = hello.cluster;
           },
           options.channel);
@@ -255,14 +258,23 @@ void OracleClient::Impl::attempt(CallPtr call) {
 }
 
 void OracleClient::Impl::answered(CallPtr call, size_t member, Result<Bytes> body) {
+  // Z4: another cluster, or another program, may have got the address that a member had. That is no answer of this oracle, as long as it
+  // may have others.
+  bool& is_stranger = members[member].is_stranger;
   if (body) {
     auto reply = codec::decode<OracleReply>(*body);
     if (!reply) return call->done(std::unexpected(std::move(reply.error())));
-    return judge(std::move(call), member, std::move(*reply));
+    const auto* refusal = std::get_if<Error>(&*reply);
+    is_stranger = refusal != nullptr && refusal->code == Code::refused && identity.cluster != 0 && !members[member].has_cluster;
+    if (!is_stranger) return judge(std::move(call), member, std::move(*reply));
+    body = std::unexpected(*refusal);
+  } else {
+    is_stranger = net::is_of_another_cluster(body.error()) || (body.error().code == Code::bad_data && identity.cluster != 0);
   }
   const Error& error = body.error();
   members[member].trouble = error.message;
-  const bool hopeless = error.code == Code::refused || error.code == Code::bad_data || error.code == Code::too_long;
+  const bool hopeless = is_stranger ? std::ranges::all_of(members, &Member::is_stranger)
+                                    : error.code == Code::refused || error.code == Code::bad_data || error.code == Code::too_long;
   if (hopeless) return call->done(std::unexpected(error));
   call->in_doubt = call->in_doubt || error.code == Code::unknown_outcome;
   if (error.code != Code::try_again) leave(member);

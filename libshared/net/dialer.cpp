@@ -6,6 +6,7 @@
 
 #include "net/connection.hpp"
 #include "net/keys.hpp"
+#include "net/moved.hpp"
 #include "net/socket.hpp"
 
 namespace ddb::net {
@@ -13,7 +14,7 @@ namespace ddb::net {
 struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& the_loop, const Address& the_address, const ConnectionOptions& the_options,
        std::function<void(Result<ConnectionPtr>)> on_done)
-      : loop{the_loop}, address{the_address}, options{the_options}, done{std::move(on_done)}, socket{loop.io()},
+      : loop{the_loop}, address{MovedAddresses::in_use().present(the_address)}, options{the_options}, done{std::move(on_done)}, socket{loop.io()},
         resolver{loop.io()}, timeout{loop} {}
 
   void dial() {

@@ -17,6 +17,8 @@ struct Identity {
 
 /// bad_data: another protocol version. refused: another cluster.
 Result<void> check_hello(const proto::Hello& theirs, const Identity& ours);
+/// It is that refusal.
+bool is_of_another_cluster(const Error& error);
 
 /// One connection that speaks packets: says Hello first, and hears it first.
 /// A malformed packet, a wrong Hello or silence instead of one (10 s) ends it, and nothing else.

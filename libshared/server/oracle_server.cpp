@@ -130,7 +130,8 @@ void OracleServer::tell_waiting() {
 /// Members to be asked, by what is known here: options are of the past.
 void OracleServer::connect() {
   std::set<std::string> addresses;
-  for (const auto& member : host_->members()) addresses.insert(member.address);
+  // Z4: where this member was before, its original may be.
+  for (const auto& member : host_->members()) addresses.insert(member.id == host_->self() ? host_->advertised() : member.address);
   for (const auto& text : {options_.join, options_.peers})
     for (const auto& address : parse_list(text).value_or(std::vector<net::Address>{})) addresses.insert(net::to_string(address));
   client::OracleClientOptions client_options;
@@ -170,6 +171,7 @@ void OracleServer::register_member() {
                                                      known_level()},
                 [this](Result<proto::OracleReply> reply) {
                   registering_ = !reply;
+                  is_registered_ = is_registered_ || reply;
                   if (reply) return events_.info("registered as " + host_->advertised());
                   if (reply.error().code == Code::refused) return events_.failed(reply.error());
                   events_.warning(to_string(reply.error()));

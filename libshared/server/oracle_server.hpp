@@ -47,6 +47,8 @@ class OracleServer {
   OracleServer& operator=(const OracleServer&) = delete;
 
   const net::Address& address() const;
+  /// The oracle's log has this start of it, and its address.
+  bool is_registered() const { return is_registered_; }
   /// Hands over leadership, flushes, then `done`.
   void stop(std::function<void()> done);
 
@@ -77,6 +79,7 @@ class OracleServer {
   OracleFacts facts_;
   bool connected_ = false;  // it serves, and oracle_ is the client that stays
   bool registering_ = false;
+  bool is_registered_ = false;
   bool stopping_ = false;
 };
 

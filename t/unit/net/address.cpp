@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "net/moved.hpp"
+
 using namespace ddb;
 using net::Address;
 
@@ -37,4 +39,13 @@ TEST_CASE("loopback is told by address, not by the look of a name") {
   for (const char* host : {"127.0.0.1", "127.8.9.10", "::1", "0:0:0:0:0:0:0:1", "::ffff:127.0.0.1", "::FFFF:127.8.9.10", "::ffff:7f00:1", "localhost"}) CHECK(net::is_loopback({host, 1}));
   for (const char* host : {"0.0.0.0", "10.0.0.1", "127.0.0.1.evil.example", "::", "::ffff:10.0.0.1", "::ffff:0:127.0.0.1", "::127.0.0.1", "2001:db8::7f00:1", "example"})
     CHECK(!net::is_loopback({host, 1}));
+}
+
+TEST_CASE("Z4: addresses that have moved") {
+  const auto moved = ddb::net::MovedAddresses::parse("a:1=b:2,[::1]:3=c:4");
+  REQUIRE(moved);
+  CHECK(to_string(moved->present({"a", 1})) == "b:2");
+  CHECK(to_string(moved->present({"::1", 3})) == "c:4");
+  CHECK(to_string(moved->present({"a", 2})) == "a:2");
+  for (const char* text : {"a:1", "a:1=", "a=b:2", "a:1=b:2,"}) CHECK_FALSE(ddb::net::MovedAddresses::parse(text));
 }
