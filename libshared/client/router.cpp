@@ -359,6 +359,12 @@ bool Router::leads_near(BytesView key) const {
   return round_trip && *round_trip <= near_leader_max;
 }
 
+bool Router::cannot_reach(NodeId node) const {
+  const std::string* address = impl_->cache.map().address(node);
+  const auto channel = address != nullptr ? impl_->channels.find(*address) : impl_->channels.end();
+  return channel != impl_->channels.end() && !channel->second->responsive();
+}
+
 Router::Answerer Router::answerer() const {
   return {impl_->answerer != nullptr ? to_string(impl_->answerer->address()) : std::string{}, impl_->reason};
 }

@@ -38,6 +38,9 @@ class Router {
   /// The node that is believed to lead the range of `key` has answered within a few milliseconds lately.
   bool leads_near(BytesView key) const;
 
+  /// The last attempt to connect to the node has failed, or it has stopped answering.
+  bool cannot_reach(NodeId node) const;
+
   /// Of the answer whose callback is running.
   struct Answerer {
     std::string address;

@@ -16,7 +16,7 @@ namespace {
 using Values = std::vector<std::optional<Bytes>>;
 
 constexpr int regroupings_max = 16;  // times that ranges may change under one read
-constexpr Duration renew_interval = std::chrono::seconds{2};  // V4: well below what the ranges' patience is
+constexpr Duration renew_interval = std::chrono::seconds{1};  // V4: well below what the ranges' patience is
 constexpr Duration postpone_interval = std::chrono::milliseconds{100};  // J3: below the time that a reader waits in a range (K1)
 constexpr Duration keep_interval = std::chrono::seconds{2};   // K10: the same
 constexpr size_t locked_together_max = 1'024;  // keys of one request
@@ -127,7 +127,8 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   Instant kept{};                         // when its locks were last kept
   bool watched = false;
   bool may_lock = false;  // it has made a call that locks or waits
-  std::optional<Bytes> repeated;     // the key of the last request that was sent again, since the clock was started
+  std::optional<Bytes> repeated;     // the key of the last request that was sent again, since the clock was started, until it is answered
+  uint64_t repeated_token = 0;       // of that copy
   std::optional<Bytes> given_up_at;  // while errors go out because nobody answered for this key
 };
 
@@ -140,14 +141,14 @@ void Txn::Impl::pump() {
     for (auto& wanted : effects.sends) send(std::move(wanted));
     for (auto& read : effects.reads) {
       auto callback = reads.extract(read.id);
-      if (given_up_at && !read.reply) name_range(read.reply.error(), cluster.ranges().map(), *given_up_at);
+      if (given_up_at && !read.reply) name_range(read.reply.error(), cluster.router(), *given_up_at);
       if (callback) callback.mapped()(std::move(read.reply));  // else it was dropped meanwhile
     }
     if (effects.outcome) {
       ended = true;
       renewal.reset();
       count(*effects.outcome);
-      if (given_up_at && !*effects.outcome) name_range(effects.outcome->error(), cluster.ranges().map(), *given_up_at);
+      if (given_up_at && !*effects.outcome) name_range(effects.outcome->error(), cluster.router(), *given_up_at);
       committed(std::move(*effects.outcome));
     }
   }
@@ -229,7 +230,7 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
 }
 
 void Txn::Impl::send(txn::Send wanted) {
-  if (wanted.repeats > 0) repeated = wanted.key;
+  if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply> reply) {
                           self->answered(token, std::move(reply));
@@ -238,6 +239,7 @@ void Txn::Impl::send(txn::Send wanted) {
 
 void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
+  if (!unanswered && token == repeated_token) repeated.reset();
   if (reply) {
     coordinator.reply(token, std::move(*reply));
   } else if (reply.error().code == Code::wrong_range || reply.error().code == Code::too_long) {

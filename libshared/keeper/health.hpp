@@ -37,6 +37,7 @@ struct NodeHealth {
   std::optional<uint64_t> requests{};  // a second
   std::string version{};               // these two as OracleHealth's
   int64_t clock = 0;
+  std::optional<uint64_t> disk_reusable{};  // of what is not free: pages that the node can use again; nullopt: it does not tell
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;

@@ -3,9 +3,11 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <mutex>
 #include <random>
 
 #include "base/assert.hpp"
+#include "lmdb/disk_space.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/flush.hpp"
 #include "lmdb/flush_image.hpp"
@@ -29,8 +31,6 @@ uint64_t draw() {
   while (id == 0) id = uint64_t{device()} << 32 | device();
   return id;
 }
-
-std::string reserve_path(const std::string& directory) { return directory + "/reserve"; }
 
 std::string parent_of(const std::string& directory) {
   const size_t name_end = directory.find_last_not_of('/');
@@ -90,10 +90,10 @@ struct Parts {
 class DiskEngine final : public Engine, private env::State {
  public:
   DiskEngine(std::string directory, const StoreOptions& options, env::FileSystem& files, Parts parts, ReadTxn txn)
-      : directory_{std::move(directory)}, options_{options}, files_{files}, parts_{std::move(parts)},
+      : directory_{std::move(directory)}, options_{options}, parts_{std::move(parts)},
         identity_{parts_.record->get().identity},
-        reserve_{files, reserve_path(directory_), options.reserve_bytes},
-        context_{*parts_.env, files, directory_, *parts_.log, *parts_.record, reserve_, commits_},
+        space_{*parts_.env, files, *parts_.log, directory_, options},
+        context_{*parts_.env, files, directory_, *parts_.log, *parts_.record, space_, commits_},
         reader_{std::move(txn), [this](const Error& error) { fatal(error); }} {}
 
   const Identity& identity() const override { return identity_; }
@@ -106,11 +106,13 @@ class DiskEngine final : public Engine, private env::State {
   size_t overlay_bytes() const override;
   std::shared_ptr<Flush> cut(FlushPoint point) override;
   void finish(Flush& flush) override;
+  void take_back(Flush& flush) override;
+  void follow() override;
   Result<std::unique_ptr<Snapshot>> snapshot() override;
 
   wal::Log& log() override { return *parts_.log; }
   Result<SpaceState> maintain() override;
-  uint64_t room() const override { return room_; }
+  Room room() const override;
 
  private:
   // env::State
@@ -123,19 +125,19 @@ class DiskEngine final : public Engine, private env::State {
 
   const std::string directory_;
   const StoreOptions options_;
-  env::FileSystem& files_;
   Parts parts_;
   Identity identity_;
-  Reserve reserve_;
+  DiskSpace space_;
   std::atomic<uint64_t> commits_ = 0;
-  std::atomic<uint64_t> room_ = 0;
-  bool low_ = false;  // maintain()'s
+  std::atomic<uint64_t> unflushed_ = 0;  // bytes of current_
+  mutable std::mutex room_mutex_;
+  Room room_;  // under room_mutex_
   FlushContext context_;
 
   // Core's.
   SnapshotReader reader_;
   std::shared_ptr<Memtable> current_ = std::make_shared<Memtable>();
-  std::shared_ptr<const Memtable> flushing_;
+  std::shared_ptr<Memtable> flushing_;
   bool sliced_ = false;         // the flush under way is
   uint64_t commits_seen_ = 0;
 };
@@ -173,20 +175,23 @@ Result<void> DiskEngine::need(uint32_t level) {
   return commit_record(*parts_.env, *parts_.record, [&](StoreRecord& record) { lmdb::need(record, level); });
 }
 
-/// Views and cursors end here by contract, so the reader may follow a sliced flush: what it pins can then be
-/// reused by the next slices. The memtable being flushed hides what is new (A3).
-void DiskEngine::apply(const env::WriteBatch& batch) {
+/// What the reader has pinned can then be reused by the next slices of a flush. The memtable being flushed hides what is new (A3).
+void DiskEngine::follow() {
   const uint64_t commits = commits_.load(std::memory_order_acquire);
-  if (commits != commits_seen_) {
-    reader_.renew();
-    commits_seen_ = commits;
-  }
+  if (commits == commits_seen_) return;
+  reader_.renew();
+  commits_seen_ = commits;
+}
+
+void DiskEngine::apply(const env::WriteBatch& batch) {
+  follow();  // views and cursors end here by contract
   const View older{reader_, nullptr, flushing_.get()};
   for (const auto& op : batch.ops()) {
     // Most locks come and go within a memtable. Their deletions would fill it.
     const bool forgotten = !op.value && current_->holds(op.table, op.key) && !older.get(op.table, op.key);
     forgotten ? current_->forget(op.table, op.key) : current_->write(op.table, op.key, op.value);
   }
+  unflushed_.store(current_->bytes(), std::memory_order_relaxed);
 }
 
 size_t DiskEngine::overlay_bytes() const {
@@ -196,6 +201,7 @@ size_t DiskEngine::overlay_bytes() const {
 std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   DDB_ASSERT(flushing_ == nullptr);
   flushing_ = std::exchange(current_, std::make_shared<Memtable>());
+  unflushed_ = 0;
   auto job = std::make_shared<FlushJob>(context_, flushing_, std::move(point), FlushJob::Slice{options_.slice_ops, options_.slice_pages});
   sliced_ = job->sliced();
   return job;
@@ -210,25 +216,45 @@ void DiskEngine::finish(Flush& flush) {
   sliced_ = false;
 }
 
+/// The newer memtable goes into the older one, which is mostly the larger.
+void DiskEngine::take_back(Flush& flush) {
+  DDB_ASSERT(flushing_ != nullptr);
+  DDB_ASSERT(!flush.has_begun());
+  const std::shared_ptr<const Memtable> newer = std::exchange(current_, std::exchange(flushing_, nullptr));
+  const View stored{reader_, nullptr, nullptr};
+  for (int i = 0; i < env::table_count; ++i) {
+    const auto table = static_cast<env::Table>(i);
+    for (const Memtable::Entry& entry : newer->table(table)) {
+      if (!entry.erased()) current_->write(table, entry.key(), entry.value());
+      else if (stored.get(table, entry.key())) current_->write(table, entry.key(), std::nullopt);
+      else current_->forget(table, entry.key());
+    }
+  }
+  unflushed_ = current_->bytes();
+  sliced_ = false;
+}
+
 Result<std::unique_ptr<Snapshot>> DiskEngine::snapshot() {
   if (sliced_) return fail(Code::try_again, "a flush is under way");
   return open_snapshot(*parts_.env);
 }
 
 Result<SpaceState> DiskEngine::maintain() {
-  auto reserved = reserve_.restore();
-  if (reserved) reserved = parts_.log->prepare_spares();
-  if (!reserved && reserved.error().code != Code::store_full) return std::unexpected(reserved.error());
-  if (!reserved) return SpaceState::none;
-  const auto room = parts_.env->room();
-  if (!room) return std::unexpected(room.error());
-  const auto disk = files_.free_bytes(directory_);
-  if (!disk) return std::unexpected(disk.error());
-  const uint64_t free = room->free_pages + std::min(*disk, room->unmapped);
-  room_ = free;
-  // Some more, once it was low: what leads goes elsewhere each time.
-  low_ = free < options_.reserve_bytes + (low_ ? options_.reserve_bytes / 8 : 0);
-  return low_ ? SpaceState::low : SpaceState::ample;
+  const auto report = space_.maintain(unflushed_);
+  if (!report) return std::unexpected(report.error());
+  if (report->wants_commit) {
+    const auto done = commit_record(*parts_.env, *parts_.record, [](StoreRecord&) {});
+    if (!done && done.error().code != Code::store_full) return std::unexpected(done.error());
+    commits_.fetch_add(1, std::memory_order_release);
+  }
+  const std::lock_guard lock{room_mutex_};
+  room_ = report->room;
+  return report->state;
+}
+
+Room DiskEngine::room() const {
+  const std::lock_guard lock{room_mutex_};
+  return room_;
 }
 
 /// A2: a flush that was cut short is done anew, to its end. Nobody has seen the half of it.

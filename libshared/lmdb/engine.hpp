@@ -8,7 +8,7 @@
 //
 // Threads of the host, and what each calls:
 //   any one thread   open(), adopt(); then, before the others start: recovered()
-//   core             state(), overlay_bytes(), cut(), finish(), snapshot()
+//   core             state(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
 //   log writer       log().append(), log().next_batch()
 //   flusher          Flush::step() until done, and its destruction; maintain()
 //   any              Snapshot (one thread at a time), log().pins()
@@ -58,6 +58,7 @@ struct StoreOptions {
   uint32_t slice_ops = 500;
   uint32_t slice_pages = 500;
   uint64_t reserve_bytes = 64 << 20;       // kept back for a flush (A7); zero: none
+  uint64_t reserve_bytes_min = UINT64_MAX;  // if it is less: a smaller state keeps back its own size, and at least this
   uint32_t knows = proto::program_level;   // less in tests: as an earlier release
   /// Reading the state failed: damage, or an I/O error. Must not return. Default: says so and exits with 74.
   std::function<void(const Error&)> fatal;
@@ -72,8 +73,15 @@ struct FlushPoint {
 /// How much space is left (A7), worst last.
 enum class SpaceState : uint8_t {
   ample,
-  low,   // first mark: no client writes; reads, collection and moving away go on
+  low,   // first mark: no client writes but deletions; reads, collection and moving away go on
   none,  // second mark: no appends
+};
+
+/// Bytes.
+struct Room {
+  uint64_t free = 0;        // that the state can still grow by, besides the reserve and what has yet to be flushed
+  uint64_t above_mark = 0;  // of these, until the first mark
+  uint64_t reusable = 0;    // in free pages of the state's file, which the file system counts as used
 };
 
 /// One memtable on its way into LMDB. Flusher's.
@@ -84,6 +92,8 @@ class Flush {
   /// let the core finish() it.
   /// store_full: nothing was written, call again when there is space (W4). Any other error stops the store.
   virtual Result<bool> step() = 0;
+  /// Some slices are in LMDB, so that it has to be completed.
+  virtual bool has_begun() const = 0;
 };
 
 /// The state as of the last finished flush, for one reader (I1): no overlay, its own LMDB transaction.
@@ -125,14 +135,18 @@ class Engine {
   virtual std::shared_ptr<Flush> cut(FlushPoint point) = 0;
   /// The flush is complete: reads go to its result, then its memtable leaves the overlay (A3).
   virtual void finish(Flush& flush) = 0;
+  /// Instead of finish(), for a flush that has not begun and takes no further step: the next one has its rows, too (A9).
+  virtual void take_back(Flush& flush) = 0;
+  /// Reads go to LMDB's newest snapshot, so that the pages of older ones can be used again. Ends all views and cursors.
+  virtual void follow() = 0;
   /// try_again: a sliced flush is under way (A2).
   virtual Result<std::unique_ptr<Snapshot>> snapshot() = 0;
 
   virtual wal::Log& log() = 0;
   /// After each flush and about once a second: spare segments, reserve, and how much space is left.
   virtual Result<SpaceState> maintain() = 0;
-  /// Bytes that the state can still grow by, as of the last maintain(): what is free on the disk and in its file. Any thread.
-  virtual uint64_t room() const = 0;
+  /// As of the last maintain(). Any thread.
+  virtual Room room() const = 0;
 };
 
 }  // namespace ddb::lmdb

@@ -120,22 +120,6 @@ Result<void> Environment::open_tables() {
   return pages_->committed(true);
 }
 
-Result<Environment::Room> Environment::room() const {
-  auto txn = ReadTxn::begin(*this);
-  if (!txn) return std::unexpected(txn.error());
-  MDB_envinfo info{};
-  MDB_stat stat{};
-  mdb_env_info(env_, &info);
-  mdb_env_stat(env_, &stat);
-
-  uint64_t pages = 0;
-  PageCursor cursor = txn->free_pages();  // each value starts with the number of pages that follow
-  for (bool on = cursor.first(); on; on = cursor.next()) pages += load<uint64_t>(cursor.value(), 0);
-  if (cursor.damaged() != 0) return damaged_page(cursor.damaged());
-  return Room{.free_pages = pages * stat.ms_psize,
-              .unmapped = info.me_mapsize - (info.me_last_pgno + 1) * stat.ms_psize};
-}
-
 Result<WriteTxn> WriteTxn::begin(const Environment& env) {
   if (auto sound = env.pages().check_free(); !sound) return std::unexpected(sound.error());
   MDB_txn* raw = nullptr;

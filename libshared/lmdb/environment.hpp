@@ -59,13 +59,6 @@ class Environment {
   /// Of a table's rows with long keys. Table `range` has none.
   static constexpr size_t long_table(size_t table) { return table + env::table_count; }
 
-  /// Bytes in pages that are free within the file, or that the map still has room for.
-  struct Room {
-    uint64_t free_pages = 0;
-    uint64_t unmapped = 0;
-  };
-  Result<Room> room() const;
-
  private:
   Environment() = default;
   Result<void> open_tables();

@@ -1,7 +1,10 @@
 #include "lmdb/flush.hpp"
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "lmdb/flush_image.hpp"
+#include "lmdb/growth.hpp"
 #include "lmdb/ordered_writer.hpp"
 
 namespace ddb::lmdb {
@@ -10,6 +13,18 @@ namespace {
 
 constexpr std::array row_tables{env::Table::data, env::Table::lock, env::Table::txn};
 constexpr uint64_t write_bytes_max = 1 << 20;  // more than LMDB writes at once
+constexpr uint64_t pages_in_transit = 6000;    // that slices have freed, and cannot use again yet: see Pages::committed()
+
+/// At most.
+uint64_t image_bytes_of(const Memtable& memtable) {
+  constexpr uint64_t around_each = 8;
+  uint64_t bytes = 0;
+  for (int i = 0; i < env::table_count; ++i) {
+    for (const Memtable::Entry& entry : memtable.table(static_cast<env::Table>(i)))
+      bytes += around_each + entry.key().size() + (entry.erased() ? 0 : entry.value().size());
+  }
+  return bytes;
+}
 
 Result<void> write(OrderedWriter& writer, const Memtable::Entry& entry) {
   return writer.write(entry.key(), entry.erased() ? std::nullopt : std::optional{entry.value()});
@@ -33,29 +48,12 @@ Result<void> KeptRecord::commit(const Environment& env, WriteTxn& txn, Durabilit
   return done;
 }
 
-Reserve::Reserve(env::FileSystem& files, std::string path, uint64_t bytes)
-    : files_{files}, path_{std::move(path)}, bytes_{bytes} {}
-
-bool Reserve::release() {
-  whole_ = false;
-  return files_.remove(path_).has_value();
-}
-
-Result<void> Reserve::restore() {
-  if (whole_ || bytes_ == 0) return {};
-  auto reserved = files_.reserve(path_, bytes_);
-  if (!reserved) {
-    (void)files_.remove(path_);  // half a reserve is none, and others can use the space
-    return reserved;
-  }
-  whole_ = true;
-  return {};
-}
-
 FlushJob::FlushJob(FlushContext& context, std::shared_ptr<const Memtable> memtable, FlushPoint point,
                    const Slice& slice)
     : context_{context}, memtable_{std::move(memtable)}, point_{std::move(point)}, slice_{slice},
-      sliced_{slice.ops != 0 && memtable_->size() > slice.ops}, place_{start_of(0)} {}
+      sliced_{is_large()}, place_{start_of(0)} {}
+
+bool FlushJob::is_large() const { return slice_.ops != 0 && memtable_->size() > slice_.ops; }
 
 FlushJob::Place FlushJob::start_of(size_t table) const {
   if (table == row_tables.size()) return {table, {}};
@@ -64,28 +62,58 @@ FlushJob::Place FlushJob::start_of(size_t table) const {
 
 Result<bool> FlushJob::step() {
   DDB_ASSERT(!done_);
-  if (sliced_ && !image_) {
-    auto prepared = prepare_slices();
-    if (!prepared) return std::unexpected(prepared.error());
+  if (!is_planned_ && is_large()) {
+    if (auto planned = plan(); !planned) return std::unexpected(planned.error());
+    is_planned_ = true;
     return false;
   }
-  auto done = attempt();
-  if (done || done.error().code != Code::store_full) return done;
-  if (!context_.reserve.release()) return done;
-  return attempt();  // in the space that was kept back for this (A7)
+  auto done = attempt_with_all_space();
+  if (done || has_begun_) return done;
+  if (std::exchange(image_, std::nullopt)) remove_flush_image(context_.files, context_.directory);
+  is_planned_ = false;
+  return done;
 }
 
-/// A2: nothing goes to LMDB in slices before all of it is safe elsewhere. No space for that: then it goes in one piece.
-Result<void> FlushJob::prepare_slices() {
-  auto written = write_flush_image(context_.files, context_.directory, *memtable_);
-  if (written) {
-    image_ = *written;
-  } else if (written.error().code == Code::store_full) {
-    sliced_ = false;
-  } else {
-    return std::unexpected(written.error());
+/// A9: in slices if they fit, or else in one piece, which needs no image. store_full: neither does.
+Result<void> FlushJob::plan() {
+  const auto reach = context_.space.reach();
+  if (!reach) return std::unexpected(reach.error());
+  const uint64_t page_bytes = context_.env.pages().page_bytes();
+  // Each row may need a copy of its leaf, and split it.
+  const uint64_t worst = 2 * std::min(memtable_->size() * page_bytes, reach->used) + 4 * memtable_->bytes();
+  bool slices_fit = true, whole_fits = true;
+  if (worst > reach->state) {
+    const auto state = ReadTxn::begin(context_.env);
+    if (!state) return std::unexpected(state.error());
+    const Growth growth = estimate_growth(*state, *memtable_, page_bytes);
+    slices_fit = image_bytes_of(*memtable_) + growth.peak + std::min(growth.copied, pages_in_transit * page_bytes) <= reach->state;
+    whole_fits = growth.added + growth.copied <= reach->state;
   }
-  return {};
+  const auto prepared = slices_fit ? prepare_slices() : false;
+  if (!prepared) return std::unexpected(prepared.error());
+  sliced_ = *prepared;
+  if (sliced_ || whole_fits) return {};
+  return fail(Code::store_full, "the disk of " + context_.directory + " has no room for the changes that are in memory", "make space");
+}
+
+/// A2: nothing goes to LMDB in slices before all of it is safe elsewhere. False: there is no space for that.
+Result<bool> FlushJob::prepare_slices() {
+  auto written = write_flush_image(context_.files, context_.directory, *memtable_);
+  if (!written && written.error().code == Code::store_full) {
+    if (auto made = context_.space.make_way(); !made) return std::unexpected(made.error());
+    written = write_flush_image(context_.files, context_.directory, *memtable_);
+  }
+  if (!written && written.error().code != Code::store_full) return std::unexpected(written.error());
+  if (written) image_ = *written;
+  return written.has_value();
+}
+
+/// A7: the reserve was kept back for this.
+Result<bool> FlushJob::attempt_with_all_space() {
+  auto done = attempt();
+  if (done || done.error().code != Code::store_full) return done;
+  if (auto made = context_.space.make_way(); !made) return std::unexpected(made.error());
+  return attempt();
 }
 
 /// W4: when LMDB has aborted for want of space, nothing was written; the same slice is tried again.
@@ -102,6 +130,7 @@ Result<bool> FlushJob::attempt() {
     place_ = before;
     return std::unexpected(explain(done.error()));
   }
+  has_begun_ = true;
   context_.commits.fetch_add(1, std::memory_order_release);
   if (place_.table < row_tables.size()) return false;
   if (image_) remove_flush_image(context_.files, context_.directory);

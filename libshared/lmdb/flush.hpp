@@ -10,6 +10,7 @@
 #include <string>
 
 #include "env/fs.hpp"
+#include "lmdb/disk_space.hpp"
 #include "lmdb/engine.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/memtable.hpp"
@@ -31,20 +32,6 @@ class KeptRecord {
   StoreRecord record_;  // under mutex_
 };
 
-/// Space kept back on the disk, given up when a flush finds none (A7). Flusher's.
-class Reserve {
- public:
-  Reserve(env::FileSystem& files, std::string path, uint64_t bytes);
-  bool release();          // false: there was none
-  Result<void> restore();  // store_full: no space for it yet
-
- private:
-  env::FileSystem& files_;
-  const std::string path_;
-  const uint64_t bytes_;
-  bool whole_ = false;
-};
-
 /// What a flush works on; outlives it.
 struct FlushContext {
   const Environment& env;
@@ -52,7 +39,7 @@ struct FlushContext {
   std::string directory;
   wal::Log& log;
   KeptRecord& record;
-  Reserve& reserve;
+  DiskSpace& space;
   std::atomic<uint64_t>& commits;  // of flushes, so that the core's reader can follow
 };
 
@@ -66,6 +53,7 @@ class FlushJob final : public Flush {
   FlushJob(FlushContext& context, std::shared_ptr<const Memtable> memtable, FlushPoint point, const Slice& slice);
 
   Result<bool> step() override;
+  bool has_begun() const override { return has_begun_; }
   bool done() const { return done_; }        // to the core, once the flusher has told it so
   bool sliced() const { return sliced_; }
 
@@ -77,7 +65,10 @@ class FlushJob final : public Flush {
   };
 
   Result<bool> attempt();
-  Result<void> prepare_slices();
+  Result<bool> attempt_with_all_space();
+  Result<void> plan();
+  Result<bool> prepare_slices();
+  bool is_large() const;
   bool is_full(const WriteTxn& txn, size_t ops) const;
   Result<void> write_slice(WriteTxn& txn);
   Result<void> write_table(WriteTxn& txn, size_t& ops);
@@ -95,6 +86,8 @@ class FlushJob final : public Flush {
   std::optional<uint64_t> image_;  // once it is durable: its size
   Place place_;
   wal::Position position_;  // that the last slice wrote
+  bool is_planned_ = false;
+  bool has_begun_ = false;
   bool done_ = false;
 };
 

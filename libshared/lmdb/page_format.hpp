@@ -57,6 +57,15 @@ inline Tree read_tree(BytesView bytes) {
   return {load<uint16_t>(bytes, 6), load<uint64_t>(bytes, 32), load<uint64_t>(bytes, 40)};
 }
 
+/// Page numbers under one transaction of the list of free pages: how many, then which.
+template <class Visit>
+bool each_free(BytesView value, Visit visit) {
+  const uint64_t count = value.size() < 8 ? 0 : load<uint64_t>(value, 0);
+  if (count == 0 || count > value.size() / 8 - 1) return false;
+  for (uint64_t i = 1; i <= count; ++i) visit(load<uint64_t>(value, 8 * i));
+  return true;
+}
+
 struct PageNode {
   BytesView key;
   uint64_t number = 0;  // in a branch: the child; in a leaf: the size of the value

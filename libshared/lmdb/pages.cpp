@@ -25,15 +25,6 @@ constexpr uint64_t freed_max = 4096;         // pages that wait for the sums to 
 constexpr uint64_t few_pages = 4;            // of a long value: not worth asking whether they are in memory
 constexpr uint64_t ahead_pages_max = 32;     // in one request: the kernel cuts it to the disk's read-ahead, by default 128 KiB
 
-/// Page numbers under one transaction of the list of free pages: how many, then which.
-template <class Visit>
-bool each_free(BytesView value, Visit visit) {
-  const uint64_t count = value.size() < 8 ? 0 : load<uint64_t>(value, 0);
-  if (count == 0 || count > value.size() / 8 - 1) return false;
-  for (uint64_t i = 1; i <= count; ++i) visit(load<uint64_t>(value, 8 * i));
-  return true;
-}
-
 }  // namespace
 
 Result<std::unique_ptr<Pages>> Pages::open(MDB_env* env, const std::string& directory, uint64_t map_bytes) {

@@ -7,6 +7,7 @@
 #include "base/rule.hpp"
 #include "oracle/gateways.hpp"
 #include "oracle/levels.hpp"
+#include "proto/meta_list.hpp"
 #include "proto/recovery.hpp"
 #include "proto/version.hpp"
 
@@ -101,7 +102,7 @@ Result<void> Machine::check_request(const proto::OracleRequest& request) const {
     if (record_.next_remembered - record_.first_remembered >= options_.remembered_max) {
       return fail(Code::try_again, "the oracle remembers too many transactions already");
     }
-    if (std::ranges::any_of(txn->ops, [](const env::MetaOp& op) { return op.value.has_value() && !op.lease; })) {
+    if (std::ranges::any_of(txn->ops, [](const env::MetaOp& op) { return op.value && !op.lease && proto::find_meta_key(op.key) == nullptr; })) {
       if (auto room = check_space(); !room) return room;
     }
     if (auto given = check_ids(*txn); !given) return given;
@@ -125,8 +126,8 @@ Result<void> Machine::check_request(const proto::OracleRequest& request) const {
   return {};
 }
 
-/// A7: what makes room, and what the cluster needs to go on, is still taken. So is what goes with its lease: without one no gateway
-/// starts, and nobody could read, or delete what fills the disk.
+/// A11: ddb's own keys are still taken: they are small, and DROP and the removal of old versions need them. So is what goes with its
+/// lease: without one no gateway starts, and nobody could read, or delete what fills the disk.
 Result<void> Machine::check_space() const {
   if (!host_.space_low()) return {};
   return fail(Code::store_full, "the oracle's disk is nearly full", "make room on the disk of its members");

@@ -109,12 +109,17 @@ struct FiguresReply {
   std::vector<LoadStep> steps;  // sums of all replicas' own, newest first
   std::vector<RangeFigures> ranges;
   uint64_t unmeasured = 0;  // of those led, whose figures go back less than a minute
+  // As df has them; zero from an earlier release. disk_free is what the store can still write, besides its reserve.
+  uint64_t disk_used = 0;
+  uint64_t disk_available = 0;
+  uint64_t disk_reusable = 0;  // of disk_used: free pages in the store's file
 
   bool operator==(const FiguresReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&FiguresReply::node, &FiguresReply::store, &FiguresReply::replicas, &FiguresReply::leaders,
                      &FiguresReply::bytes, &FiguresReply::disk_size, &FiguresReply::disk_free, &FiguresReply::full,
-                     &FiguresReply::steps, &FiguresReply::ranges, &FiguresReply::unmeasured>{};
+                     &FiguresReply::steps, &FiguresReply::ranges, &FiguresReply::unmeasured, &FiguresReply::disk_used,
+                     &FiguresReply::disk_available, &FiguresReply::disk_reusable>{};
   }
 };
 

@@ -160,11 +160,12 @@ struct CommitRequest {
   Timestamp latest{};                   // it commits at or below this, or not at all; zero: whenever
   std::vector<Bytes> there{};           // of the points in read_spans: those where it is enough that a row is there (P12)
   bool minds_locks = false;             // GiveWay, and nothing is done, where others have locked what it writes (K8)
+  bool makes_room = false;              // the transaction deletes rows, and is taken on full disks (A11)
 
   bool operator==(const CommitRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&CommitRequest::attempt, &CommitRequest::read_ts, &CommitRequest::writes, &CommitRequest::read_spans,
-                     &CommitRequest::latest, &CommitRequest::there, &CommitRequest::minds_locks>{};
+                     &CommitRequest::latest, &CommitRequest::there, &CommitRequest::minds_locks, &CommitRequest::makes_room>{};
   }
 };
 
@@ -213,12 +214,14 @@ struct PrepareRequest {
   bool minds_locks = false;
   Timestamp min_commit_ts{};  // with a pending record: its coordinator will not commit below this (J3); zero: it does not say
   bool large = false;         // its record is never STAGING, and its C is above C0: the writes may be tentative versions (T1)
+  bool makes_room = false;    // as CommitRequest's
 
   bool operator==(const PrepareRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&PrepareRequest::attempt, &PrepareRequest::anchor, &PrepareRequest::read_ts, &PrepareRequest::writes,
                      &PrepareRequest::read_spans, &PrepareRequest::record, &PrepareRequest::keys, &PrepareRequest::there,
-                     &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts, &PrepareRequest::large>{};
+                     &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts, &PrepareRequest::large,
+                     &PrepareRequest::makes_room>{};
   }
 };
 

@@ -39,12 +39,12 @@ bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::K
 
 void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance) {
   left_.clear();
-  left_.push_back({range, range.start, {}});
   for (const auto& dropped : allowance.dropped) {
     if (dropped.at > threshold || !env::overlap(dropped.span, range)) continue;
     const env::KeySpan span = env::intersect(dropped.span, range);
     left_.push_back({span, span.start, dropped.at});
   }
+  left_.push_back({range, range.start, {}});
 }
 
 std::optional<CollectCommand> Collector::next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,

@@ -41,7 +41,7 @@ struct CollectOptions {
   std::shared_ptr<SweepPace> pace = {};  // the same for all ranges of a store; null: no limit
 };
 
-/// A sweep follows each move of the threshold: over the whole range, then over what of it is dropped.
+/// A sweep follows each move of the threshold: over what of the range is dropped, which frees most, then over all of it.
 class Collector {
  public:
   explicit Collector(const CollectOptions& options) : options_{options} {}
@@ -53,7 +53,8 @@ class Collector {
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);
   /// H5: enough of it, or for long enough.
   bool is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) const;
-  bool has_its_turn(Instant now) const { return options_.pace == nullptr || options_.pace->admits(now); }
+  /// While it is sweeping. What is dropped has no live rows.
+  bool has_its_turn(Instant now) const { return options_.pace == nullptr || left_.front().dropped || options_.pace->admits(now); }
   bool sweeping() const { return !left_.empty(); }
 
   /// The threshold has moved.

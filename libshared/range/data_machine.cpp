@@ -116,6 +116,13 @@ bool is_client_write(const CommandBody& command) {
   return std::holds_alternative<CommitCommand>(command) || std::holds_alternative<PrepareCommand>(command);
 }
 
+/// A11.
+bool makes_room(const proto::RangeRequestBody& body) {
+  if (const auto* commit = std::get_if<proto::CommitRequest>(&body)) return commit->makes_room;
+  const auto* prepare = std::get_if<proto::PrepareRequest>(&body);
+  return prepare != nullptr && prepare->makes_room;
+}
+
 /// The attempt that a request is for; id zero: none, a mere reader.
 proto::Attempt attempt_of(const proto::RangeRequestBody& body) {
   return std::visit(Overloaded{[](const proto::ReadRequest& r) {
@@ -182,6 +189,8 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (task == tasks_.end()) return;
   // D2: the range has split since; nothing was done.
   if (!done) return finish(task->first, redirect_for(task->second.request));
+  if (const auto* prepare = std::get_if<PrepareCommand>(&command->body); prepare != nullptr && prepare->record == proto::RecordKind::pending)
+    renewed_[transaction_key(prepare->anchor, prepare->attempt.id)] = host_.now();
   answer(task->first, task->second, reply_to(task->second.request.body, command->body, host_.descriptor()));
 }
 
@@ -261,7 +270,7 @@ void DataMachine::lost_leadership() {
   row_locks_.clear();
   unlocked_.clear();
   sweeper_.reset();
-  pending_met_.clear();
+  renewed_.clear();
   resolved_.clear();
   ready_.clear();
   floor_.clear();
@@ -380,6 +389,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
 /// L2: `fresh` was asked for after an entry of the own term was applied, so it is above all that went before.
 void DataMachine::begin_term(Timestamp fresh) {
   floor_known_ = true;
+  term_began_ = host_.now();
   if (DDB_KEEPS("L2")) {
     floor_.raise_all(fresh);
     record_floor_.raise_all(fresh);
@@ -431,6 +441,7 @@ void DataMachine::applied() {
   if (std::exchange(all_unlocked_, false)) lock_waits_.expire(Instant::max(), waiters);
   relatch(waiters, false);
   discard_aborted();
+  hurry_collection();
   if (std::exchange(split_lately_, false)) {
     for (const TaskId id : shrink_rows()) finish(id, redirect_for(tasks_.at(id).request));
   }
@@ -524,7 +535,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : want_timestamp(id);
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
-    if (auto full = host_.no_room()) return refuse_full(id, task, *std::move(full));
+    if (auto full = makes_room(task.request.body) ? host_.no_room_to_delete() : host_.no_room()) return refuse_full(id, task, *std::move(full));
     if (auto way = held_up(task.request.body)) return answer(id, task, *std::move(way));
   }
   propose(id, task, std::move(command));
@@ -559,6 +570,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::Passed* passed) {
 
 /// Whoever hears that takes the attempt for aborted. So it is, also for a copy that comes when there is room again (V5).
 void DataMachine::refuse_full(TaskId id, Task& task, Error full) {
+  has_refused_writes_ = true;
   const auto* commit = std::get_if<proto::CommitRequest>(&task.request.body);
   if (commit != nullptr && full.code == Code::store_full && DDB_KEEPS("V5.full"))
     record_floor_.raise(env::point_span(transaction_key(commit->writes.front().key, commit->attempt.id)), commit->attempt.c0);
@@ -641,10 +653,11 @@ void DataMachine::unlatch(TaskId id, Task& task) {
   task.fresh = {};
 }
 
-/// V4. Measured from when this leader was first asked: no clock is in the record (A4).
-bool DataMachine::is_abandoned(const proto::RecoverRequest& request) {
-  const auto [met, first] = pending_met_.try_emplace(transaction_key(request.anchor, request.attempt.id), host_.now());
-  return !first && host_.now() - met->second >= options_.pending_patience;
+/// V4. By this leader's clock: none is in the record (A4).
+bool DataMachine::is_abandoned(const proto::RecoverRequest& request) const {
+  const auto renewed = renewed_.find(transaction_key(request.anchor, request.attempt.id));
+  const Instant since = renewed == renewed_.end() ? term_began_ : std::max(renewed->second, term_began_);
+  return host_.now() - since >= options_.pending_patience;
 }
 
 /// V4: a prepare at the anchor that was asked for before is its coordinator's way to say that it is at work.
@@ -652,7 +665,7 @@ void DataMachine::note_renewal(const proto::RangeRequestBody& body) {
   const auto& prepare = std::get<proto::PrepareRequest>(body);
   postponed_.note(prepare.attempt, prepare.min_commit_ts);
   if (prepare.record == proto::RecordKind::none || !DDB_KEEPS("V4.renew")) return;
-  pending_met_[transaction_key(prepare.anchor, prepare.attempt.id)] = host_.now();
+  renewed_[transaction_key(prepare.anchor, prepare.attempt.id)] = host_.now();
   sweeper_.renewed(prepare.attempt, host_.now());
 }
 

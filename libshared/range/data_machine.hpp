@@ -63,8 +63,8 @@ struct DataOptions {
   Duration lock_patience_older = std::chrono::milliseconds{20};
   Duration lock_patience_younger = std::chrono::milliseconds{250};
   // V4: a PENDING record that its coordinator neither decides nor renews for this long is aborted by who meets its locks.
-  // M3: a range that is frozen for so long has been left alone.
-  Duration pending_patience = std::chrono::seconds{10};
+  // M3: a range that is frozen for so long has been left alone. Readers wait for both, so it is well below their timeout.
+  Duration pending_patience = std::chrono::seconds{5};
   ReadLimits read;
   RowLockOptions row_locks;
   SweepOptions sweep;
@@ -109,6 +109,8 @@ class DataMachine : public replica::Machine {
   void config_applied(env::WriteBatch& out) override { state_.forget_absent(host_.descriptor(), out); }
   void replicas_changed(uint64_t cookie) override;
   void tick() override;
+  bool is_collecting() const override;
+  bool has_refused_writes() const override { return has_refused_writes_; }
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
   uint64_t hash() const override { return state_.record().hash; }
   Size size() const override { return {record().rows, record().versions, record().bytes}; }
@@ -223,7 +225,7 @@ class DataMachine : public replica::Machine {
   void hasten(const proto::Locked& locked);
   void relatch(const std::vector<TaskId>& waiters, bool waited);
   void unlatch(TaskId id, Task& task);
-  bool is_abandoned(const proto::RecoverRequest& request);
+  bool is_abandoned(const proto::RecoverRequest& request) const;
   void note_renewal(const proto::RangeRequestBody& body);
   void sweep();
   void forget(const proto::ForgetRequest& request);
@@ -244,6 +246,7 @@ class DataMachine : public replica::Machine {
 
   void discard_aborted();
   bool wants_upkeep() const;
+  void hurry_collection();
   void follow_collector();
   void wake_for_upkeep();
   void upkeep_confirmed();
@@ -274,7 +277,8 @@ class DataMachine : public replica::Machine {
   std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
   bool all_unlocked_ = false;                 // or any key's may have
   Sweeper sweeper_;
-  std::map<Bytes, Instant> pending_met_;      // when a PENDING record was renewed last, or else first asked about
+  std::map<Bytes, Instant> renewed_;          // when a PENDING record was written or renewed last, if that was lately
+  Instant term_began_{};                      // since then, this leader has heard the renewals for all its keys
   proto::Postponements postponed_;            // J3: of the PENDING records here
   std::vector<ForgetCommand::Name> resolved_; // records to be marked so, all in one entry
   Instant next_forgetting_{};                 // when that entry may be proposed
@@ -302,6 +306,7 @@ class DataMachine : public replica::Machine {
   std::optional<Instant> frozen_since_;  // as far as this leader knows
 
   Collector collector_;
+  bool has_refused_writes_ = false;
   TaskId upkeep_ = 0;    // what the collector, or discard_aborted(), is waiting for
   Timestamp threshold_;  // that it is about to propose
 };

@@ -15,9 +15,10 @@ void DataMachine::tick() {
   if (stale && timestamps_.cookie == 0) ask_timestamp();
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
+  hurry_collection();
   propose_forgetting();
   if (DDB_KEEPS("V4")) sweep();
-  std::erase_if(pending_met_, [&](const auto& met) { return host_.now() - met.second > 2 * options_.pending_patience; });
+  std::erase_if(renewed_, [&](const auto& last) { return host_.now() - last.second > options_.pending_patience; });
   std::vector<TaskId> waiters;
   lock_waits_.expire(host_.now(), waiters);
   relatch(waiters, true);
@@ -39,6 +40,15 @@ bool DataMachine::wants_upkeep() const {
   if (collector_.sweeping()) return collector_.has_its_turn(host_.now());
   const replica::Allowance& allowance = host_.allowance();
   return allowance.threshold > record().threshold && collector_.is_worth_a_sweep(record(), host_.descriptor().span, allowance);
+}
+
+bool DataMachine::is_collecting() const { return upkeep_ != 0 || collector_.sweeping() || wants_upkeep(); }
+
+/// A11: writes wait for the space, so the next piece does not wait for a tick.
+void DataMachine::hurry_collection() {
+  constexpr int pieces_max = 16;  // without garbage, in one go
+  if (!collector_.sweeping() || !host_.allowance().is_urgent || !host_.leads() || barred()) return;
+  for (int piece = 0; piece < pieces_max && collector_.sweeping() && wants_upkeep() && host_.lease_valid(); ++piece) follow_collector();
 }
 
 /// L4: in a quiesced range there is no lease; asking for one wakes it.

@@ -1,6 +1,7 @@
 // What one flush makes durable of a store's replicas, beside their rows.
 #pragma once
 
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -16,6 +17,14 @@ struct Checkpoint {
   std::vector<proto::ReplicaKey> dead;                     // that the log may still have something of
   BatchNumber synced;                                      // when it was taken
   std::vector<uint64_t> installed;                         // snapshot files of no more use then
+
+  /// The flush of `earlier` was taken back, and this one has its rows, too (A9). Births and deaths are in each one until a flush has them.
+  void include(const Checkpoint& earlier) {
+    std::map<RangeId, ReplicaRecord> newest{records.begin(), records.end()};
+    newest.insert(earlier.records.begin(), earlier.records.end());
+    records.assign(newest.begin(), newest.end());
+    installed.insert(installed.end(), earlier.installed.begin(), earlier.installed.end());
+  }
 
   /// In the terms of the log's release rule (W7).
   std::vector<proto::FlushedReplica> for_log() const {

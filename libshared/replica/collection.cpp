@@ -11,6 +11,7 @@ namespace {
 constexpr int steps_per_age = 10;  // in which thresholds follow
 constexpr int ages_until_overdue = 6;
 constexpr Duration look_interval_max = std::chrono::seconds{10};
+constexpr Duration urgent_step_max = std::chrono::seconds{5};  // A11
 
 uint64_t to_timestamp_units(Duration duration) {
   return Timestamp::of(static_cast<uint64_t>(duration / std::chrono::milliseconds{1}), 0).value;
@@ -21,8 +22,9 @@ const env::MetaRange* range_of(const Result<proto::OracleReply>& reply) {
 }
 
 /// In whole steps, so that all stores ask for the same one.
-Timestamp threshold_at(Timestamp now, Duration age) {
-  const uint64_t step = std::max<uint64_t>(to_timestamp_units(age / steps_per_age), 1);
+Timestamp threshold_at(Timestamp now, Duration age, bool is_urgent) {
+  const Duration usual = age / steps_per_age;
+  const uint64_t step = std::max<uint64_t>(to_timestamp_units(is_urgent ? std::min(usual, urgent_step_max) : usual), 1);
   const uint64_t age_units = to_timestamp_units(age);
   return now.value <= age_units ? Timestamp{} : Timestamp{(now.value - age_units) / step * step};
 }
@@ -32,7 +34,8 @@ Timestamp threshold_at(Timestamp now, Duration age) {
 void Collection::tick(Instant now, bool short_of_room) {
   now_ = now;
   short_of_room_ = short_of_room;
-  if (asking_ || now < next_) return;
+  if (now < due()) return;
+  looked_last_ = looks_last_;
   asking_ = true;
   calls_.call(proto::MetaRangeRequest{proto::config_collect_age, {}},
               [this](const Result<proto::OracleReply>& reply) { read_age(reply); });
@@ -61,6 +64,7 @@ void Collection::learn(const proto::CollectState& state) {
   allowance_.threshold = std::max(allowance_.threshold, state.allowed);
   const uint64_t wait = short_of_room_ ? 0 : to_timestamp_units(ages_until_overdue * age_);
   allowance_.overdue = Timestamp{allowance_.threshold.value - std::min(wait, allowance_.threshold.value)};
+  allowance_.is_urgent = short_of_room_;
   allowance_.dropped.clear();
   for (const auto& entry : state.dropped) {
     if (!entry.what.at) continue;
@@ -91,7 +95,7 @@ void Collection::write(const proto::CollectState& state, uint64_t lowest_gateway
   }
   cleared_.clear();
   for (auto& release : proto::end_holds(state, now, short_of_room_)) calls_.call(std::move(release), [](const Result<proto::OracleReply>&) {});
-  auto raise = wanted_() ? proto::raise_allowed(state, threshold_at(now, age_)) : std::nullopt;
+  auto raise = wanted_() ? proto::raise_allowed(state, threshold_at(now, age_, short_of_room_)) : std::nullopt;
   if (!raise) return;
   asking_ = true;
   calls_.call(std::move(raise->request), [this, to = raise->to](const Result<proto::OracleReply>& reply) {

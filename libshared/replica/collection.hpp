@@ -25,7 +25,11 @@ class Collection {
   /// Looks at the metadata every tenth of the age, or every ten seconds, and does there what is to be done. `short_of_room`:
   /// the store's disk has reached its first mark (J6).
   void tick(Instant now, bool short_of_room = false);
-  Instant due() const { return asking_ ? Instant::max() : next_; }
+  Instant due() const { return asking_ || looked_last_ ? Instant::max() : looks_last_ ? Instant{} : next_; }
+
+  /// For a store that is about to stop: one more look, at once, and then none.
+  void look_last() { looks_last_ = true; }
+  bool has_ended() const { return looked_last_ && !asking_; }
 
  private:
   void read_age(const Result<proto::OracleReply>& reply);
@@ -44,6 +48,8 @@ class Collection {
   std::vector<env::KeySpan> cleared_;
   bool asking_ = false;
   bool short_of_room_ = false;
+  bool looks_last_ = false;
+  bool looked_last_ = false;  // or is at it
   Instant now_{};
   Instant next_{};
 };

@@ -40,6 +40,7 @@ struct Allowance {
   };
   std::vector<Dropped> dropped;  // nobody reads there at or above `at`, nor writes (H3)
   Timestamp overdue = {};        // a range whose threshold is below collects however little garbage it has (H5)
+  bool is_urgent = false;        // the store is short of space (A11)
 };
 
 /// What a replica does for its machine. To be called only from within a Machine callback.
@@ -74,6 +75,8 @@ class MachineHost {
   /// A7: what to refuse client writes with, for want of room on disks; reads and collection go on. store_full: most members have none;
   /// try_again: another one will lead before long. Nullopt: they are taken.
   virtual std::optional<Error> no_room() const { return std::nullopt; }
+  /// A11: the same for transactions that delete rows, which are taken up to the second mark.
+  virtual std::optional<Error> no_room_to_delete() const { return std::nullopt; }
   bool space_low() const { return no_room().has_value(); }
   /// Of a leader: what its entries may say (UP1): all replicas know it, and the cluster does not go back behind it.
   virtual uint32_t level() const { return proto::program_level; }
@@ -222,6 +225,8 @@ class Machine {
   virtual const proto::Frozen* frozen() const { return nullptr; }  // M1; null: it is not
   /// There is something that a higher threshold would let it collect.
   virtual bool wants_threshold() const { return false; }
+  virtual bool is_collecting() const { return false; }  // a leader has yet to remove what the allowance lets go
+  virtual bool has_refused_writes() const { return false; }  // for lack of space (A7), since it was made
   // H1. Null: it keeps no sums.
   virtual const proto::Health* health() const { return nullptr; }
   virtual bool met_damage() const { return false; }  // since the last check began: one is wanted

@@ -90,6 +90,8 @@ class Replica final : public MachineHost {
   const Load& measured() const { return load_; }
   uint64_t requests_per_1000s(Instant now) const { return requests_.per_1000s(now); }
   bool wants_threshold() const { return announced_ && machine_->wants_threshold(); }
+  bool is_collecting() const { return announced_ && machine_->is_collecting(); }
+  bool has_refused_writes() const { return machine_->has_refused_writes(); }
 
   /// Where a member is: as the descriptor says, or the one that a change under way brings; or where it was heard from, if it
   /// came later than both.
@@ -231,6 +233,9 @@ class Replica final : public MachineHost {
   Incarnation incarnation_of(ReplicaId member) const override;
   void tell(ReplicaId to, proto::PeerBody body) override { context_.tell(*this, to, std::move(body)); }
   std::optional<Error> no_room() const override;
+  std::optional<Error> no_room_to_delete() const override;
+  std::optional<Error> no_room_from(proto::Space mark) const;
+  bool is_quorum_of(const std::function<bool(StoreId)>& counts) const;
   uint32_t level() const override;
   std::optional<uint32_t> level_of(ReplicaId member) const override;
   const Allowance& allowance() const override { return context_.allowance(); }

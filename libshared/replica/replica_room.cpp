@@ -28,14 +28,16 @@ std::string names_of(const std::vector<NodeId>& nodes) {
   return (nodes.size() == 1 ? "node " : "nodes ") + names;
 }
 
-Error full(const proto::RangeDescriptor& range, const std::vector<NodeId>& nodes) {
+Error full(const proto::RangeDescriptor& range, const std::vector<NodeId>& nodes, Space mark) {
   const std::string names = names_of(nodes);
+  const std::string inside = fmt::format("; the space of {} tables is free after config/collect_age",
+                                         mark == Space::low ? "deleted rows and dropped" : "dropped");
   if (range.replicas.size() == 1 || names.empty())
-    return {Code::store_full, "the disk is nearly full: no more is written", "make room on it, and try again", {}};
+    return {Code::store_full, "the disk is nearly full: no more is written", "make room on it, and try again" + inside, {}};
   return {Code::store_full,
           fmt::format("range {} takes no writes: the {} of {} {} nearly full", range.id.value,
                       nodes.size() == 1 ? "disk" : "disks", names, nodes.size() == 1 ? "is" : "are"),
-          "make room there, or start nodes that have room",
+          "make room there, or start nodes that have room" + inside,
           {}};
 }
 
@@ -49,11 +51,15 @@ Error waiting(const proto::RangeDescriptor& range, const std::vector<NodeId>& no
 
 }  // namespace
 
-std::optional<Error> Replica::no_room() const {
+bool Replica::is_quorum_of(const std::function<bool(StoreId)>& counts) const {
+  return raft::quorum_value(raft_.config(), [&](ReplicaId voter) { return uint64_t{counts(store_of(voter))}; }) != 0;
+}
+
+std::optional<Error> Replica::no_room() const { return no_room_from(Space::low); }
+std::optional<Error> Replica::no_room_to_delete() const { return no_room_from(Space::none); }
+
+std::optional<Error> Replica::no_room_from(Space mark) const {
   if (!context_.any_full()) return std::nullopt;
-  const auto is_quorum = [&](auto counts) {
-    return raft::quorum_value(raft_.config(), [&](ReplicaId voter) { return uint64_t{counts(store_of(voter))}; }) != 0;
-  };
   const auto nodes_at = [&](Space least) {
     std::vector<NodeId> nodes;
     for (const ReplicaInfo& member : descriptor_.replicas) {
@@ -64,9 +70,9 @@ std::optional<Error> Replica::no_room() const {
   const auto speaks = [&](StoreId store) { return !context_.is_silent(store); };
   const auto writes = [&](StoreId store) { return speaks(store) && context_.space_of(store) != Space::none; };
   // Past the first mark a disk still takes what others need of it; but no range goes on to fill more disks than it can do without.
-  if (!is_quorum([&](StoreId store) { return context_.space_of(store) == Space::ample; }))
-    return full(descriptor_, nodes_at(Space::low));
-  if (writes(store_of(id())) && (is_quorum(writes) || !is_quorum(speaks))) return std::nullopt;
+  if (!is_quorum_of([&](StoreId store) { return context_.space_of(store) < mark; }))
+    return full(descriptor_, nodes_at(mark), mark);
+  if (writes(store_of(id())) && (is_quorum_of(writes) || !is_quorum_of(speaks))) return std::nullopt;
   return waiting(descriptor_, nodes_at(Space::none));
 }
 
@@ -90,9 +96,10 @@ void Replica::make_way() {
   }
 }
 
-/// Of a leader: who cannot append is sent nothing that the others can do without.
+/// Of a leader: who cannot append is sent nothing that the others can do without. While clients only delete, all need the entries (A11).
 void Replica::spare_full() {
   if (!context_.any_full()) return raft_.spare({});
+  if (!is_quorum_of([&](StoreId store) { return context_.space_of(store) == Space::ample; })) return raft_.spare({});
   std::vector<ReplicaId> full;
   for (const ReplicaInfo& member : descriptor_.replicas) {
     if (member.id != id() && context_.space_of(member.store) == Space::none) full.push_back(member.id);

@@ -228,6 +228,12 @@ void Store::space(Space left, Instant now) {
   space_ = left;
 }
 
+bool Store::is_making_room() const {
+  if (!collection_.has_ended()) return true;
+  return std::ranges::any_of(replicas_, [](const auto& at) { return at.second->has_refused_writes(); }) &&
+         std::ranges::any_of(replicas_, [](const auto& at) { return at.second->is_collecting(); });
+}
+
 void Store::tell_space(bool full) {
   const std::string here = identity_.node ? fmt::format("the disk of node {}", identity_.node.value) : "the oracle's disk here";
   const bool alone = std::ranges::none_of(replicas_, [](const auto& at) { return at.second->descriptor().replicas.size() > 1; });

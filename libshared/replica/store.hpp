@@ -140,6 +140,11 @@ class Store final : private ReplicaContext, private SnapshotHost {
   const PeerWatch& peers() const { return quiescence_.peers(); }
   bool has_lease() const { return store_lease_valid(); }
 
+  /// A11, for a store that runs only as long as its client: a last look at what may be collected.
+  void collect_last() { collection_.look_last(); }
+  /// That look is under way, or a write was refused and there is garbage to remove.
+  bool is_making_room() const;
+
   bool has_unflushed() const { return turn_.unflushed; }
   bool wants_flush() const { return turn_.wants_flush; }  // now, rather than in its time
 

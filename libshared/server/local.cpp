@@ -1,6 +1,5 @@
 #include "server/local.hpp"
 
-#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -18,14 +17,10 @@ constexpr const char* one_of_each = "1 1 1";
 /// find the disk full of them. A database that has grown keeps back as much for a full disk as a node's.
 constexpr wal::Options small_log{.segment_bytes = 1 << 20, .spares = 1};
 constexpr uint64_t reserve_bytes_min = 1 << 20;
+constexpr Duration start_patience = std::chrono::seconds{30};
+constexpr Duration room_patience = std::chrono::seconds{30};
 
-lmdb::StoreOptions disk_of(const fs::path& store) {
-  lmdb::StoreOptions disk{.log = small_log, .fatal = {}};
-  std::error_code error;
-  const auto size = fs::file_size(store / "state/data.mdb", error);
-  disk.reserve_bytes = std::clamp<uint64_t>(error ? 0 : size, reserve_bytes_min, disk.reserve_bytes);
-  return disk;
-}
+lmdb::StoreOptions small_disk() { return {.log = small_log, .reserve_bytes_min = reserve_bytes_min, .fatal = {}}; }
 
 /// A new database does not go among the files of a server, nor over a file that is somebody else's. What another process makes of the
 /// directory meanwhile begins with oracle-1, and so this is looked for last.
@@ -90,19 +85,38 @@ Result<std::unique_ptr<Local>> Local::open(net::Loop& loop, const std::string& d
   if (auto checked = check_cluster(top); !checked) return std::unexpected(checked.error());
   std::unique_ptr<Local> local{new Local};
   local->lock_ = *std::move(lock);
+  Events watched = events;
+  watched.failed = [self = local.get(), failed = events.failed](const Error& why) {
+    if (self->is_open_) failed(why);
+    else if (!self->failure_) self->failure_ = why;
+  };
   auto oracle = OracleServer::open(loop, {.directory = top / "oracle-1/data", .listen = *oracle_socket, .peers = {}, .advertise = {},
-                                          .replicas = 1, .disk = disk_of(top / "oracle-1/data"), .alone = true}, events);
+                                          .replicas = 1, .disk = small_disk(), .alone = true}, watched);
   if (!oracle) return std::unexpected(oracle.error());
   local->oracle_ = *std::move(oracle);
   auto node = NodeServer::open(loop, {.directory = top / "node-1/data", .listen = *node_socket, .advertise = {}, .locality = {},
-                                      .oracles = local->oracles(), .disk = disk_of(top / "node-1/data"), .is_watched = false}, events);
+                                      .oracles = local->oracles(), .disk = small_disk(), .is_watched = false}, watched);
   if (!node) return std::unexpected(node.error());
   local->node_ = *std::move(node);
+  if (auto registered = local->await_registration(loop); !registered) return std::unexpected(registered.error());
   return local;
 }
 
+/// Z4: until then the metadata has the addresses of the last start. In a copy, these are the sockets of the original.
+Result<void> Local::await_registration(net::Loop& loop) {
+  bool is_late = false;
+  net::Timer limit{loop};
+  limit.after(start_patience, [&] { is_late = true; });
+  const auto is_registered = [this] { return oracle_->is_registered() && node_->is_registered(); };
+  loop.run_until([&] { return is_registered() || failure_ || is_late; });
+  if (failure_) return std::unexpected(*failure_);
+  if (!is_registered()) return fail(Code::unavailable, "the database does not start", "see whether its disk has room, and works");
+  is_open_ = true;
+  return {};
+}
+
 void Local::stop(std::function<void()> done) {
-  node_->stop([this, done = std::move(done)]() mutable { oracle_->stop(std::move(done)); });
+  node_->make_room(room_patience, [this, done = std::move(done)] { node_->stop([this, done] { oracle_->stop(done); }); });
 }
 
 }  // namespace ddb::server

@@ -33,6 +33,7 @@ namespace {
 constexpr std::chrono::milliseconds timestamp_slack{5'000};
 constexpr Duration oracle_attempt_timeout = std::chrono::milliseconds{500};
 constexpr Duration core_call_timeout = std::chrono::seconds{5};
+constexpr Duration room_poll = std::chrono::milliseconds{10};
 constexpr uint64_t sweep_bytes_per_second = 32 << 20;  // H5
 constexpr size_t large_request_bytes = 64 << 10;
 
@@ -50,6 +51,7 @@ NodeServer::NodeServer(net::Loop& loop, const NodeServerOptions& options, Events
       events_{std::move(events)},
       loop_{loop},
       retry_{loop},
+      room_timer_{loop},
       queue_{std::make_unique<RequestQueue>(loop, [this](replica::RequestToken from, const proto::ClientRequest& request,
                                                          Duration waited) { serve(from, request, waited); })} {}
 
@@ -88,6 +90,13 @@ void NodeServer::stop(std::function<void()> done) {
   stopping_ = true;
   if (!host_) return loop_.post(std::move(done));
   host_->stop(stop_patience, std::move(done));
+}
+
+void NodeServer::make_room(Duration patience, std::function<void()> done) {
+  if (!host_ || !host_->is_short_of_space()) return done();
+  host_->feed([](replica::Store& core, Instant) { core.collect_last(); });
+  if (patience <= Duration{} || !host_->core().is_making_room()) return done();
+  room_timer_.after(room_poll, [this, patience, done = std::move(done)] { make_room(patience - room_poll, done); });
 }
 
 const lmdb::Identity& NodeServer::identity() const { return host_ ? host_->identity() : store_->identity(); }
@@ -175,8 +184,14 @@ proto::FiguresReply NodeServer::tell_figures(const proto::FiguresRequest& of) {
   auto figures = host_->feed([&](replica::Store& core, Instant now) { return core.figures(of, now); });
   std::error_code unknown;  // then it stays zero
   const auto disk = std::filesystem::space(options_.directory, unknown);
-  if (!unknown) figures.disk_size = disk.capacity;
-  figures.disk_free = host_->room();
+  if (!unknown) {
+    figures.disk_size = disk.capacity;
+    figures.disk_used = disk.capacity - disk.free;
+    figures.disk_available = disk.available;
+  }
+  const lmdb::Room room = host_->room();
+  figures.disk_free = room.free;
+  figures.disk_reusable = room.reusable;
   return figures;
 }
 

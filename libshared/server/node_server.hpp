@@ -64,7 +64,12 @@ class NodeServer {
   NodeServer& operator=(const NodeServer&) = delete;
 
   StoreId store() const { return identity().store; }
+  /// The oracle has this start of it, and its address.
+  bool is_registered() const { return host_ != nullptr; }
 
+  /// A11, before stop(), of a node that runs only as long as its client. If its disk is full and it has refused a write, it removes the
+  /// garbage that is old enough, for about `patience` at most. Then `done`, perhaps at once.
+  void make_room(Duration patience, std::function<void()> done);
   /// Hands over leaderships, flushes, then `done`, which may come after stop_patience.
   void stop(std::function<void()> done);
 
@@ -97,6 +102,7 @@ class NodeServer {
   const Events events_;
   net::Loop& loop_;
   net::Timer retry_;
+  net::Timer room_timer_;
   net::Identity self_;
   std::unique_ptr<lmdb::Engine> store_;  // until start()
   std::unique_ptr<Incoming> incoming_;

@@ -23,6 +23,8 @@ constexpr Duration stop_poll = std::chrono::milliseconds{20};
 constexpr Duration space_retry = std::chrono::milliseconds{500};
 constexpr Duration rest_max = std::chrono::milliseconds{200};  // between two slices of a flush
 constexpr Duration calm = std::chrono::seconds{1};             // after the last flush
+constexpr Duration tight_flush_interval =
+    std::chrono::seconds{1};  // on a full disk: flushes free the log, and what was collected
 
 #pragma weak mallctl  // sanitizers bring an allocator of their own
 
@@ -57,16 +59,19 @@ class Patience {
 };
 
 /// Between two slices the disk is the log's for twice as long as the first one took, unless there is `hurry`.
-Result<void> run_flush(lmdb::Flush& flush, const std::atomic<bool>& hurry, Patience patience) {
+/// store_full: it has not begun, or nobody waits any more.
+Result<void> run_flush(lmdb::Flush& flush, const std::atomic<bool>& hurry, const std::function<void()>& stepped,
+                       Patience patience) {
   for (;;) {
     const Instant begun = net::Loop::now();
     const auto done = flush.step();
     if (done && *done) return {};
     if (done) {
+      stepped();
       if (!hurry) std::this_thread::sleep_for(std::min(2 * (net::Loop::now() - begun), rest_max));
       continue;
     }
-    if (done.error().code != Code::store_full || !patience.wait()) return std::unexpected(done.error());
+    if (done.error().code != Code::store_full || !flush.has_begun() || !patience.wait()) return std::unexpected(done.error());
   }
 }
 
@@ -145,6 +150,7 @@ void StoreHost::turn_soon() {
 void StoreHost::stop(Duration patience, std::function<void()> done) {
   stopped_ = std::move(done);
   stop_by_ = net::Loop::now() + patience;
+  if (owed_) next_flush_ = {};
   core_->drain(net::Loop::now());
   turn_soon();
 }
@@ -184,7 +190,7 @@ void StoreHost::arm_tick(Instant now) {
   Instant due = core_->next_tick();
   if (!flushing_) due = std::min(due, next_maintain_);
   if (last_records_ != 0 && !writing_) due = std::min(due, cover_at_);
-  if (core_->has_unflushed() && !flushing_) due = std::min(due, next_flush_);
+  if (has_unflushed() && !flushing_) due = std::min(due, flush_time());
   if (stopped_) due = std::min(due, now + stop_poll);
   due = std::max(due, now + options_.tick_min);
   if (due >= ticks_at_) return;
@@ -248,8 +254,10 @@ void StoreHost::write(proto::LogBatch batch) {
   if (story_) story_->began_write(net::Loop::now());
   last_records_ = batch.records.size();
   for (const auto& record : batch.records) {
-    for (const auto& entry : record.entries) logged_ += entry.data.size();
+    for (const auto& entry : record.entries) logged_ += entry.data.size(), unmeasured_ += entry.data.size();
   }
+  // A7: space is not measured during a flush. Each entry takes its size twice: in the log, and in the state.
+  if (ample_ && flush_ && 2 * unmeasured_ > above_mark_) maintained(lmdb::SpaceState::low);
   write_began_ = net::Loop::now();
   writer_.start([this, batch = std::move(batch)] {
     const auto written = append(store_->log(), batch, {ending_, [this] { tell_full(waits_to_write_); }});
@@ -277,10 +285,18 @@ void StoreHost::batch_synced(BatchNumber number, const Result<void>& written) {
   turn();  // at once: what this batch held back is what others wait for
 }
 
+Instant StoreHost::flush_time() const {
+  return ample_ || owed_ ? next_flush_ : std::min(next_flush_, flush_began_ + tight_flush_interval);
+}
+
 bool StoreHost::flush_due(Instant now) const {
+  if (owed_) return now >= next_flush_;
   if (core_->wants_flush()) return true;
   if (!core_->has_unflushed()) return false;
-  return stopped_ != nullptr || now >= next_flush_ || store_->overlay_bytes() >= options_.flush_bytes;
+  // Close to the first mark flushes become smaller, so that the log and the image are, too.
+  const size_t bytes_max =
+      ample_ ? std::clamp<size_t>(above_mark_ / 2, options_.flush_bytes / 64, options_.flush_bytes) : options_.flush_bytes;
+  return stopped_ != nullptr || now >= flush_time() || store_->overlay_bytes() >= bytes_max;
 }
 
 void StoreHost::maybe_flush(Instant now) {
@@ -296,17 +312,33 @@ void StoreHost::maybe_flush(Instant now) {
   logged_ = 0;
   next_flush_ = now + options_.flush_interval;
   env::WriteBatch records;
-  checkpoint_ = core_->checkpoint(records);
+  flush_began_ = now;
+  is_last_flush_ = stopped_ != nullptr;
+  const replica::Checkpoint earlier = std::exchange(checkpoint_, core_->checkpoint(records));
+  if (owed_) checkpoint_.include(earlier);
   store_->state().apply(records);
   flush_ = store_->cut({synced_, checkpoint_.for_log()});
   flusher_.start([this, flush = flush_] {
-    auto done = run_flush(*flush, hurry_, {ending_, [this] { tell_full(waits_to_flush_); }});
+    const auto follow = [this] { loop_.post(guarded([this] { store_->follow(); })); };
+    auto done = run_flush(*flush, hurry_, follow, {ending_, [this] { tell_full(waits_to_flush_); }});
+    if (!done && done.error().code == Code::store_full && !flush->has_begun())
+      return loop_.post(guarded([this] { take_flush_back(); }));
     auto space = store_->maintain();
     loop_.post(guarded([this, done, space] {
       flushed(done);
       maintained(space);
     }));
   });
+}
+
+/// A9. Finding out that a flush does not fit takes its time, too.
+void StoreHost::take_flush_back() {
+  const Instant now = net::Loop::now();
+  store_->take_back(*std::exchange(flush_, nullptr));
+  owed_ = true;
+  next_flush_ = stopped_ && !is_last_flush_ ? now : now + std::max(tight_flush_interval, 4 * (now - flush_began_));
+  maintain(now);
+  turn_soon();
 }
 
 void StoreHost::maintain(Instant now) {
@@ -321,23 +353,28 @@ void StoreHost::maintain(Instant now) {
     loop_.post(guarded([this, space] {
       flushing_ = false;
       maintained(space);
+      if (!ample_) turn_soon();  // a flush may have become due
     }));
   });
 }
 
 void StoreHost::maintained(const Result<lmdb::SpaceState>& space) {
   if (!space && space.error().code != Code::store_full) return events_.failed(space.error());
-  const auto left = space && !waits_to_write_ ? *space : lmdb::SpaceState::none;
+  store_->follow();
+  unmeasured_ = 0;
+  above_mark_ = store_->room().above_mark;
+  const auto left = space && !waits_to_write_ ? std::max(*space, owed_ ? lmdb::SpaceState::low : *space) : lmdb::SpaceState::none;
   ample_ = left == lmdb::SpaceState::ample;
   const replica::Space told = ample_                          ? replica::Space::ample
                               : left == lmdb::SpaceState::low ? replica::Space::low
                                                               : replica::Space::none;
   core_->space(told, net::Loop::now());
-  if (story_) story_->space(waits_to_flush_ ? replica::Space::none : told, store_->room(), waits_to_write_, net::Loop::now());
+  if (story_)
+    story_->space(waits_to_flush_ ? replica::Space::none : told, store_->room().free, waits_to_write_, net::Loop::now());
 }
 
 void StoreHost::flushed(const Result<void>& done) {
-  waits_to_flush_ = false;
+  waits_to_flush_ = owed_ = false;
   if (!done) return events_.failed(done.error());
   store_->finish(*flush_);
   core_->flushed(checkpoint_, net::Loop::now());
@@ -359,8 +396,9 @@ void StoreHost::maybe_stop(Instant now) {
   if (!stopped_) return;
   const bool handed_over = core_->drain(now) == 0 || now >= stop_by_;
   // What waits for room may do so for ever. What others were promised is in the log.
-  const bool stuck = (waits_to_write_ || waits_to_flush_) && now >= stop_by_;
-  if (!handed_over || ((writing_ || flushing_ || core_->has_unflushed()) && !stuck)) return;
+  const bool stuck =
+      ((waits_to_write_ || waits_to_flush_) && now >= stop_by_) || (owed_ && is_last_flush_ && !flush_ && !writing_);
+  if (!handed_over || ((writing_ || flushing_ || has_unflushed()) && !stuck)) return;
   if (story_) story_->finish(*core_, now);
   loop_.post(std::exchange(stopped_, nullptr));
 }

@@ -30,7 +30,8 @@ struct StoreHostOptions {
   size_t flush_bytes = 64 << 20;  // of overlay: flush at once
   uint32_t segments_max = 8;      // of log, before who pins the oldest is rewritten (W8)
   uint32_t knows = proto::program_level;
-  std::function<uint32_t()> needs = {};  // what a program has to know to read the state as it is now; it never falls. Empty: nothing
+  std::function<uint32_t()> needs =
+      {};  // what a program has to know to read the state as it is now; it never falls. Empty: nothing
 };
 
 /// What the host does with the core's outputs; called on the loop's thread.
@@ -65,7 +66,8 @@ class StoreHost {
   /// A8: so much was written that has yet to be flushed that large writes should wait.
   bool behind() const { return store_->overlay_bytes() >= 4 * options_.flush_bytes; }
 
-  uint64_t room() const { return store_->room(); }  // see lmdb::Engine
+  lmdb::Room room() const { return store_->room(); }
+  bool is_short_of_space() const { return !ample_; }
   const net::Histogram& sync_times() const { return sync_times_; }  // of batches of the log
 
   /// Hands over leaderships, waits up to `patience` for that, flushes, stops the threads; then `done`.
@@ -91,9 +93,12 @@ class StoreHost {
   void tell_full(bool& what);
   void batch_synced(BatchNumber number, const Result<void>& written);
 
+  bool has_unflushed() const { return owed_ || core_->has_unflushed(); }
+  Instant flush_time() const;
   bool flush_due(Instant now) const;
   void maybe_flush(Instant now);
   void flushed(const Result<void>& done);
+  void take_flush_back();
   void maintain(Instant now);
   void maintained(const Result<lmdb::SpaceState>& space);
   void maybe_stop(Instant now);
@@ -118,7 +123,7 @@ class StoreHost {
   Instant next_work_{};
   uint32_t needs_ = 0;  // as the store's record says
   Instant needs_due_{};
-  Duration computed_{};  // by the loop's thread, as of the last time that the core was told
+  Duration computed_{};                // by the loop's thread, as of the last time that the core was told
   Instant ticks_at_ = Instant::max();  // when the timer is to run out
   bool flushing_ = false;
   bool waits_to_write_ = false, waits_to_flush_ = false;  // for room on the disk
@@ -126,9 +131,14 @@ class StoreHost {
   std::atomic<bool> hurry_ = false;  // the flush under way has to end soon
   std::shared_ptr<lmdb::Flush> flush_;
   replica::Checkpoint checkpoint_;
+  bool owed_ = false;           // A9: the last flush was taken back, so checkpoint_ is not durable
+  bool is_last_flush_ = false;  // it was cut after stop()
+  Instant flush_began_{};
   Instant next_flush_;
   Instant next_maintain_{};
-  size_t logged_ = 0;  // bytes of entries since room was last looked for
+  size_t logged_ = 0;        // bytes of entries since room was last looked for
+  size_t unmeasured_ = 0;    // the same, since the last answer
+  uint64_t above_mark_ = 0;  // bytes of room until the first mark, by that answer
   bool ample_ = false;
   std::optional<Instant> trim_after_;  // memory goes back to the system in the calm after a flush
   std::function<void()> stopped_;

@@ -29,7 +29,9 @@ void add_disk(net::Exposition& out, const StoreHost& host, const std::string& di
   std::error_code unknown;
   const auto disk = std::filesystem::space(directory, unknown);
   out.gauge("ddb_disk_size_bytes", "The size of the file system with the data directory.", unknown ? 0 : disk.capacity);
-  out.gauge("ddb_disk_free_bytes", "Space left for the store, besides its reserve.", host.room());
+  out.gauge("ddb_disk_free_bytes", "Space left for the store, besides its reserve.", host.room().free);
+  out.gauge("ddb_disk_available_bytes", "Free space in that file system, as df shows it.", unknown ? 0 : disk.available);
+  out.gauge("ddb_disk_reusable_bytes", "Free pages in the store's file, which df counts as used.", host.room().reusable);
   out.gauge("ddb_disk_full", "1 if the store has too little space for writes of clients.", full ? 1 : 0);
   out.family(MetricType::histogram, "ddb_log_sync_duration_seconds", "Time to write and sync one batch of the log.");
   out.sample({}, host.sync_times());

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/rebuild_table.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -219,6 +220,10 @@ SqlResult<void> Executor::place_own() {
 SqlResult<void> Executor::commit_draft() {
   const bool freezes = needs_freeze(draft_->base(), *draft_->schema(), txn_->used());           // SC15
   const bool shared = txn_->writes_shared() || hangs_on_rows_ || freezes || named_ != nullptr;  // whose marker has to go with it
+  // A11: DROP TABLE does not erase its rows, though its foreign keys may write others. Erasing a marker that never exists says that it makes room.
+  const auto is_dropped = [&](const auto& table) { return !draft_->schema()->tables.contains(table.first); };
+  if (txn_->writes_shared() && std::ranges::any_of(draft_->base().tables, is_dropped))
+    txn_->buffer().erase(committed_marker(draft_->ticket().name() + "/drop", {}).key);
   draft_->set_scanned(txn_->scanned());
   auto done = shared && !txn_->has_placed() ? Result<void>{} : txn_->place_own(true);  // few rows go with the others
   if (done) done = txn_->renew();

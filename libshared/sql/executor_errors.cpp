@@ -30,7 +30,8 @@ SqlError Executor::in_words(Error error) const {
     const auto may_tell = [this](const Table& table, uint32_t column) { return this->may_tell(table, column); };
     if (auto named = unique_violation(*schema_, error.detail, may_tell)) error = *std::move(named);
   }
-  if (error.code == Code::conflict || error.code == Code::deadlock || error.code == Code::busy) name_key(error);
+  const bool has_waited = error.code == Code::unavailable && error.message.starts_with("key ");
+  if (error.code == Code::conflict || error.code == Code::deadlock || error.code == Code::busy || has_waited) name_key(error);
   if (error.code == Code::unavailable || error.code == Code::unknown_outcome) {
     const size_t range = error.detail.empty() ? std::string::npos : error.message.find(" has no leader that answers");
     const std::string table =

@@ -11,7 +11,7 @@ namespace ddb::txn {
 /// Of a part that is not the anchor's.
 proto::PrepareRequest Attempt::prepare_request(std::vector<env::Write> writes) const {
   return {.attempt = plan_.attempt, .anchor = anchor(), .read_ts = plan_.read_ts, .writes = std::move(writes),
-          .read_spans = {}, .record = proto::RecordKind::none, .keys = {}};
+          .read_spans = {}, .record = proto::RecordKind::none, .keys = {}, .makes_room = plan_.makes_room};
 }
 
 /// The anchor's prepare again, of its first key alone: it changes nothing (P6), and is heard. Not before the record is there:

@@ -29,6 +29,7 @@ struct AttemptPlan {
   std::vector<env::KeySpan> read_spans;
   Steps steps{};  // of these
   There there{};  // of these, where it is enough that a row is there
+  bool makes_room = false;  // A11
 };
 
 class Attempt : public std::enable_shared_from_this<Attempt> {

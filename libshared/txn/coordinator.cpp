@@ -9,6 +9,7 @@
 #include "env/span.hpp"
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
+#include "txn/makes_room.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
 
@@ -50,6 +51,12 @@ std::vector<env::Write> taken_from(const Writes& writes) {
 }
 
 }  // namespace
+
+Error Coordinator::Obstacle::as_error() const {
+  return {Code::unavailable,
+          "key " + to_hex(key) + " is locked by transaction " + std::to_string(holder.value) + ", whose commit has not ended in time",
+          "try again, or allow more time: a large commit takes a while, and one whose gateway is gone is aborted within seconds", key};
+}
 
 Coordinator::Coordinator(const Options& options)
     : ranges_{options.ranges != nullptr ? *options.ranges : static_cast<const Ranges&>(one_range_)},
@@ -134,7 +141,7 @@ void Coordinator::give_up() {
   moving_ = false;
   while (!reads_.empty()) {
     const auto& [id, read] = *reads_.begin();
-    finish_read(id, std::unexpected(unanswered(calls_.trouble(read.call).why)));
+    finish_read(id, std::unexpected(read.obstacle ? read.obstacle->as_error() : unanswered(calls_.trouble(read.call).why)));
   }
   const Calls::Trouble trouble = calls_.trouble(call_);
   const Phase phase = phase_;
@@ -143,7 +150,7 @@ void Coordinator::give_up() {
   if (phase == Phase::settling) finish(std::unexpected(unsettled(trouble.why)));
   if (phase == Phase::committing && attempt_) finish(std::unexpected(uncertainty({}, attempt_->in_doubt())));
   if (phase == Phase::committing && !attempt_) {
-    finish(std::unexpected(uncertainty(trouble.why, in_doubt_ || trouble.in_doubt)));
+    finish(std::unexpected(uncertainty(obstacle_ ? obstacle_->as_error() : trouble.why, in_doubt_ || trouble.in_doubt)));
   }
   effects_.want_timestamp = false;
   calls_.clear();
@@ -216,7 +223,9 @@ void Coordinator::send_waiting_reads() {
 void Coordinator::read_answered(ReadId id, RangeReply reply) {
   const auto read = reads_.find(id);
   if (read == reads_.end()) return;
+  read->second.obstacle.reset();
   if (const auto* locked = std::get_if<proto::Locked>(&reply)) {
+    read->second.obstacle.emplace(*locked);
     return recovery_.clear_away(*locked, [this, id] {
       if (reads_.contains(id)) send_read(id);
     });
@@ -420,6 +429,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(reads_.empty());
   if (now_since_) read_ts_ = *std::exchange(now_since_, {});  // what else has changed since then, P3 tells
   latest_read_ = std::max(latest_read_, read_ts_);
+  makes_room_ = makes_room(writes);
   if (isolation_ == env::Isolation::read_committed) {
     next_statement(false);
     statements_.add_locks(writes);
@@ -463,7 +473,7 @@ void Coordinator::start_attempt(Timestamp c0) {
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = commit_spans(), .latest = latest_, .there = there_in(commits_there_, commit_spans()),
-                             .minds_locks = true});
+                             .minds_locks = true, .makes_room = makes_room_});
     writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
     return send_commit();
   }
@@ -485,7 +495,7 @@ bool Coordinator::fits_one_request() const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_};
+  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_};
   // Its own locks are looked at, too.
   for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) plan.steps.add((*writes_)[i].key);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
@@ -506,7 +516,9 @@ void Coordinator::commit_answered(Answer answer) {
   if (phase_ != Phase::committing) return;
   in_doubt_ = in_doubt_ || answer.in_doubt;
   if (const auto* committed = std::get_if<proto::CommitReply>(&answer.reply)) return finish(committed->commit_ts);
+  obstacle_.reset();
   if (const auto* locked = std::get_if<proto::Locked>(&answer.reply)) {
+    obstacle_.emplace(*locked);
     return recovery_.clear_away(*locked, [this] {
       if (phase_ == Phase::committing) send_commit();
     });

@@ -160,12 +160,22 @@ class Coordinator {
  private:
   enum class Phase { open, starting, committing, settling, refreshing, over };
 
+  /// A lock of another transaction that is being committed.
+  struct Obstacle {
+    Timestamp holder;
+    Bytes key;
+
+    explicit Obstacle(const proto::Locked& locked) : holder{locked.attempt.id}, key{locked.keys.empty() ? locked.anchor : locked.keys.front()} {}
+    Error as_error() const;
+  };
+
   struct Read {
     Bytes key;
     proto::ReadRequest request;
     env::LockMode lock = env::LockMode::none;
     bool validated = false;  // P12
     Calls::CallId call = 0;  // zero: waits for read_ts
+    std::optional<Obstacle> obstacle{};  // that its last answer named
   };
   using ReadId = uint64_t;
 
@@ -269,10 +279,12 @@ class Coordinator {
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
   bool several_ranges_ = false;
   bool c0_is_spare_ = false;                 // P14
+  bool makes_room_ = false;                  // A11
   size_t bytes_ = 0;                         // of the writes
   std::shared_ptr<const proto::RangeRequestBody> request_;  // of P8
   Calls::CallId call_ = 0;  // of P8, or the settling
   bool in_doubt_ = false;   // a copy of P8's request may be under way, or may have been carried out
+  std::optional<Obstacle> obstacle_;  // that the last answer to P8's request named
   int reroutes_ = 0;
   Error refusal_{};         // what the client hears once the attempt is settled as aborted
   uint32_t restarts_ = 0;

@@ -27,6 +27,7 @@ class Log::Impl {
   Result<void> release(const Position& position);
   std::vector<proto::ReplicaKey> pins(uint32_t segments_max) const;
   Result<void> prepare_spares() { return spares_.prepare(); }
+  Result<void> drop_extra_spares() { return spares_.drop_extra(); }
   uint32_t segments() const;
   Position position() const;
 
@@ -234,6 +235,7 @@ Position Log::flushing(BatchNumber synced, const std::vector<proto::FlushedRepli
 Result<void> Log::release(const Position& position) { return impl_->release(position); }
 std::vector<proto::ReplicaKey> Log::pins(uint32_t segments_max) const { return impl_->pins(segments_max); }
 Result<void> Log::prepare_spares() { return impl_->prepare_spares(); }
+Result<void> Log::drop_extra_spares() { return impl_->drop_extra_spares(); }
 uint32_t Log::segments() const { return impl_->segments(); }
 Position Log::position() const { return impl_->position(); }
 

@@ -65,6 +65,8 @@ class Log {
   std::vector<proto::ReplicaKey> pins(uint32_t segments_max) const;
   /// Flusher. Makes the spares that are missing; slow (zero-fills). store_full: to be tried again.
   Result<void> prepare_spares();
+  /// Flusher. Removes the spares that a busy log keeps beyond Options::spares.
+  Result<void> drop_extra_spares();
   uint32_t segments() const;  // any thread; files in use
   Position position() const;  // any thread; as of now
 

@@ -140,6 +140,17 @@ Result<void> Spares::trim() {
   return files_.remove(path);
 }
 
+Result<void> Spares::drop_extra() {
+  std::vector<std::string> extra;
+  {
+    const std::lock_guard lock{mutex_};
+    for (; paths_.size() > wanted_; paths_.pop_back()) extra.push_back(std::move(paths_.back()));
+  }
+  for (const std::string& path : extra)
+    if (auto removed = files_.remove(path); !removed) return removed;
+  return {};
+}
+
 uint32_t Spares::count() const {
   const std::lock_guard lock{mutex_};
   return static_cast<uint32_t>(paths_.size());

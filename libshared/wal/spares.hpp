@@ -31,6 +31,7 @@ class Spares {
   /// `wanted`, and removes the rest. So a busy log zero-fills nothing, and an idle one holds little.
   Result<void> give(const std::vector<std::pair<std::string, uint64_t>>& segments);
   Result<void> prepare();                    // makes what is missing of `wanted`; lets go of what is too much
+  Result<void> drop_extra();                 // all beyond `wanted`, at once
   uint32_t count() const;
 
  private:

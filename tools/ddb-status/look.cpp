@@ -216,8 +216,10 @@ class Looker {
       const auto* figures = answer ? std::get_if<proto::FiguresReply>(&*answer) : nullptr;
       for (keeper::NodeHealth& node : health_.nodes) {
         if (figures == nullptr || node.info.node != figures->node) continue;
-        node.disk_size = figures->disk_size;
-        node.disk_free = figures->disk_free;
+        const bool as_df = figures->disk_used != 0;  // an earlier release only tells what it can still write
+        node.disk_size = as_df ? figures->disk_used + figures->disk_available : figures->disk_size;
+        node.disk_free = as_df ? figures->disk_available : figures->disk_free;
+        if (as_df) node.disk_reusable = figures->disk_reusable;
         if (!figures->steps.empty()) node.requests = figures->steps.front().requests / step_seconds;
       }
     }

@@ -70,8 +70,8 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
   std::ranges::stable_sort(nodes, std::greater{}, [&](const NodeHealth& node) {
     return std::tuple{!node.retired, node.silence.has_value(), node.full, node.drained, crowded ? node.disk_percent() : 0};
   });
-  page.rows = {{"node", "address", "version", "level", "ranges", "leads", "requests/s", "disk", "free", "state"}};
-  page.alignment = "rllrrrrrrl";
+  page.rows = {{"node", "address", "version", "level", "ranges", "leads", "requests/s", "disk", "free", "reusable", "state"}};
+  page.alignment = "rllrrrrrrrl";
   page.all_rows = "ddb-oracle stores";
   for (const NodeHealth& node : nodes) {
     const auto [replicas, leads] = held[node.info.node];
@@ -80,7 +80,7 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
                          node.silence ? "-" : shown_version(node.version), level_of(health, node), std::to_string(replicas),
                          std::to_string(leads), node.requests ? std::to_string(*node.requests) : "-",
                          measured ? fmt::format("{}%", node.disk_percent()) : "-", measured ? brief_size(node.disk_free) : "-",
-                         state_of(node)});
+                         node.disk_reusable ? brief_size(*node.disk_reusable) : "-", state_of(node)});
   }
 }
 
@@ -156,7 +156,7 @@ void add_facts(cli::Page& page, const ClusterHealth& health) {
 void print_summary(cli::Context& context, const ClusterHealth& health, const std::vector<Problem>& problems) {
   winsize size{};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
-    size = {.ws_row = 24, .ws_col = 100, .ws_xpixel = 0, .ws_ypixel = 0};
+    size = {.ws_row = 24, .ws_col = 110, .ws_xpixel = 0, .ws_ypixel = 0};
   const std::string time = cli::utc(static_cast<uint64_t>(health.now) * 1000).substr(std::string_view{"2026-01-31T"}.size(), 8);
   cli::Page page{
       .title = title_of(health, problems),

@@ -1,9 +1,10 @@
-// One store: identity, restart, flush, snapshot, full disk (A2, A6, A7, W4, I1).
+// One store: identity, restart, flush, snapshot, full disk (A2, A6, A7, A9, A10, W4, I1).
 #include "lmdb/engine.hpp"
 
 #include <doctest/doctest.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -366,7 +367,7 @@ TEST_CASE("A7: a store on a full disk starts in its reserve") {
   const auto store = Engine::open(scratch.path(), options, disk);
   REQUIRE(store);
   CHECK((*store)->recovered().size() == 1);
-  CHECK((*store)->maintain() == lmdb::SpaceState::none);
+  CHECK((*store)->maintain() == lmdb::SpaceState::low);  // most of the reserve is back, so rows can be deleted (A11)
 }
 
 TEST_CASE("A7: marks of space: low, none, and back") {
@@ -388,6 +389,91 @@ TEST_CASE("A7: marks of space: low, none, and back") {
   CHECK(store.maintain() == lmdb::SpaceState::none);
   disk.space.reset();
   CHECK(store.maintain() == lmdb::SpaceState::ample);
+}
+
+namespace {
+
+uint64_t bytes_on_disk(const Scratch& scratch) {
+  struct stat status {};
+  REQUIRE(::stat((scratch.path() + "/state/data.mdb").c_str(), &status) == 0);
+  return static_cast<uint64_t>(status.st_blocks) * 512;
+}
+
+}  // namespace
+
+TEST_CASE("A9: a flush that does not fit writes nothing and is taken back; later deletions make it fit") {
+  const Scratch scratch;
+  test::SimFs disk;
+  std::filesystem::create_directory(scratch.path() + "/state");
+  {
+    const auto opened = Engine::open(scratch.path(), small(50), disk);
+    REQUIRE(opened);
+    Engine& store = **opened;
+    put(store, env::Table::data, "old", "1");
+    put(store, env::Table::data, "older", "2");
+    REQUIRE(flush(store));
+    disk.space = 1 << 20;
+    for (int i = 0; i < 1000; ++i) put(store, env::Table::data, key_of(i), Bytes(4000, 'x'));
+    const uint64_t before = bytes_on_disk(scratch);
+    const auto job = store.cut({});
+    const auto refused = job->step();
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().code == Code::store_full);
+    REQUIRE_FALSE(job->has_begun());
+    CHECK(bytes_on_disk(scratch) == before);
+
+    for (int i = 1; i < 500; ++i) erase(store, key_of(i));
+    erase(store, "old");
+    put(store, env::Table::data, key_of(0), "newer");
+    store.take_back(*job);
+    CHECK(store.state().get(env::Table::data, key_of(999))->size() == 4000);
+    CHECK_FALSE(store.state().get(env::Table::data, key_of(1)));
+    for (int i = 500; i < 940; ++i) erase(store, key_of(i));
+    REQUIRE(flush(store));
+  }
+  const auto store = Engine::open(scratch.path(), small(50), disk);
+  REQUIRE(store);
+  env::State& state = (*store)->state();
+  CHECK(state.get(env::Table::data, key_of(0)) == "newer");
+  CHECK(state.get(env::Table::data, "older") == "2");
+  CHECK_FALSE(state.get(env::Table::data, "old"));
+  for (int i = 1; i < 1000; ++i) CHECK(state.get(env::Table::data, key_of(i)).has_value() == (i >= 940));
+}
+
+TEST_CASE("A10: a store that is short of space gives its free pages back, but none that a reader needs") {
+  const Scratch scratch;
+  test::SimFs disk;
+  std::filesystem::create_directory(scratch.path() + "/state");
+  auto options = small();
+  options.reserve_bytes = 1 << 20;
+  const auto opened = Engine::open(scratch.path(), options, disk);
+  REQUIRE(opened);
+  Engine& store = **opened;
+  const auto tend = [&] {
+    for (int i = 0; i < 3; ++i) {
+      REQUIRE(store.maintain());
+      store.follow();
+    }
+  };
+  for (int i = 0; i < 2000; ++i) put(store, env::Table::data, key_of(i), Bytes(4000, 'x'));
+  REQUIRE(flush(store));
+  auto reader = store.snapshot();
+  REQUIRE(reader);
+  for (int i = 0; i < 2000; ++i)
+    if (i % 100 != 0) erase(store, key_of(i));
+  REQUIRE(flush(store));
+  disk.space = 2 << 20;
+  tend();
+  CHECK(store.room().reusable > 7 << 20);
+  for (int i = 0; i < 2000; ++i) CHECK((*reader)->get(env::Table::data, key_of(i)) == Bytes(4000, 'x'));
+
+  reader->reset();
+  tend();
+  CHECK(bytes_on_disk(scratch) < 1 << 20);
+  CHECK(store.room().reusable < 1 << 20);
+  for (int i = 2000; i < 2100; ++i) put(store, env::Table::data, key_of(i), Bytes(4000, 'x'));
+  REQUIRE(flush(store));
+  for (int i = 0; i < 2100; ++i) CHECK((store.state().get(env::Table::data, key_of(i)) == Bytes(4000, 'x')) == (i % 100 == 0 || i >= 2000));
 }
 
 TEST_CASE("damage to the store's record is named; so is another format, a cut file, a log without its state") {

@@ -211,6 +211,7 @@ TEST_CASE("on a disk that is nearly full nothing new stays; time, reads, deletio
   CHECK(group.refusal(MetaTxnRequest{{}, {put_op("k", "w")}, 0}) == Code::store_full);
   const LeaseId lease = group.ask<proto::LeaseReply>(proto::LeaseGrantRequest{10'000}).lease;
   CHECK(group.ask<env::MetaTxnResult>(MetaTxnRequest{{}, {{"gateway/1", "v", {}, lease}}, 0}).succeeded);
+  group.put("collect/allowed", "7");  // A11
   group.timestamp();
   CHECK(group.get("k").at(0).value == "v");
   group.erase("k");

@@ -37,6 +37,18 @@ struct Collecting : DataGroup {
 
 }  // namespace
 
+TEST_CASE("A11: on a store that is short of space, one piece of a sweep follows the other without a tick") {
+  Collecting group;
+  for (int i = 0; i < 20; ++i) group.commit_now({DataGroup::put("k", std::to_string(i))});
+  group.pass(601);
+  group.host().allowed.is_urgent = true;
+  CHECK(group.machine().is_collecting());
+  group.machine().tick();
+  group.settle();
+  CHECK(group.versions() == 1);
+  CHECK_FALSE(group.machine().is_collecting());
+}
+
 TEST_CASE("F3: old versions go, in bounded pieces, and what reads can still see stays") {
   Collecting group;
   for (int i = 0; i < 10; ++i) group.commit_now({DataGroup::put("k", std::to_string(i)), DataGroup::put("l", "x")});

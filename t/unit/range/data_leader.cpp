@@ -240,6 +240,19 @@ TEST_CASE("A7: past the first mark nothing new is written; reads, settling and r
   group.commit_now({DataGroup::put("k", "w")});
 }
 
+TEST_CASE("A11: past the first mark a transaction that deletes rows is taken") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("k", "v"), DataGroup::put("l", "v")});
+  group.host().disk_full = true;
+  auto deletion = group.txn({DataGroup::erase("k")});
+  deletion.makes_room = true;
+  group.ask<proto::CommitReply>(deletion);
+  CHECK_FALSE(group.value("k"));
+  auto part = range::test::prepare(group.txn({DataGroup::put("l", "null")}), "z");
+  part.makes_room = true;
+  group.ask<proto::PrepareReply>(part);
+}
+
 TEST_CASE("V5: what was refused for want of room stays aborted, though a copy comes when there is room") {
   DataGroup group;
   const auto refused = group.txn({DataGroup::put("k", "v")});

@@ -279,6 +279,22 @@ TEST_CASE("V4: a PENDING record is left alone for as long as its coordinator may
   group.check_replicas_agree();
 }
 
+TEST_CASE("V4: the wait for a PENDING record counts from its last renewal or the leader's start, not from the first question") {
+  DataGroup group;
+  const auto txn = put_k(group);
+  const proto::RecoverRequest recover{txn.attempt, "k"};
+  group.host().clock += 2 * group.options.pending_patience;
+  group.ask<proto::PrepareReply>(prepare(txn, "k", RecordKind::pending));
+  SUBCASE("the same leader") {}
+  SUBCASE("a new one") {
+    group.elect(1);
+    group.give();
+    CHECK(group.ask<RecoverReply>(recover).state == RecoverReply::State::pending);
+  }
+  group.host().clock += group.options.pending_patience;
+  CHECK(group.ask<RecoverReply>(recover).state == RecoverReply::State::aborted);
+}
+
 TEST_CASE("a new leader finds locks and records where they were; a commit decided before is not forgotten") {
   DataGroup group;
   const auto txn = put_k(group);

@@ -66,6 +66,38 @@ TEST_CASE("A7: clients' writes are taken while most disks have room, and else re
   CHECK_FALSE(refusal());
 }
 
+TEST_CASE("A11: deletions are taken until most disks are at the second mark, and all members get them") {
+  StoreGroup group;
+  group.run(3s);
+  const size_t fullest = (*group.leader() + 1) % 3;
+  for (size_t i = 0; i < 3; ++i) fill(group, i, i == fullest ? Space::none : Space::low);
+  group.run(3s);
+  const size_t leader = *group.leader();
+  CHECK(group.replica(leader).no_room());
+  CHECK_FALSE(group.replica(leader).no_room_to_delete());
+  while (group.members[leader].store->drain(group.now) > 0) group.run(50ms);  // so there is an entry more
+  group.run(2s);
+  CHECK(group.replica(fullest).raft().last() == group.replica(*group.leader()).raft().last());
+  for (size_t i = 0; i < 3; ++i) fill(group, i, Space::none);
+  group.run(3s);
+  CHECK(group.replica(*group.leader()).no_room_to_delete().value().code == Code::store_full);
+}
+
+TEST_CASE("A9: a checkpoint includes the one that was taken back") {
+  const auto record = [](uint64_t applied) {
+    ReplicaRecord one;
+    one.applied.index = LogIndex{applied};
+    return one;
+  };
+  Checkpoint earlier, later;
+  earlier.records = {{RangeId{1}, record(5)}, {RangeId{2}, record(6)}};
+  earlier.installed = {7};
+  later.records = {{RangeId{2}, record(9)}, {RangeId{3}, record(1)}};
+  later.include(earlier);
+  CHECK(later.records == decltype(later.records){{RangeId{1}, record(5)}, {RangeId{2}, record(9)}, {RangeId{3}, record(1)}});
+  CHECK(later.installed == std::vector<uint64_t>{7});
+}
+
 TEST_CASE("A7: past the second mark a member is sent nothing that the others can do without, and then gets all of it") {
   StoreGroup group;
   group.run(3s);

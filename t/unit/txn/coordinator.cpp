@@ -1,3 +1,4 @@
+#include "codec/key.hpp"
 #include "unit/txn/one_range.hpp"
 
 using namespace one_range;
@@ -392,6 +393,46 @@ TEST_CASE("V5, P8: an unanswered commit is repeated as it was") {
   CHECK(!world.coordinator.has_effects());
   world.reply(CommitReply{Timestamp{21}});
   CHECK(world.outcome() == Timestamp{21});
+}
+
+TEST_CASE("a read that gives up behind a lock names the lock") {
+  World world;
+  world.coordinator.read("k", point("k"));
+  world.give_timestamp(10);
+  world.sent();
+  world.reply(proto::Locked{{Timestamp{5}, Timestamp{6}}, "a", {"k"}});
+  world.sent_as<proto::RecoverRequest>();
+  world.reply(proto::RecoverReply{proto::RecoverReply::State::pending});
+  world.sent();
+  world.coordinator.no_answer(world.last.token, {Code::unavailable, "no time is left", {}, {}});
+  world.coordinator.give_up();
+  const Error error = world.read_done().error();
+  CHECK(error.code == Code::unavailable);
+  CHECK(error.message == "key 6b is locked by transaction 5, whose commit has not ended in time");
+}
+
+TEST_CASE("A11: a commit makes room if it deletes rows, and writes little else") {
+  const auto key = [](uint64_t table, uint64_t index) {
+    Bytes prefix;
+    codec::append_key_prefix(prefix, table, index);
+    return prefix + "k";
+  };
+  const auto makes_room = [](std::vector<Write> writes) {
+    World world;
+    world.coordinator.commit(std::move(writes));
+    world.give_timestamp(20);
+    const Send sent = world.sent();
+    const auto* commit = std::get_if<CommitRequest>(sent.body.get());
+    return commit != nullptr ? commit->makes_room : std::get<proto::PrepareRequest>(*sent.body).makes_room;
+  };
+  const Write row_erased{WriteKind::erase, key(1, 0), {}}, entry_erased{WriteKind::erase, key(1, 1), {}};
+  CHECK(makes_room({row_erased, entry_erased}));
+  CHECK(makes_room({row_erased, {WriteKind::put, key(2, 0), "child"}}));
+  CHECK_FALSE(makes_room({{WriteKind::put, key(1, 0), "updated"}, entry_erased}));
+  CHECK_FALSE(makes_room({row_erased, {WriteKind::put, key(2, 0), Bytes(5 << 20, 'x')}}));
+  CHECK(makes_room({{WriteKind::insert, key(codec::system_table, codec::transaction_names), "marker"}}));
+  CHECK_FALSE(makes_room({{WriteKind::insert, key(codec::system_table, codec::transaction_names), "marker"}, {WriteKind::put, key(1, 0), "row"}}));
+  CHECK_FALSE(makes_room(one_write));
 }
 
 TEST_CASE("P11: a conflict is no verdict; the anchor says what became of the attempt") {

@@ -1,0 +1,54 @@
+// What a store knows and does about the space on its disk: its reserve, its free pages, and the two marks (A7, A10).
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "env/fs.hpp"
+#include "lmdb/engine.hpp"
+#include "lmdb/free_pages.hpp"
+#include "wal/log.hpp"
+
+namespace ddb::lmdb {
+
+std::string reserve_path(const std::string& directory);
+
+/// Flusher's. What it is given outlives it. Errors: bad_data, io.
+class DiskSpace {
+ public:
+  DiskSpace(const Environment& env, env::FileSystem& files, wal::Log& log, std::string directory, const StoreOptions& options);
+
+  struct Report {
+    SpaceState state = SpaceState::ample;
+    Room room;
+    bool wants_commit = false;  // much more can be given back after any further transaction
+  };
+  /// Provides the log's spare segments first, and then as much of the reserve as fits. `unflushed`: bytes that will go to LMDB.
+  Result<Report> maintain(uint64_t unflushed);
+
+  /// Bytes.
+  struct Reach {
+    uint64_t state = 0;  // that LMDB can get for new pages, with the reserve
+    uint64_t used = 0;   // by its pages now
+  };
+  Result<Reach> reach() const;
+
+  /// For a flush that has found no space: gives back the free pages, and gives up the reserve until the next maintain().
+  Result<void> make_way();
+
+ private:
+  Result<void> restore_reserve(uint64_t wanted);
+  Result<bool> prepare_spares();
+  bool release_reserve();
+
+  env::FileSystem& files_;
+  wal::Log& log_;
+  const std::string directory_;
+  const uint64_t reserve_max_;
+  const uint64_t reserve_min_;
+  FreePages pages_;
+  uint64_t reserved_ = 0;  // bytes
+  bool low_ = false;
+};
+
+}  // namespace ddb::lmdb
