@@ -97,6 +97,13 @@ test_expect_success 'SQL with a byte order mark, in UTF-16, joined from several 
 	printf -- "-- a comment\rCREATE TABLE never(a);\r" >mac.sql && test_expect_code 65 route mac.sql 2>err && grep "its lines end in CR alone" err
 '
 
+test_expect_success 'a table whose stored generated values would change is refused' '
+	sqlite3 newer.db "CREATE TABLE sum (a, b AS (a + 1) STORED); INSERT INTO sum VALUES (1)" && cp newer.db same.db &&
+	sqlite3 newer.db "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 1, 2)" &&
+	test_expect_code 77 ddb-route import --data generated newer.db 2>err && grep "values of sum.b would change" err &&
+	ddb-route import --data generated same.db && test "$(ddb-route --data generated --no-header -c "SELECT b FROM sum")" = 2
+'
+
 test_expect_success 'a dump with tables of fts4: the others load, and these are named' '
 	cat >fts.sql <<-\EOS &&
 	PRAGMA foreign_keys=OFF;

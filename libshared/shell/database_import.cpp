@@ -217,7 +217,7 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
     if (auto in = plain(to.insert(session, rows)); !in) return in;
     if (auto may = went_in(rows, bytes); !may) return may;
   }
-  return {};
+  return has_stored_columns(*made) ? check_same_rows(session, file_, *made) : Result<void>{};
 }
 
 Result<void> DatabaseImport::make(sql::Session& session, const SqliteObject& object, std::string_view kind) {
