@@ -51,14 +51,16 @@ env::LockMode DataMachine::mode_wanted(const proto::ReadRequest& read, const Byt
   return !newest || (*newest && !(*newest)->tombstone) ? read.lock : *read.absent_lock;
 }
 
-/// K6: a row may have been inserted or deleted while the read waited. False: it needs a stronger lock than it has.
+/// K6: a row may have been inserted or deleted while the read waited. False: it needs a stronger lock than it has. It gives the weaker
+/// one back then, or two who have both waited for a DELETE would wait for each other.
 bool DataMachine::fit_rows(const Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (read == nullptr || !read->absent_lock || !DDB_KEEPS("K6")) return true;
   for (size_t i = 0; i < task.modes.size(); ++i) {
     const env::LockMode wanted = task.modes_at == host_.reached() ? task.modes[i] : mode_wanted(*read, read->keys[i]);
-    if (wanted > task.modes[i]) return false;
-    pass_rows(row_locks_.weaken(read->keys[i], read->update_id, wanted, host_.now()));
+    const bool fits = wanted <= task.modes[i];
+    pass_rows(row_locks_.weaken(read->keys[i], read->update_id, fits ? wanted : env::LockMode::none, host_.now()));
+    if (!fits) return false;
   }
   return true;
 }

@@ -146,8 +146,8 @@ void Reader::note_locked(const Bytes& key, env::LockMode mode) {
 }
 
 Result<void> Reader::lock_together(std::span<const Bytes> keys, env::Lock how, const std::function<Result<void>()>& take) {
-  constexpr int rounds_max = 4;  // then it keeps what it gets, or others could pass it for ever
-  const env::LockMark mark = txn_.lock_mark();
+  constexpr int rounds_max = 16;  // then it keeps what it gets, or others could pass it for ever
+  env::LockMark mark = txn_.lock_mark();
   const size_t claimed = claimed_;
   for (int round = 0; round < rounds_max; ++round) {
     txn_.lock_timeout(Duration{});
@@ -158,9 +158,11 @@ Result<void> Reader::lock_together(std::span<const Bytes> keys, env::Lock how, c
     claimed_ = claimed;
     const Bytes& busy = taken.error().detail;
     if (busy.empty()) break;
-    const env::Lock awaited = std::ranges::count(keys, busy) > 0 ? how : env::Lock{how.mode};  // others may want the key of a row that goes
+    const bool is_holder = std::ranges::count(keys, busy) == 0;
+    const env::Lock awaited = is_holder ? env::Lock{how.mode} : how;  // others may want the key of a row that goes
     ++requests_;
     if (auto waited = txn_.lock({&busy, 1}, awaited); !waited) return std::unexpected(waited.error());
+    if (is_holder) mark = txn_.lock_mark();  // it keeps the row, or all who want it would get row and entry by turns
   }
   return take();
 }
