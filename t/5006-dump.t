@@ -108,6 +108,15 @@ test_expect_success 'a snapshot while everything changes: no transaction is seen
 	wait "$(cat writer.pid)"; rm writer.pid
 '
 
+test_expect_success 'a session that gives rowids sees those that others have written since its last transaction' '
+	mkfifo statements && { ddb-route --no-header <statements >given.out 2>given.err & echo $! >given.pid; } && exec 8>statements &&
+	echo "CREATE TABLE given (k TEXT PRIMARY KEY); INSERT INTO given (rowid, k) VALUES (5, 5); SELECT 1;" >&8 && test_within 30 grep -q 1 given.out &&
+	ddb-route -c "INSERT INTO given (rowid, k) VALUES (7, 7)" 8>&- &&
+	echo "INSERT INTO given (rowid, k) VALUES (6, 6); INSERT INTO given (rowid, k) VALUES (7, 8);" >&8 && exec 8>&- &&
+	! wait "$(cat given.pid)" && rm given.pid && grep "UNIQUE constraint failed: given.rowid" given.err &&
+	test "$(ddb-route --no-header -c "SELECT k FROM given; DROP TABLE given" | xargs)" = "5 6 7"
+'
+
 test_expect_success 'the cluster ends' 'cluster_down && rm -rf "$cluster"'
 
 # For sqlite3, which writes a journal for each of many thousand statements otherwise.

@@ -82,7 +82,14 @@ void WriteBuffer::forget_marks() {
   unlogged_ = !entries_.empty();
 }
 
+bool WriteBuffer::changes_stored(BytesView prefix) const {
+  for (auto at = entries_.lower_bound(prefix); at != entries_.end() && at->first.starts_with(prefix); ++at)
+    if (at->second.kind != env::WriteKind::insert) return true;
+  return false;
+}
+
 void WriteBuffer::undo_to(Mark mark) {
+  ++undos_;
   if (mark == empty_buffer) return clear();
   DDB_ASSERT(mark <= undo_.size() + 1);
   clash_.reset();

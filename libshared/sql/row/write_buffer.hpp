@@ -55,6 +55,10 @@ class WriteBuffer {
   using Mark = size_t;
   Mark mark();
   void undo_to(Mark mark);
+  /// Calls of undo_to() so far.
+  uint64_t undos() const { return undos_; }
+  /// Some key that begins so is overwritten or erased, and not only inserted.
+  bool changes_stored(BytesView prefix) const;
   /// No mark is held any more: what happened so far cannot be undone.
   void forget_marks();
 
@@ -93,6 +97,7 @@ class WriteBuffer {
   std::optional<Bytes> clash_;
   size_t bytes_ = 0;
   uint64_t generation_ = 0;
+  uint64_t undos_ = 0;
   const env::KvTxn* read_by_ = nullptr;
 };
 

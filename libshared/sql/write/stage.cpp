@@ -34,6 +34,16 @@ struct Stages::Stage {
   std::optional<RowDecoder> decoder = {};  // of that
   std::unique_ptr<TextWriter> text = {};   // of a full-text table, in place of `writer`
   Query remove = {};                       // of that: takes a row off the stage
+  /// Where rows are stored by another key: the first and last of each run of rowids that the statement has drawn, which nobody else has.
+  std::vector<std::pair<int64_t, int64_t>> fresh = {};
+
+  void add_drawn(int64_t rowid) {
+    if (fresh.empty() || fresh.back().second != rowid - 1) fresh.emplace_back(rowid, rowid);
+    fresh.back().second = rowid;
+  }
+  bool has_drawn(int64_t rowid) const {
+    return std::any_of(fresh.rbegin(), fresh.rend(), [&](const auto& one) { return one.first <= rowid && rowid <= one.second; });
+  }
 };
 
 namespace {
@@ -198,7 +208,7 @@ struct Stages::Hooks {
   }
 
   /// 1 in the dry pass.
-  static void claim(sqlite3_context* context, int, sqlite3_value** arguments) {
+  static void claim(sqlite3_context* context, int count, sqlite3_value** arguments) {
     Stage* at = stage(context, arguments);
     if (at == nullptr) return;
     Stages& stages = self(context);
@@ -206,7 +216,10 @@ struct Stages::Hooks {
     if (!stages.claims_ && !stages.always_claims_) return;
     std::vector<ValueView> values(at->table->columns.size());
     for (size_t i = 0; i < at->claim_columns.size(); ++i) values[at->claim_columns[i]] = view_of(arguments[i + 2]);
-    failed(context, stages.claim(*at, {sqlite3_value_int64(arguments[1]), values}));
+    const RowView row{sqlite3_value_int64(arguments[1]), values};
+    const bool takes_rowid = static_cast<size_t>(count) > at->claim_columns.size() + 2 && sqlite3_value_int(arguments[count - 1]) != 0;
+    if (takes_rowid && failed(context, stages.claim_rowid(*at, row))) return;
+    failed(context, stages.claim(*at, row));
   }
 
   static void preupdate(void* stages, sqlite3*, int operation, const char* schema, const char* table, sqlite3_int64 old_rowid,
@@ -264,6 +277,7 @@ void Stages::use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_m
   reader_ = reader;
   buffer_ = buffer;
   bytes_max_ = bytes_max;
+  if (reader == nullptr) used_rowids_.end_transaction();
   if (watcher_ != nullptr && buffer != nullptr) watcher_->transaction_begins();
 }
 
@@ -400,11 +414,12 @@ Result<void> Stages::create_claims(Stage& stage) {
   const std::string rowid = rowid_name(table);
   call += rowid.empty() ? ", 0" : ", NEW." + quote_name(rowid);
   for (const size_t position : stage.claim_columns) call += ", " + claimed_value(table.columns[position]);
-  call += ")";
+  const bool claims_rowid = table.clustering == Clustering::primary_key && !rowid.empty();
   const std::string guard = " ON " + quote_name(stage.name) + " WHEN " + std::string{internal::live_function} + "() BEGIN ";
   for (const char* event : {"INSERT", "UPDATE"}) {
+    const std::string is_new = *event == 'I' ? ", 1" : ", NEW." + quote_name(rowid) + " <> OLD." + quote_name(rowid);
     const std::string sql = "CREATE TRIGGER " + quote_name("$" + table.name + "$" + event) + " BEFORE " + event + guard +
-                            "SELECT RAISE(IGNORE) WHERE " + call + "; END";
+                            "SELECT RAISE(IGNORE) WHERE " + call + (claims_rowid ? is_new : "") + "); END";
     if (auto made = run_once(sql); !made) return made;
   }
   stage.claims = true;
@@ -542,6 +557,7 @@ std::optional<Error> Stages::take_error() { return std::exchange(error_, std::nu
 
 Result<void> Stages::end_statement() {
   for (auto& [id, stage] : stages_) {
+    stage->fresh.clear();
     const auto brought = std::exchange(stage->brought, std::nullopt);
     if (!brought) continue;
     if (auto told = row_ids_.observe(id, *brought, stage->table->autoincrement); !told) return told;
@@ -570,6 +586,7 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
   const auto drawn = earlier ? Result<int64_t>{*earlier} : watcher_ != nullptr ? fresh() : numbers_.draw(stage.table->id, fresh);
   if (!drawn) return drawn;
   if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
+  if (stage.table->clustering == Clustering::primary_key) stage.add_drawn(*drawn);
   stage.sole = *drawn;
   stage.drawn = earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
   numbers_.note(stage.table->id, *drawn);
@@ -624,6 +641,31 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   }
   if (pass_ == Pass::real) return look_up(fresh);
   std::ranges::move(fresh, std::back_inserter(claimed_));
+  return {};
+}
+
+/// ST2 for a rowid that no key has. A row that is replaced by its key mostly brings its own, which spares the scan.
+Result<void> Stages::claim_rowid(Stage& stage, const RowView& row) {
+  if (pass_ != Pass::real || stage.has_drawn(row.rowid)) return {};
+  const Table& table = *stage.table;
+  const auto key = row_key(table, row);
+  const auto stored = key ? reader_->get(*key) : std::unexpected(key.error());
+  if (!stored) return std::unexpected(stored.error());
+  if (const auto same = *stored ? decode_stored(table, *key, **stored) : Row{}; *stored && same && same->rowid == row.rowid) return {};
+  const auto holder = used_rowids_.holder(*reader_, table, row.rowid);
+  if (!holder) return std::unexpected(holder.error());
+  return *holder ? page_in(stage, (*holder)->key, (*holder)->value) : Result<void>{};
+}
+
+/// Of a row that is about to be written. With claims SQLite has looked itself.
+Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowView& after) {
+  const Table& table = *stage.table;
+  if (table.clustering != Clustering::primary_key || (before != nullptr && before->rowid == after.rowid)) return {};
+  const bool is_known = (before == nullptr && stage.has_drawn(after.rowid)) || (stage.claims && (claims_ || always_claims_));
+  const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : used_rowids_.holder(*reader_, table, after.rowid);
+  if (!holder) return std::unexpected(holder.error());
+  if (*holder) return fail(Code::exists, "UNIQUE constraint failed: " + table.name + ".rowid", "another row has " + std::to_string(after.rowid));
+  if (before != nullptr) used_rowids_.add(table, after.rowid);  // note_rowid() does it for new rows
   return {};
 }
 
@@ -728,6 +770,8 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   if (error_) return;
   const RowView before{old_rowid, old_values_};
   const RowView after{new_rowid, new_values_};
+  if (operation != SQLITE_DELETE) note(check_rowid(stage, inserts ? nullptr : &before, after));
+  if (error_) return;
   note(write_change(stage, inserts ? nullptr : &before, operation == SQLITE_DELETE ? nullptr : &after));
   if (inserts && !table.has_rowid()) unnamed_insert_ = {new_rowid, last_insert_rowid()};  // the stage may have rowids all the same
   if (operation != SQLITE_DELETE) note_rowid(stage, inserts ? nullptr : &before, after);
@@ -791,6 +835,7 @@ void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& afte
   if (before != nullptr && new_rowid > before->rowid) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
   if (before != nullptr) return;
   stage.sole.reset();
+  if (table.clustering == Clustering::primary_key) used_rowids_.add(table, new_rowid);
   if (stage.drawn != new_rowid) {
     stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
   } else if (table.clustering == Clustering::rowid) {

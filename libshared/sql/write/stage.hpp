@@ -34,6 +34,7 @@
 #include "sql/write/noted_rows.hpp"
 #include "sql/write/row_watcher.hpp"
 #include "sql/write/temporary_keys.hpp"
+#include "sql/write/used_rowids.hpp"
 
 struct sqlite3;
 
@@ -157,6 +158,8 @@ class Stages {
   void note_drawn(Stage& stage, const RowView& row);
   Result<int64_t> draw_rowid(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
+  Result<void> claim_rowid(Stage& stage, const RowView& row);
+  Result<void> check_rowid(Stage& stage, const RowView* before, const RowView& after);
   struct Claimed;
   Result<void> get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys, Claimed& out);
   Result<void> look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims);
@@ -208,6 +211,7 @@ class Stages {
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;
+  UsedRowids used_rowids_;
   std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (OtherSide)
   std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one

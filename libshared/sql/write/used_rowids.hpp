@@ -1,0 +1,42 @@
+// The rowids of tables whose rows are stored by another primary key. No key tells whether one is in use, so a statement that gives its own
+// has the table scanned; a session remembers what it has seen, or a dump with rowids would take quadratic time.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "sql/parse/schema.hpp"
+#include "sql/row/reader.hpp"
+
+namespace ddb::sql {
+
+/// Of one session. Memory: about a bit for each row where rowids are dense, for the few tables that were last asked about. Not thread-safe.
+class UsedRowids {
+ public:
+  /// The row that has the rowid, as the transaction sees it; nullopt: none.
+  /// Errors: of Reader::scan(); bad_data.
+  Result<std::optional<env::KeyValue>> holder(Reader& reader, const Table& table, int64_t rowid);
+  /// To be told of each rowid that the session writes to such a table.
+  void add(const Table& table, int64_t rowid);
+  /// Others may have written since the last call of holder().
+  void end_transaction();
+
+ private:
+  /// All rowids in use, and maybe more.
+  struct Known {
+    std::map<int64_t, uint64_t> words;  // a bit for each rowid, by its upper 58 bits
+    Timestamp at;                       // of the last read
+    bool is_current = true;             // that was in this transaction
+    std::optional<uint64_t> undos;      // of the buffer, if rows that the transaction has deleted are left out
+
+    void add(int64_t rowid) { words[rowid >> 6] |= uint64_t{1} << (rowid & 63); }
+    bool has(int64_t rowid) const;
+  };
+
+  static Result<void> add_changes(Reader& reader, const Table& table, Known& known);
+
+  std::map<Bytes, Known> tables_;  // by the prefix of their rows
+};
+
+}  // namespace ddb::sql
