@@ -48,6 +48,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.now = net::Loop::now;
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
+  options.journal = &meta_;
   return options;
 }
 

@@ -158,7 +158,8 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   if (session_ && !failed_)
     if (auto known = session_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
   if (nests_too_deeply(text)) return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
-  const auto schema = with_temporaries();
+  auto schema = with_temporaries();
+  if (auto past = session_ && !failed_ ? session_->past_schema(text) : nullptr) schema = joined(shown(std::move(past)));
   if (partitioned_)
     if (auto whole = reads_all_partitions(text, *schema, search_path(*schema)); !whole) return std::unexpected(whole.error());
   std::optional<SqlError> broken;  // what went wrong with the session, and not with a statement

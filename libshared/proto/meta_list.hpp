@@ -86,6 +86,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"gateway_level/", nothing, database, left_out, little, ignores},
       MetaKey{"gateway_version/", nothing, database, left_out, little, ignores},
       MetaKey{"go_alone/", replicas, cluster, left_out, little, knows},
+      MetaKey{"journal/", nothing, cluster, left_out, little, ignores},  // increments have it apart from the definitions
       MetaKey{"knows/", nothing, database, left_out, little, ignores},
       MetaKey{"lock_wait/", nothing, database, left_out, little, ignores},
       MetaKey{"migrating/", nothing, database, left_out, little, ignores},

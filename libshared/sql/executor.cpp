@@ -150,7 +150,12 @@ Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
   if (txn_) return waits() ? Result<void>{} : catch_up();
   auto pin = catalog_.pin(migration);
   if (!pin) return std::unexpected(pin.error());
-  if (auto installed = install(pin->schema()); !installed) return installed;
+  if (as_of.at) {
+    const auto then = as_of_schema(pin->schema(), as_of);
+    if (auto installed = then ? install(*then) : std::unexpected(then.error()); !installed) return installed;
+  } else if (auto installed = install(pin->schema()); !installed) {
+    return installed;
+  }
   txn_ = std::make_unique<Transaction>(named_ != nullptr ? *named_ : kv_, *std::move(pin), as_of, isolation, lock_limits);
   if (role_ != everybody) txn_->ask_before_going_on([this] { return still_permits(); });
   txn_->only_under(under_);
@@ -165,6 +170,13 @@ Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
     return begun;
   }
   return {};
+}
+
+Result<std::shared_ptr<const Schema>> Executor::as_of_schema(const std::shared_ptr<const Schema>& schema, const env::Past& as_of) {
+  if (!as_of.at || as_of.newest) return schema;
+  const auto known = rights();
+  if (!known) return std::unexpected(known.error());
+  return catalog_.with_dropped(schema, as_of.at, [&](uint64_t table) { return (*known)->everything() || (*known)->owns(table); });
 }
 
 Result<bool> Executor::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
@@ -235,6 +247,7 @@ void Executor::end(bool keep) {
     stop_waiting(&gone);
   }
   seen_ = seen();
+  const Timestamp committed = txn_->seen();
   read_tables_->use_reader(nullptr);
   stages_.use_transaction(nullptr, nullptr, 0);
   checks_.end_transaction();
@@ -244,6 +257,8 @@ void Executor::end(bool keep) {
   if (draft_) catalog_.discard(*draft_, txn_->has_placed());
   txn_.reset();
   draft_.reset();
+  if (keep && !emptied_.empty()) catalog_.note_emptied(committed, emptied_);
+  emptied_.clear();
   for (const std::string& name : std::exchange(numbers_set_, {}))
     if (keep) (void)catalog_.numbers().publish(name);  // or its next reader does it
   if (!temporary_.end(keep)) return;
@@ -280,6 +295,10 @@ Result<void> Executor::change_savepoints(StatementKind kind, std::string_view na
   else if (const Deferring* const said = deferring_at_.roll_back_to(name)) defer_as(*said);
   if (kind == StatementKind::savepoint) return temporary_.savepoint(name);
   if (kind == StatementKind::release) return temporary_.release(name);
+  std::erase_if(emptied_, [&](uint64_t table) {
+    const auto at = schema_->tables.find(table);
+    return at == schema_->tables.end() || !txn_->buffer().changes_stored(row_prefix(at->second));
+  });
   const auto undone = temporary_.roll_back_to(name);
   if (!undone) return std::unexpected(undone.error());
   if (!*undone) return {};
@@ -680,6 +699,8 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   if (!finished) return std::unexpected(finished.error());  // of what ON CONFLICT FAIL has kept, too
   if (!changed) return std::unexpected(changed.error());
   const Plan& plan = *bound.plan;
+  if (plan.empties && *changed > 0 && !made(schema_->tables.at(plan.table)) && std::ranges::count(emptied_, plan.table) == 0)
+    emptied_.push_back(plan.table);
   outcome.result = {plan.kind, plan.tag, outcome.rows.size(), counters.changes, counters.last_insert_rowid};
   outcome.columns = plan.columns;
   for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());

@@ -93,6 +93,9 @@ class Executor {
   void forget_definitions();
   /// The schema as the session sees it now, in a transaction or not, and its shadow: see Catalog::with_shadow.
   std::shared_ptr<const Schema> present_schema() const { return txn_ ? schema_ : catalog_.schema(migration); }
+  /// `schema` with the dropped tables that a read of the past may use: a superuser's all, others' those that they owned, because rights on
+  /// them can no longer be revoked.
+  Result<std::shared_ptr<const Schema>> as_of_schema(const std::shared_ptr<const Schema>& schema, const env::Past& as_of);
   Result<void> with_shadow(const std::function<Result<void>(sqlite3*)>& use);
 
   /// Of DatabaseNumbers, in the transaction. `locks`: nobody else sets it until the transaction ends.
@@ -337,6 +340,7 @@ class Executor {
   std::shared_ptr<const Schema> schema_;  // the installed one
   bool installed_ = false;  // everywhere
   std::unique_ptr<Transaction> txn_;
+  std::vector<uint64_t> emptied_;  // tables of which txn_ has deleted all rows at once
   std::unique_ptr<Draft> draft_;  // of txn_, once it has defined something
   bool rows_since_ = false;  // it has changed some after that
   std::set<std::string> numbers_set_;  // by txn_

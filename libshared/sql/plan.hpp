@@ -37,6 +37,7 @@ struct Plan {
   Query load;                           // UPDATE, DELETE on a table: pages its rows in
   uint64_t table = 0;                   // that a change is of; zero: a view, or a temporary one
   bool in_pieces = false;               // its rows need not be in the stage all at once
+  bool empties = false;                 // DELETE of all rows
   bool plain_erase = false;             // DELETE in pieces: only the first one needs the stage
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;

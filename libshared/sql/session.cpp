@@ -264,8 +264,9 @@ SqlResult<Session::Description> Session::describe(std::string_view sql) {
   const bool planned = s.head.kind >= StatementKind::select && s.head.kind <= StatementKind::erase;
   if (!planned && s.head.kind != StatementKind::explain) return description;
   Executor& executor = impl_->executor;
-  if (auto begun = executor.begin(impl_->as_of); !begun) return std::unexpected(to_sql_error(begun.error()));
   const auto clause = find_as_of(s);
+  const auto at = impl_->open ? impl_->as_of : impl_->time_of(clause ? clause->when : impl_->fixed_setting()).value_or(env::Past{});
+  if (auto begun = executor.begin(at); !begun) return std::unexpected(to_sql_error(begun.error()));
   const auto plan = clause ? executor.plan(without(s, *clause)) : executor.plan(sql);
   if (!impl_->open) executor.rollback();
   if (!plan) return std::unexpected(plan.error());
@@ -277,6 +278,18 @@ Result<std::shared_ptr<const Schema>> Session::schema() {
   if (!impl_->open) return impl_->executor.present_schema();
   if (auto begun = impl_->executor.begin(impl_->as_of); !begun) return std::unexpected(begun.error());
   return impl_->executor.shared_schema();
+}
+
+/// What is wrong with the time is told when the statement runs.
+std::shared_ptr<const Schema> Session::past_schema(std::string_view statement) {
+  if (!impl_ || impl_->open) return nullptr;
+  const bool may_have_clause = !std::ranges::search(statement, std::string_view{"system"}, {}, lower).empty();
+  const auto clause = may_have_clause ? find_as_of(parse_statement(statement)) : std::nullopt;
+  const auto at = impl_->time_of(clause ? clause->when : impl_->fixed_setting());
+  if (!at || !at->at) return nullptr;
+  const auto present = impl_->executor.present_schema();
+  const auto then = impl_->executor.as_of_schema(present, *at);
+  return then && *then != present ? *then : nullptr;
 }
 
 Result<void> Session::look_for(std::string_view statement) { return impl_ ? impl_->catalog.look_for(statement) : Result<void>{}; }

@@ -113,6 +113,9 @@ class Session {
 
   /// The schema that the next statement will see: in an explicit transaction always the same, but at read committed. Errors: of env::Meta.
   virtual Result<std::shared_ptr<const Schema>> schema();
+  /// Outside a transaction, of a statement that reads the past: the schema with the tables that have been dropped since. nullptr: schema()
+  /// is the one.
+  std::shared_ptr<const Schema> past_schema(std::string_view statement);
   /// That the statement under way sees; between statements that of the open transaction's last one.
   virtual std::shared_ptr<const Schema> present_schema() const;
 

@@ -104,8 +104,11 @@ class Return {
     if (!now) return std::unexpected(now.error());
     const auto file = shell::DumpFile::create(returned_of(file_), shell::Replaces::files);
     if (!file) return std::unexpected(file.error());
-    const shell::DumpOptions options{
-        .tables = {}, .as_of = {}, .now = *now, .progress = [this](uint64_t rows) { progress_.update(rows); }};
+    const shell::DumpOptions options{.tables = {},
+                                     .as_of = {},
+                                     .now = *now,
+                                     .progress = [this](uint64_t rows) { progress_.update(rows); },
+                                     .left_out = [this](const std::string& line) { context_.note(line); }};
     if (auto dumped = shell::dump(**session, options, **file); !dumped) return dumped;
     return (*file)->commit();
   }

@@ -7,7 +7,9 @@
 #include "base/assert.hpp"
 #include "proto/held_ids.hpp"
 #include "sql/catalog/database_numbers.hpp"
+#include "sql/catalog/dropped_tables.hpp"
 #include "sql/catalog/gateway_schema.hpp"
+#include "sql/catalog/journal.hpp"
 #include "sql/catalog/migration_clients.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
@@ -53,6 +55,7 @@ struct Catalog::Impl {
   SchemaUseCounter use;
   RowIds row_ids;
   SchemaChanger changer;
+  DroppedTables dropped;
   std::atomic<bool> ticking = false;
   Instant swept{};  // tick() alone
 };
@@ -166,6 +169,15 @@ Result<std::shared_ptr<const Schema>> Catalog::newest_schema() {
   if (newest && !newest->committing.empty()) newest = impl_->drafts.settled();  // its rows may be there
   if (!newest) return std::unexpected(newest.error());
   return impl_->gateway.schema();
+}
+
+Result<std::shared_ptr<const Schema>> Catalog::with_dropped(const std::shared_ptr<const Schema>& present, Timestamp at,
+                                                            const std::function<bool(uint64_t table)>& may_read) {
+  return impl_->options.journal == nullptr ? present : impl_->dropped.add_to(*impl_->options.journal, present, at, may_read);
+}
+
+void Catalog::note_emptied(Timestamp at, std::vector<uint64_t> tables) {
+  if (impl_->options.journal != nullptr) (void)impl_->options.journal->note_emptied(at, std::move(tables));
 }
 
 Result<void> Catalog::settle() {

@@ -64,6 +64,8 @@ struct WorkProgress {
   Bytes copies{};      // the same of copies that have the rest of the key in common; else empty
 };
 
+class JournaledMeta;
+
 struct CatalogOptions {
   std::string gateway;  // unique among gateways; empty: drawn from the lease
   std::string address;  // where it serves clients, which its name begins with then; empty: it serves none
@@ -77,6 +79,8 @@ struct CatalogOptions {
   std::function<void(const std::string& line)> warning = {};   // hears what a schema change waits for, when that takes long
   /// Hears of each step, and then after each small transaction of it. May wait; an error ends the change where it is.
   std::function<Result<void>(const WorkProgress& progress)> on_work = {};
+  /// Of the cluster (journal.hpp); outlives the catalog. nullptr: dropped tables cannot be read, and truncations are not noted.
+  JournaledMeta* journal = nullptr;
 };
 
 class Catalog;
@@ -143,6 +147,12 @@ class Catalog {
   Result<SchemaPin> pin(const std::string& migration = {});
   /// The newest version this gateway knows, as such a client sees it.
   std::shared_ptr<const Schema> schema(const std::string& migration = {}) const;
+
+  /// As DroppedTables::add_to().
+  Result<std::shared_ptr<const Schema>> with_dropped(const std::shared_ptr<const Schema>& present, Timestamp at,
+                                                     const std::function<bool(uint64_t table)>& may_read);
+  /// As JournaledMeta::note_emptied(), for `ddb-backup history`. The commit stands whatever comes of it.
+  void note_emptied(Timestamp at, std::vector<uint64_t> tables);
 
   /// Runs one CREATE, DROP or ALTER to its end: backfills, waits for the other gateways.
   /// The caller holds no pin: within a transaction, draft() is for that.

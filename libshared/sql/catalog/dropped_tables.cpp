@@ -25,8 +25,8 @@ std::vector<Object> ended_objects(const proto::JournalEntry& entry, BytesView pr
 
 }  // namespace
 
-Result<void> DroppedTables::load(const Schema& present, Timestamp from) {
-  const auto journal = read_journal(cluster_, from);
+Result<void> DroppedTables::load(env::Meta& cluster, const Schema& present, Timestamp from) {
+  const auto journal = read_journal(cluster, from);
   if (!journal) return std::unexpected(journal.error());
   dropped_.clear();
   for (const JournalRecord& record : *journal) {
@@ -43,9 +43,9 @@ Result<void> DroppedTables::load(const Schema& present, Timestamp from) {
   return {};
 }
 
-Result<std::shared_ptr<const Schema>> DroppedTables::add_to(const std::shared_ptr<const Schema>& present, Timestamp at,
-                                                            const std::function<bool(uint64_t table)>& may_read) {
-  if (auto loaded = present->version == version_ && from_ <= at ? Result<void>{} : load(*present, at); !loaded)
+Result<std::shared_ptr<const Schema>> DroppedTables::add_to(env::Meta& cluster, const std::shared_ptr<const Schema>& present,
+                                                            Timestamp at, const std::function<bool(uint64_t table)>& may_read) {
+  if (auto loaded = present->version == version_ && from_ <= at ? Result<void>{} : load(cluster, *present, at); !loaded)
     return std::unexpected(loaded.error());
   const auto is_readable = [&](const Table* table) { return table != nullptr && table->readable_since(table->rows) <= at; };
   std::vector<const Dropped*> chosen;

@@ -14,12 +14,10 @@ namespace ddb::sql {
 /// Of one database. Reads the journal once for each version of the schema, and again only for an earlier time. Not thread-safe.
 class DroppedTables {
  public:
-  /// `cluster`: the metadata of the whole cluster, which has the journal.
-  explicit DroppedTables(env::Meta& cluster) : cluster_{cluster} {}
-
   /// `present`, or a copy of it with the tables that could be read at `at` and were dropped later, with their triggers. Such a table takes
-  /// the place of a later one of its name. `may_read` chooses among them, by id. Errors: of env::Meta.
-  Result<std::shared_ptr<const Schema>> add_to(const std::shared_ptr<const Schema>& present, Timestamp at,
+  /// the place of a later one of its name. `may_read` chooses among them, by id.
+  /// `cluster`: the metadata that has the journal. Errors: of env::Meta.
+  Result<std::shared_ptr<const Schema>> add_to(env::Meta& cluster, const std::shared_ptr<const Schema>& present, Timestamp at,
                                                const std::function<bool(uint64_t table)>& may_read);
 
  private:
@@ -29,9 +27,8 @@ class DroppedTables {
     std::vector<Trigger> triggers;  // some hold its policies
   };
 
-  Result<void> load(const Schema& present, Timestamp from);
+  Result<void> load(env::Meta& cluster, const Schema& present, Timestamp from);
 
-  env::Meta& cluster_;
   uint64_t version_ = 0;          // of the schema when dropped_ was read
   Timestamp from_{UINT64_MAX};    // it has what was dropped after this
   std::vector<Dropped> dropped_;  // oldest first
