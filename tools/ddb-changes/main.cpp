@@ -8,6 +8,7 @@
 #include "backup/program.hpp"
 #include "backup/times.hpp"
 #include "pg/function/library.hpp"
+#include "typed_json.hpp"
 
 int main(int argc, char** argv) {
   using namespace ddb;
@@ -17,6 +18,7 @@ int main(int argc, char** argv) {
   backup::ClusterArguments cluster;
   backup::FeedOptions options;
   std::string from, hold = "25h", every = "100ms";
+  bool typed = false;
   cluster.add_to(tool)
       .option("-t,--table", options.tables, "only this table; can be repeated")
       .option("--database", options.database, "database created by CREATE DATABASE; default: the main one")
@@ -25,11 +27,14 @@ int main(int argc, char** argv) {
       .option("--cursor", options.cursor, "keep the position in this file, and go on from there if it exists")
       .option("--hold", hold, "how long the cluster keeps the changes after the cursor once the feed has stopped")
       .flag("--sql", options.sql, "print SQL that keeps a copy in sqlite3; it begins with all rows, unless --from is given")
+      .flag("--typed", typed, "print booleans, json, jsonb and arrays as JSON values")
       .option("--exec", options.command, "run this shell command for each batch, which is its standard input")
       .option("--every", every, "time between two looks for changes")
       .flag("--once", options.once, "end after the changes up to now");
   return tool.run(argc, argv, [&](cli::Context& context) -> Result<void> {
     if (options.snapshot && !from.empty()) return fail(Code::usage, "--snapshot begins now", "leave --from out");
+    if (typed && options.sql) return fail(Code::usage, "--typed is for JSON lines", "leave it or --sql out");
+    if (typed) options.typed = backup::typed_json();
     if (options.sql && from.empty()) options.snapshot = true;
     const auto held = backup::parse_span("--hold", hold), interval = backup::parse_span("--every", every);
     if (!held || !interval) return std::unexpected(held ? interval.error() : held.error());
