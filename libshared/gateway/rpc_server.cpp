@@ -187,7 +187,11 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     waiting_.pop_front();
     take_requests();
     running_ = request.id;
-    run(request);
+    try {
+      run(request);
+    } catch (const std::exception&) {  // what nobody has foreseen, as a lack of memory, ends this session and no other one
+      close();
+    }
     running_.reset();
     wait_for_reader(*connection_, replies_unread_max, closed_, server_.options.sleep);
     if (!connection_->open()) close();

@@ -127,6 +127,8 @@ SqlResult<RoutineRows> Backend::returned_by(BlockRun& run, const Routine& routin
 }
 
 SqlResult<Backend::Called> Backend::call_routines(const CallsCommand& command, std::span<const sql::Parameter> parameters) {
+  const StackLevel level{stack_};  // the DEFAULT of an argument may call its function
+  if (auto fits = level.check(); !fits) return std::unexpected(fits.error());
   const auto schema = with_temporaries();
   const auto calls = routine_calls(command.text, *schema, search_path(*schema));
   if (!calls) return std::unexpected(calls.error());

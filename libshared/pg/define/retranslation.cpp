@@ -8,6 +8,7 @@
 
 #include "pg/define/columns.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/shown_expression.hpp"
@@ -31,12 +32,15 @@ class Retranslator {
         alter_{"ALTER TABLE " + sql::quote_name(table.name) + " "} {}
 
   std::vector<Retranslation> all() {
-    for (const sql::Column& column : table_.columns)
+    for (const sql::Column& column : table_.columns) {
+      if (partition_) break;  // its columns are its parent's
       if (column.generated != sql::Generated::no) generated(column);
       else if (retyped_ == nullptr) default_of(column);
-    for (const sql::NamedConstraint& one : sql::named_constraints(create_, table_, {})) check(one);
+    }
+    for (const sql::NamedConstraint& one : sql::named_constraints(create_, table_, {}))
+      if (is_own_check(one.name)) check(one);
     for (const sql::Index& one : table_.indexes)
-      if (!one.sql.empty()) index(one);
+      if (!one.sql.empty() && is_own_index(one.name)) index(one);
     return std::move(out_);
   }
 
@@ -47,6 +51,14 @@ class Retranslator {
     const define::Parsed parsed{"SELECT " + words, text_};
     return write(sole_expression(parsed), table);
   }
+
+  /// A partition also has those of its parent.
+  bool is_own_check(const std::string& name) const { return !partition_ || !stored_check(parent(), *partition_, name).empty(); }
+  bool is_own_index(const std::string& name) const {
+    const auto is_it = [&](const sql::Index& one) { return one.name == name && one.where.starts_with(partition_->mark()); };
+    return !partition_ || std::ranges::any_of(parent().indexes, is_it);
+  }
+  const sql::Table& parent() const { return *reading_.schema.find_table(partition_->parent); }
 
   bool is_retyped(const sql::Column* column) const {
     const sql::Column* const now = retyped_->column(column->id);
@@ -144,13 +156,16 @@ class Retranslator {
     for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i)
       replace(parts.columns[i], one.columns[i].expression.empty() ? std::nullopt : again(parts.columns[i], key));
     if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
-    if (!edits.empty()) out_.push_back({"index", one.name, words, "DROP INDEX " + sql::quote_name(one.name), edits.apply()});
+    if (!edits.empty())
+      out_.push_back({"index", one.name, words,
+                      (partition_ ? alter_ + "DROP CONSTRAINT " : "DROP INDEX ") + sql::quote_name(one.name), edits.apply()});
   }
 
   const Reading reading_;
   const define::Text text_{reading_};
   const sql::Table& table_;
   const sql::Table* const retyped_;
+  const std::optional<Partition> partition_ = Partition::find(reading_.schema, table_.name);
   const sql::ParsedStatement create_;
   const std::string alter_;
   std::vector<Retranslation> out_;

@@ -64,6 +64,8 @@ class StoredWriter {
     if (exact && loose && function.empty() && is_same_sql(exact->sql, loose->sql)) return loose->kind = exact->kind, *loose;
     const Result<void> usable = exact ? try_out(exact->sql, table_, stored_) : Result<void>{};
     if (exact && usable) return exact->sql = with_words(exact->sql, words(*exact, loose), table_), *exact;
+    if (loose && !exact && exact.error().sqlstate == "42P17")  // its SQL may be no expression of PostgreSQL's
+      loose->sql = with_words(loose->sql, without_comments(value_.text.words(value_.part)), table_);
     if (loose && (function.empty() || temporary_)) return *loose;
     if (!exact && (loose || exact.error().sqlstate == "42P17")) stop(exact.error());
     if (!loose) stop(loose.error());

@@ -104,7 +104,9 @@ bool is_same_operator(std::string_view symbol, const Value& left, const Value& r
   if (symbol == "/" || symbol == "%")
     return is_integer(left.type()) && !left.unchecked && right.type() == oid::int4 && right.form == Form::constant &&
            right.said.find_first_of("-0") != 0;
-  if (symbol == "~~" || symbol == "!~~") return is_plain_text(left) && right.form == Form::untyped && glob_pattern(right.said);
+  if (symbol == "~~" || symbol == "!~~")
+    return is_plain_text(left) && is_plain_text(right) && (right.form == Form::untyped || right.form == Form::constant) &&
+           glob_pattern(right.said);
   return is_listed(" ~ !~ ~* !~* ", symbol) && is_plain_text(left) && is_plain_text(right);
 }
 
@@ -185,7 +187,7 @@ std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
   }
   const bool cuts = is_listed(" substr substring left ", name) && given.size() > 1 && given.size() <= (name == "left" ? 2 : 3) &&
                     std::all_of(given.begin() + 1, given.end(), [](const Node& one) { return one["ival"].number() > 0; });
-  if (!given.at(0).is("ColumnRef") || (!cuts && name != "jsonb_typeof")) return std::nullopt;
+  if (!uncast(given.at(0)).is("ColumnRef") || (!cuts && name != "jsonb_typeof")) return std::nullopt;
   const Value first = expression(given.at(0), scope);
   return (cuts ? is_plain_text(first) : first.type() == oid::jsonb) ? std::optional{portable_call(node, scope)} : std::nullopt;
 }
@@ -313,6 +315,8 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   if (name == "left" && given.size() == 2 && is_text(given[0].type()) &&
       given[1].sql.find_first_not_of("0123456789") == std::string::npos)
     return called("substr", given[0], oid::text, ", 1, " + given[1].sql);
+  if (name == "date" && given.size() == 1 && given[0].type() == oid::timestamptz)  // SQLite does not read its +00
+    return called("date", called("substr", given[0], oid::text, ", 1, 10"), oid::date);
   if (shared.empty() || has_own_meaning) {
     if (auto special = special_call(name, given, node.offset())) return *std::move(special);
     if (!known.empty()) return resolve(name, std::move(given), conversions_, node.offset()).value();

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
+#include "sql/row/function_library.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/text_writer.hpp"
@@ -508,9 +509,7 @@ void Stages::begin_statement(bool stays_open) {
   unnamed_insert_ = {};
 }
 
-Result<void> Stages::run_once(const std::string& sql) {
-  return sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK ? Result<void>{} : std::unexpected(sqlite_error(db_));
-}
+Result<void> Stages::run_once(const std::string& sql) { return run_with_library(db_, sql); }
 
 Result<void> Stages::begin_run(bool claims, bool foreign_keys) {
   claims_ = claims;

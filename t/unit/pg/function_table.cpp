@@ -64,6 +64,6 @@ TEST_CASE("each body of a function is there once, and has a line in the table un
     CAPTURE(name);
     CHECK(seen.emplace(name, one.arguments).second);
     const bool listed = !queries::signatures_of(name).empty() || !queries::argument_counts(name).empty();
-    CHECK((listed || name.starts_with("pg_") || others.contains(name)));
+    CHECK((listed || name.starts_with("pg_") || name.ends_with("_as") || others.contains(name)));
   }
 }

@@ -93,6 +93,13 @@ TEST_CASE("stored expressions: those of earlier releases keep working, are liste
   CHECK(rows(talk, "INSERT INTO t (p) VALUES (-1)").contains("\"t_p_check1\""));
 }
 
+TEST_CASE("stored expressions: the date of a moment, which PostgreSQL refuses there, is that of UTC") {
+  Talk talk;
+  REQUIRE(
+      does(talk, "SET TimeZone = 'Asia/Tokyo'; CREATE TABLE t (at timestamptz, day date GENERATED ALWAYS AS (date(at)) STORED)"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('2024-01-02 03:00') RETURNING day") == "2024-01-01");
+}
+
 TEST_CASE("what is nested without end is refused, and the session goes on") {
   const auto nested = [](std::string_view open, std::string_view middle, std::string_view close, int levels) {
     std::string out;

@@ -129,7 +129,7 @@ TEST_CASE("parts of an array are assigned") {
   CHECK(rows(talk, "INSERT INTO t (a[1:2]) VALUES ('{1,2,3}') RETURNING a") == "{1,2}");
   CHECK(rows(talk, "UPDATE t SET a[2:3] = ARRAY[7, 8], a[5] = 9 RETURNING a") == "{1,7,8,NULL,9}");
   CHECK(rows(talk, "UPDATE t SET a[1:3] = '{1}'").starts_with("E 2202E"));
-  CHECK(rows(talk, "UPDATE t SET a[0] = 1").starts_with("E 0A000"));
+  CHECK(rows(talk, "UPDATE t SET a[0] = 1 RETURNING array_lower(a, 1)").starts_with("0"));
 }
 
 TEST_CASE("a column of bits as releases declared it takes no value that it would change") {
