@@ -314,6 +314,8 @@ Backend::Tag Backend::perform(Statement& statement, std::span<const sql::Paramet
   const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
   auto tag = is_definition(statement) || policies_.calls_definer_of_rows(statement.text) ? policies_.needing_all_rows(run) : run();
   if (auto followed = tag ? follow_role() : SqlResult<void>{}; !followed) return std::unexpected(followed.error());
+  if (tag)
+    for (const std::string& warning : statement.warnings) notice(Severity::warning, "01000", warning);
   return tag;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/define/ignored_options.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/translate/respelling.hpp"
@@ -37,9 +38,10 @@ std::optional<Command> command_of_tree(const Text& text, const Node& root) {
   return std::nullopt;
 }
 
-std::optional<Command> read_tree(const Text& text, const Node& root) {
+std::optional<Command> read_tree(const Text& text, const Node& root, std::vector<std::string>& warnings) {
   auto command = command_of_tree(text, root);
   if (command) check_read(root);
+  warnings = ignored_options(root);
   return command;
 }
 
@@ -56,7 +58,8 @@ std::string in_standard_spelling(const Text& text) {
 }
 
 /// Of a text that the grammar refuses with this error. SQLite reserves fewer words, so it may take the text with a name in quotes.
-std::optional<Command> read_refused(const Text& text, const SqlError& error, size_t depth = 0) {
+std::optional<Command> read_refused(const Text& text, const SqlError& error, std::vector<std::string>& warnings,
+                                    size_t depth = 0) {
   constexpr size_t depth_max = 16;
   if (auto command = in_dialect(text)) return command;
   sql::Edits edits = respelled_at(text.statement(), error);
@@ -64,7 +67,7 @@ std::optional<Command> read_refused(const Text& text, const SqlError& error, siz
     edits = respelled_tokens(text.statement(), text.schema());
   if (edits.empty() || depth == depth_max) return std::nullopt;
   const Parsed again{edits.apply(), text};
-  return again ? read_tree(again.text(), again.root()) : read_refused(again.text(), again.error(), depth + 1);
+  return again ? read_tree(again.text(), again.root(), warnings) : read_refused(again.text(), again.error(), warnings, depth + 1);
 }
 
 /// `root`: nullptr if the grammar refuses the text with `error`.
@@ -72,13 +75,17 @@ SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const
   const Text text{reading};
   try {
     std::optional<Command> command;
+    std::vector<std::string> warnings;
     if (const std::string standard = in_standard_spelling(text); !standard.empty()) {
       const Parsed again{standard, text};
-      command = again ? read_tree(again.text(), again.root()) : read_refused(again.text(), again.error());
+      command = again ? read_tree(again.text(), again.root(), warnings) : read_refused(again.text(), again.error(), warnings);
     } else {
-      command = root != nullptr ? read_tree(text, *root) : read_refused(text, error);
+      command = root != nullptr ? read_tree(text, *root, warnings) : read_refused(text, error, warnings);
     }
-    return command ? Statement::of_command(reading.text, *std::move(command)) : nullptr;
+    if (!command) return nullptr;
+    auto statement = Statement::of_command(reading.text, *std::move(command));
+    statement->warnings = std::move(warnings);
+    return statement;
   } catch (queries::Refusal& refusal) {
     if (root == nullptr) refusal.error.position.reset();  // which is one in a part
     return std::unexpected(std::move(refusal.error));

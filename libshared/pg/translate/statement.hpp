@@ -48,6 +48,7 @@ struct Statement {
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
   std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run
   Origin origin = {};
+  std::vector<std::string> warnings = {};  // for the client, whenever it succeeds
   std::shared_ptr<const Described> described = {};
 
   const std::string& sql() const { return written.sql; }
