@@ -99,18 +99,18 @@ SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) 
   const auto last = read_query({.text = statements.back(), .schema = schema});
   if (!last || last->columns.empty()) return {};
   const std::vector<NamedKind>& given = last->columns;
-  const bool counted = !statements.back().contains('*');
+  const bool counted = !statements.back().contains('*'), typed = !has_numbered_parameter(statements.back());
   if (sole != oid::unknown) {
     if (counted && given.size() != 1) return wrong("Final statement must return exactly one column.");
     const uint32_t type = given.front().kind.type;
-    return is_assignable(type, sole) ? SqlResult<void>{}
-                                     : wrong("Actual return type is " + std::string{type_of(type).words} + ".");
+    return !typed || is_assignable(type, sole) ? SqlResult<void>{}
+                                               : wrong("Actual return type is " + std::string{type_of(type).words} + ".");
   }
   if (!counted || given.size() == 1 || routine.columns.empty()) return {};  // one may be a row itself
   if (given.size() != routine.columns.size())
     return wrong(given.size() < routine.columns.size() ? "Final statement returns too few columns."
                                                        : "Final statement returns too many columns.");
-  for (size_t i = 0; i < given.size(); ++i) {
+  for (size_t i = 0; typed && i < given.size(); ++i) {
     const uint32_t wanted = type_of_cast(routine.columns[i].type);
     if (wanted == oid::unknown || is_assignable(given[i].kind.type, wanted)) continue;
     return wrong(fmt::format("Final statement returns {} instead of {} at column {}.", type_of(given[i].kind.type).words,

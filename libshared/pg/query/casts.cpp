@@ -355,7 +355,9 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (from == oid::text_array && type == oid::hstore) return called("pg_hstore_of_array", value, type);
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
-  // PostgreSQL has none of the next three. Releases have taken them.
+  // PostgreSQL has none of the next five. Releases have taken them.
+  if (from == oid::json && (is_number(type) || type == oid::boolean)) return convert(convert(std::move(value), oid::jsonb), type);
+  if (is_real(from) && type == oid::money) return convert(convert(std::move(value), oid::numeric), type);
   if (is_number(from) && (is_json(type) || type == oid::interval)) return of_string(to_string(std::move(value), oid::text), type);
   if ((is_plain(from) || is_json(from) || from == oid::uuid) && type == oid::bytea)
     return called("CAST", value, type, " AS BLOB");
@@ -399,6 +401,7 @@ Value Conversions::resolved(Value value) {
 
 Value Conversions::condition(Value value) {
   if (context_.is_loose()) return as_literal_of(std::move(value), oid::boolean);
+  if (is_one_bit(value.kind)) value = convert(std::move(value), oid::int4);
   const bool has_year = value.type() == oid::date || value.type() == oid::timestamp || value.type() == oid::timestamptz;
   if ((is_plain(value.type()) || has_year) && !is_implicit(value.type(), oid::boolean))  // TY3: WHERE deleted_at
     return retyped(convert(std::move(value), dynamic), oid::boolean);
@@ -421,6 +424,9 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (type == oid::unknown || from == dynamic) return as_number(std::move(value));  // SQLite stores anything there
   if (is_bits(type) && from == oid::bytea && value.form == Form::constant)          // X'1f'
     return stored(called("pg_bits", text_constant("x" + value.sql.substr(2, value.sql.size() - 3)), oid::bit), kind, column);
+  if (type == oid::money && is_real(from)) return stored(convert(std::move(value), type), kind, column);
+  if (is_one_bit(kind) && (is_integer(from) || from == oid::boolean))
+    return stored(convert(convert(std::move(value), oid::int8), oid::text), kind, column);
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;
   if (mismatch || (!is_assignable(from, type) && !is_convertible(from, type)))
     stop("42804",

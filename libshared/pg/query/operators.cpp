@@ -67,6 +67,8 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
   if (symbol == "-" && is_time(left.type()) && right.form == Form::untyped && !is_named_moment(right.said) &&
       !take_value(right.said, left.type(), Format::text) && interval_of(right.said))
     right = conversions_.convert(std::move(right), oid::interval);
+  if ((symbol == "+" || symbol == "-") && left.form == Form::untyped && right.type() == oid::interval && !interval_of(left.said))
+    left = conversions_.convert(std::move(left), oid::timestamp);
   if (symbol == "#=") return populated(std::move(left), std::move(right));
   if (symbol == "@@@") symbol = "@@";
   std::vector<Value> both;
@@ -126,7 +128,11 @@ Value Writer::like(const Node& node, Scope& scope) {
   const bool is_column = both[0].form == Form::column && is_string(both[0].type()) && both[0].type() != oid::bpchar &&
                          both[0].type() != oid::citext && both[0].kind.collation.empty();
   Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
-  if (escapes) resolved.arguments.push_back(conversions_.convert(expression(right["args"].at(1), scope), oid::text));
+  if (escapes) {
+    Value escape = expression(right["args"].at(1), scope);
+    resolved.arguments.push_back(escape.type() == oid::bytea ? called("CAST", escape, oid::text, " AS text")
+                                                             : conversions_.convert(std::move(escape), oid::text));
+  }
   Value matches = resolved.value();
   const Value &text = resolved.arguments[0], &pattern = resolved.arguments[1];
   if (symbol.starts_with('!')) return negated(matches);

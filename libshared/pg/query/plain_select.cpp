@@ -16,8 +16,6 @@ constexpr size_t no_target = SIZE_MAX;
 /// The result that ORDER BY 2 or ORDER BY name means.
 size_t named_target(const Node& key, const std::vector<Target>& targets) {
   if (const Node& number = key["ival"]) {
-    if (std::ranges::any_of(targets, [](const Target& one) { return one.value.sql.ends_with(".*"); }))
-      unsupported("ORDER BY a position, beside * of a table that does not exist,", key.offset());
     if (number.number() < 1 || std::cmp_greater(number.number(), targets.size()))
       stop("42P10", fmt::format("ORDER BY position {} is not in select list", number.text()), key.offset());
     return static_cast<size_t>(number.number()) - 1;
@@ -167,8 +165,8 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
   const auto add = [&](Scope& owner, const Source& source) {
     const size_t first = out.size();
     if (context_.awaits_tables && source.table == 0) {  // its columns may not be known yet
-      if (depth_ > 1 || source.star.empty()) unsupported("this * in a view of a table that does not exist", reference.offset());
-      return out.push_back({source.star, {.sql = source.star, .kind = {.type = dynamic}}, source.star, 1, source.star});
+      if (source.star.empty()) unsupported("this * in a view of a table that does not exist", reference.offset());
+      return out.push_back(Target::open(source.star));
     }
     for (const Column& column : source.columns)
       out.push_back({.name = column.name,
@@ -187,6 +185,8 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
   const Node& names = reference["fields"];
   if (names.size() == 1) {
     if (scope.sources.empty()) stop("42601", "SELECT * with no tables specified is not valid", reference.offset());
+    if (context_.awaits_tables && std::ranges::count(scope.sources, "*", &Source::star) > 0)  // USING has merged unknown columns
+      return out.push_back(Target::open("*"));
     for (const Source& source : scope.sources)
       if (!source.joined) add(scope, source);
     return;
@@ -199,6 +199,8 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
 
 /// Of an expression, in ascending order. `targets`: that it may name.
 Writer::SortKey Writer::sort_key(const Node& node, Scope& scope, const std::vector<Target>* targets) {
+  if (node["ival"] && targets != nullptr && std::ranges::any_of(*targets, &Target::is_open))
+    return {.value = {.sql = std::string{node["ival"].text()}, .kind = {.type = dynamic}}, .target = no_target};
   const size_t target = targets == nullptr ? no_target : named_target(node, *targets);
   SortKey key{.value = target == no_target ? expression(node, scope) : (*targets)[target].value, .target = target};
   key.value = conversions_.in_one_form(std::move(key.value));

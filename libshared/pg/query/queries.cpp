@@ -98,6 +98,12 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
   const Node& node = part["ctequery"];
   const auto describe = [&](const Select& select) {
     const Node& given = part["aliascolnames"];
+    if (select.is_open()) {
+      common.columns.clear();
+      for (const Node& name : given)
+        common.columns.push_back({std::string{name.text()}, sql_name(name.text()), {.type = dynamic}});
+      return;
+    }
     if (given.size() > select.targets.size())
       stop("42P10",
            fmt::format("WITH query \"{}\" has {} columns available but {} columns specified", common.name, select.targets.size(),
@@ -195,16 +201,18 @@ Select Writer::set_operation(const Node& node, Scope* outer) {
 Select Writer::combine(const Node& operation, Select left, Select right) {
   const std::string_view word = operation["op"].text().substr(std::string_view{"SETOP_"}.size());
   const bool all = bool{operation["all"]}, appends = all && word == "UNION";
-  if (left.targets.size() != right.targets.size())
+  const bool open = left.is_open() || right.is_open();
+  if (!open && left.targets.size() != right.targets.size())
     stop("42601", fmt::format("each {} query must have the same number of columns", word));
   std::vector<Kind> kinds;
-  for (size_t i = 0; i < left.targets.size(); ++i) {
+  for (size_t i = 0; !open && i < left.targets.size(); ++i) {
     kinds.push_back(conversions_.common(std::array{left.targets[i].value, right.targets[i].value}));
   }
   // SQLite has no INTERSECT ALL or EXCEPT ALL: rows that are equal get numbers, and differ then.
   const bool numbered = all && !appends;
+  if (open && numbered) unsupported(fmt::format("{} ALL with * of a table that does not exist", word), std::string_view::npos);
   for (Select* const side : {&left, &right}) {
-    edit(*side, [&](Value value, size_t place) { return conversions_.conform(std::move(value), kinds[place]); });
+    if (!open) edit(*side, [&](Value value, size_t place) { return conversions_.conform(std::move(value), kinds[place]); });
     if (!side->compares) edit(*side, [&](Value value, size_t) { return appends ? std::move(value) : ordered(std::move(value)); });
     const bool is_term = side->shape == Select::Shape::plain || (side == &left && side->shape == Select::Shape::compound);
     if (numbered || !is_term || side->has_own_clauses()) *side = wrapped(std::move(*side));
@@ -225,7 +233,12 @@ Select Writer::combine(const Node& operation, Select left, Select right) {
              .body = fmt::format("{} {} {}", left.text(), appends ? "UNION ALL" : word, right.text()),
              .compares = !appends};
   for (size_t i = 0; i < left.targets.size(); ++i)
-    out.targets.push_back({left.targets[i].name, {.sql = "", .kind = i < kinds.size() ? kinds[i] : Kind{}}});
+    out.targets.push_back({.name = left.targets[i].name,
+                           .value = {.sql = "",
+                                     .kind = open               ? Kind{.type = dynamic}
+                                             : i < kinds.size() ? kinds[i]
+                                                                : Kind{}},
+                           .is_open = left.targets[i].is_open});
   if (numbered) out = wrapped(std::move(out)), out.targets.pop_back();
   return out;
 }

@@ -36,6 +36,8 @@ std::string target_list(const std::vector<Target>& targets, const std::vector<st
   return out.empty() ? "NULL" : out;
 }
 
+bool Select::is_open() const { return std::ranges::any_of(targets, &Target::is_open); }
+
 std::vector<std::string> Select::names() const {
   std::vector<std::string> out;
   std::set<std::string> taken{"true", "false"};  // SQLite renames columns that are called so

@@ -17,6 +17,16 @@ struct Target {
   std::string column = {};  // the SQL of the column that a star gave
   bool keeps_name = false;  // when SQLite renames that column
   bool is_own = false;      // it reads a source of its own query, so an aggregate of it would be that query's
+  bool is_open = false;     // it is the star of a table that does not exist yet, and stands for any number of columns
+
+  static Target open(const std::string& star) {
+    return {.name = star,
+            .value = {.sql = star, .kind = {.type = dynamic}},
+            .star = star,
+            .star_size = 1,
+            .column = star,
+            .is_open = true};
+  }
 };
 
 struct Select {
@@ -40,6 +50,8 @@ struct Select {
   bool is_editable() const { return shape == Shape::plain && !distinct && !by_position; }
   /// It has clauses that SQLite allows only for a whole query.
   bool has_own_clauses() const { return !with.empty() || !order.empty() || !limit.empty(); }
+  /// Only SQLite will know its columns: see Target::is_open.
+  bool is_open() const;
   /// What SQLite calls its columns within another query: all differ.
   std::vector<std::string> names() const;
   /// `inner`: with these names.

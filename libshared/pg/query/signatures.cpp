@@ -100,6 +100,7 @@ bool is_cast_loosely(uint32_t type, uint32_t wanted, const Signature& signature)
     const bool has_parts = is_json(type) || is_array(type) || type == oid::inet || type == oid::cidr;
     return is_word || (has_parts && (is_operator(name) ? name.starts_with('~') : !name.contains("ts")));  // not text search
   }
+  if (type == oid::money) return wanted == oid::numeric;
   if (is_json(type)) return is_json(wanted) || wanted == oid::numeric;
   if (is_json(wanted)) return is_number(type) && !is_operator(name);
   if (is_integer(type)) return is_number(wanted) || wanted == oid::boolean;

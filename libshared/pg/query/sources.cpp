@@ -38,6 +38,17 @@ bool is_locked(const Node& relation, const Scope& scope) {
          });
 }
 
+/// For a join with a side whose columns are not known yet. Names that may be merged are left for SQLite to resolve. Returns " USING (...)".
+std::string leave_merging_to_sqlite(const Node& join, Source& left, Source& right) {
+  std::string names;
+  for (const Node& name : join["usingClause"]) append(names, sql_name(name.text()));
+  const auto may_be_merged = [&](const Column& column) {
+    return join["isNatural"] || std::ranges::count(join["usingClause"], column.name, &Node::text) > 0;
+  };
+  for (Source* const side : {&left, &right}) std::erase_if(side->columns, may_be_merged);
+  return names.empty() ? "" : " USING (" + names + ")";
+}
+
 void make_optional(std::span<Source> sources) {
   for (Source& source : sources) {
     source.optional = true;
@@ -119,6 +130,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   std::string stored = sql_name(own);
   if (common != commons_.rend()) {
     stored = common->sql_name;
+    if (context_.awaits_tables && common->columns.empty()) source.alias = alias;
     for (const Column& column : common->columns)
       source.columns.push_back({column.name, fmt::format("{}.{}", alias, column.sql), column.kind});
     if (std::ranges::any_of(common->columns, [](const Column& column) { return sql_name(column.name) != column.sql; }))
@@ -146,6 +158,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
       source.columns.push_back({column, value.sql, value.kind});
     }
     if (std::ranges::any_of(source.columns, [](const Column& column) { return column.sql.ends_with(')'); })) source.star.clear();
+    if (source.columns.empty()) source.alias = alias;  // its own tables may not exist yet
     tables_read_.push_back(nullptr);
     stored = as_before_change(nullptr, view, std::move(stored), node.offset());
   } else if (catalog != nullptr && table == nullptr) {
@@ -167,7 +180,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     source = sqlite_source(stored, alias), source.name = name;
     tables_read_.push_back(nullptr);
   }
-  if (source.columns.empty() && view != nullptr)
+  if (source.columns.empty() && view != nullptr && !context_.awaits_tables)
     stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());
   if (source.columns.empty() && !context_.awaits_tables)
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
@@ -179,6 +192,16 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
 Writer::From Writer::derived(const Node& node, Scope& scope) {
   const size_t references = scope.references;
   Select inner = query(node["subquery"], node["lateral"] ? &scope : scope.outer);
+  if (inner.is_open()) {
+    if (node["lateral"]) unsupported("LATERAL with * of a table that does not exist", node.offset());
+    const std::string alias = new_alias(node["alias"]["aliasname"].text());
+    Source source{.name = "", .columns = {}, .star = alias + ".*", .alias = alias};
+    for (size_t i = 0; const std::string& name : inner.names())
+      if (const Target& target = inner.targets[i++]; !target.is_open && name == target.name)
+        source.columns.push_back(column_in(alias, name, target.value.kind));
+    add_source(std::move(source), node["alias"], scope);
+    return {fmt::format("({}) AS {}", inner.text(), alias)};
+  }
   const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
   const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
   if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});
@@ -223,7 +246,11 @@ Writer::From Writer::join(const Node& node, Scope& scope) {
     scope.first_visible = visible;
   }
   Source left = visible_columns(left_side), right = visible_columns(right_side), joined;
-  if (node["isNatural"] || node["usingClause"]) on = merge_columns(node, left, right, joined);
+  const bool merges = node["isNatural"] || node["usingClause"];
+  const bool by_sqlite = merges && context_.awaits_tables && std::ranges::count(both, 0, &Source::table) > 0;
+  const std::string using_clause = by_sqlite ? leave_merging_to_sqlite(node, left, right) : "";
+  if (by_sqlite) joined.star = "*";
+  else if (merges) on = merge_columns(node, left, right, joined);
   else if (!left.star.empty() && !right.star.empty()) joined.star = fmt::format("{}, {}", left.star, right.star);
   const Source shared{.name = "", .columns = joined.columns, .joined = true};
   for (const Source* const side : {&left, &right})
@@ -232,12 +259,13 @@ Writer::From Writer::join(const Node& node, Scope& scope) {
   if (node["alias"]) scope.sources.resize(begin);
   if (const Node& alias = node["join_using_alias"]) add_source(shared, alias, scope);
   add_source(std::move(joined), node["alias"], scope);
-  const std::string_view words = type == "JOIN_INNER" ? (on.empty() ? "CROSS " : "")
+  const std::string_view words = type == "JOIN_INNER" ? (on.empty() && !by_sqlite ? "CROSS " : "")
                                  : !keeps_right       ? "LEFT "
                                  : keeps_left         ? "FULL "
                                                       : "RIGHT ";
-  return {.sql = fmt::format("{} {}JOIN {}{}{}", first.sql, words, second.is_join ? fmt::format("({})", second.sql) : second.sql,
-                             on.empty() ? "" : " ON ", on),
+  return {.sql = fmt::format("{} {}{}JOIN {}{}{}{}", first.sql, by_sqlite && node["isNatural"] ? "NATURAL " : "", words,
+                             second.is_join ? fmt::format("({})", second.sql) : second.sql, on.empty() ? "" : " ON ", on,
+                             using_clause),
           .is_join = true,
           .keeps_right = keeps_right || first.keeps_right};
 }
@@ -293,9 +321,12 @@ Select Writer::wrapped(Select select, std::string_view alias) {
       if (order_of(target.value.kind).empty()) target.value = without_collation(std::move(target.value));
     }
   }
+  if (select.is_open() && select.targets.size() > 1)
+    unsupported("this * in a view of a table that does not exist", std::string_view::npos);
   Select out{.alias = new_alias(alias), .single = select.single};
   const std::vector<std::string> names = select.names();
-  for (size_t i = 0; i < names.size(); ++i)
+  if (select.is_open()) out.targets.push_back(Target::open(out.alias + ".*"));
+  for (size_t i = out.targets.size(); i < names.size(); ++i)
     out.targets.push_back({.name = select.targets[i].name,
                            .value = column_in(out.alias, names[i], select.targets[i].value.kind).value(),
                            .is_own = true});
@@ -305,6 +336,7 @@ Select Writer::wrapped(Select select, std::string_view alias) {
 
 /// A query that cannot be changed in place is wrapped, unless only the types of its results change.
 void Writer::edit(Select& select, const Edit& change) {
+  if (select.is_open()) return;
   if (!select.is_editable()) {
     std::vector<Kind> kinds;
     for (size_t i = 0; i < select.targets.size(); ++i) {

@@ -62,6 +62,8 @@ constexpr bool is_plain(uint32_t type) {
 constexpr bool is_object_number(uint32_t type) {
   return type == regclass || type == oid::regtype || type == regnamespace || type == regrole;
 }
+/// Releases have taken numbers and truth values for it.
+inline bool is_one_bit(const Kind& kind) { return kind.type == oid::bit && kind.modifier == 1; }
 bool is_array(uint32_t type);
 Kind element_kind(const Kind& array);
 Kind array_kind(const Kind& element);

@@ -58,9 +58,9 @@ class Respelling {
     out_.replace(tokens_[first].offset, stand_in.size(), stand_in);
   }
 
-  /// SET ddb.as_of_system_time = -10s
+  /// SET ddb.as_of_system_time = -10s, and SET NAMES utf8
   void quote_value(size_t set) {
-    const size_t value = find(set, {"=", "TO"}) + 1;
+    const size_t value = is(set + 1, {"NAMES"}) && set + 3 == last() ? set + 2 : find(set, {"=", "TO"}) + 1;
     if (value >= last()) return;
     const std::string_view said = text_.substr(tokens_[value].offset, tokens_[last() - 1].end() - tokens_[value].offset);
     if (said.find_first_of("'\"`$( \n") == std::string_view::npos)

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "pg/parse/scan.hpp"
+#include "pg/translate/long_list.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine_calls.hpp"
 #include "pg/translate/view_source.hpp"
@@ -41,6 +42,7 @@ bool is_no_type_to_sqlite(std::string_view statement, const Tokens& tokens, cons
                           sql::to_lower(error.error.message).contains(sql::to_lower(sql::unquote(at(i - 1))) + '"');
     if (error.sqlstate == "42704" && names_it) return true;
     if (error.sqlstate == "42846" && is_among(at(i - 1), {"AS"}) && is_among(at(i), {"datetime"})) return true;
+    if (error.sqlstate == "42704" && is_among(at(i - 1), {"AS"}) && is_among(at(i), {"signed", "unsigned"})) return true;
   }
   return false;
 }
@@ -198,7 +200,19 @@ class QueryReader {
     return written;
   }
 
-  /// An INSERT with more rows than one tree may have. `error`: for any other statement.
+  /// `error`: for a statement that is too long for another reason.
+  SqlResult<Written> with_long_list(const Reading& reading, const SqlError& error) {
+    const auto write_part = [&](std::string_view text) -> SqlResult<Written> {
+      Reading part = reading;
+      part.text = text;
+      auto tree = Tree::of(text);
+      if (!tree && tree.error().sqlstate == "54001") return std::unexpected(error);
+      return read(part, std::move(tree), false);
+    };
+    return write_long_list(reading.text, write_part).value_or(std::unexpected(error));
+  }
+
+  /// An INSERT with more rows than one tree may have. `error`: as above.
   SqlResult<Written> in_parts(const Reading& reading, const SqlError& error) {
     constexpr size_t part_tokens = 20'000;
     const Tokens tokens = scan(reading.text);
@@ -213,7 +227,7 @@ class QueryReader {
       if (at(i + 1) != ",") break;
     }
     if (commas.size() < 2 || (!at(commas.back()).empty() && !is_among(at(commas.back()), {"ON", "RETURNING", ";"})))
-      return std::unexpected(error);
+      return with_long_list(reading, error);
     const std::string_view head = reading.text.substr(0, tokens[values].end()),
                            tail = reading.text.substr(tokens[commas.back()].offset);
     Written out;

@@ -295,4 +295,8 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   });
 }
 
+bool has_numbered_parameter(std::string_view statement) {
+  return std::ranges::count(scan(statement), Form::numbered, &Token::form) > 0;
+}
+
 }  // namespace ddb::pg

@@ -129,4 +129,7 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger);
 using RoutineCommand =
     std::variant<FunctionCommand, DropFunctionCommand, TriggerCommand, DropTriggerCommand, RuleCommand, DropRuleCommand>;
 
+/// Of a body. Read without the types of the arguments, coalesce($1, $2) is a text, so the type of its result says nothing.
+bool has_numbered_parameter(std::string_view statement);
+
 }  // namespace ddb::pg

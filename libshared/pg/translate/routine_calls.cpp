@@ -109,6 +109,7 @@ SqlResult<void> returns_its_type(const Routine& routine, const sql::Schema& sche
   const uint32_t type = type_of_cast(routine.returns);
   if (routine.language != "sql" || type == oid::unknown || is_text(type) || scan(routine.body)[1].kind == sql::TokenKind::string)
     return {};
+  if (has_numbered_parameter(routine.body)) return {};
   const NestedReading nested;
   if (!NestedReading::is_outermost()) return {};  // its turn comes when the outer text is expanded
   if (const auto calls = expanded(routine.body, schema); !calls || *calls) return {};  // which would be read at every level

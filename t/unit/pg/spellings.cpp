@@ -102,3 +102,68 @@ TEST_CASE("stored functions whose names are keywords are read as releases have r
   CHECK(routine->shown == R"("offset" integer, "time" date, OUT "end" text)");
   CHECK(!Routine::read("CREATE FUNCTION f(a int LANGUAGE sql"));
 }
+
+TEST_CASE("a view before its tables may have USING, and * anywhere") {
+  const std::pair<std::string, std::string> views[] = {
+      {"SELECT a / 2 FROM l JOIN r USING (a)", "2"},
+      {"SELECT * FROM l LEFT JOIN r USING (a) WHERE s LIKE 'X%' OR a > 0 ORDER BY a", "5|x|z 6|y|NULL NULL|X|NULL"},
+      {"SELECT a, z FROM l NATURAL JOIN r ORDER BY a", "5|z"},
+      {"SELECT p / 4 FROM l JOIN here USING (a)", "2.5000000000000000"},
+      {"SELECT x.a / 2, twice FROM (SELECT *, a * 2 AS twice FROM l) x WHERE s LIKE 'x'", "2|10"},
+      {"SELECT s FROM l WHERE EXISTS (SELECT * FROM r WHERE r.a = l.a) ORDER BY a", "x"},
+      {"SELECT s FROM l WHERE a IN (SELECT * FROM one) ORDER BY a", "y"},
+      {"WITH c AS (SELECT * FROM l) SELECT s FROM c ORDER BY c.a", "x y X"},
+      {"WITH c (n, t) AS (SELECT * FROM l) SELECT t FROM c ORDER BY n DESC", "X y x"},
+      {"SELECT * FROM r UNION SELECT 1, 'w' ORDER BY 2", "1|w 5|z"},
+      {"SELECT v2.a / 2 FROM v2", "2"},
+      {"SELECT * FROM l ORDER BY 1 DESC LIMIT 2", "NULL|X 6|y"}};
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE here (a int, p numeric); INSERT INTO here VALUES (5, 10)"));
+  for (size_t i = 0; i < std::size(views); ++i) CHECK(does(talk, "CREATE VIEW v" + std::to_string(i) + " AS " + views[i].first));
+  REQUIRE(does(talk, "CREATE TABLE l (a int, s text); INSERT INTO l VALUES (NULL, 'X'), (5, 'x'), (6, 'y')"));
+  REQUIRE(does(talk, "CREATE TABLE r (a int, z text); INSERT INTO r VALUES (5, 'z'); CREATE TABLE one AS SELECT 6 AS a"));
+  for (size_t i = 0; i < std::size(views); ++i) CHECK(rows(talk, "SELECT * FROM v" + std::to_string(i)) == views[i].second);
+}
+
+TEST_CASE("a list may make a statement longer than one tree") {
+  std::string numbers = "0", pairs = "(0, 'a')";
+  for (int i = 1; i <= 510'007; ++i) numbers += "," + std::to_string(i);
+  for (int i = 1; i <= 170'003; ++i) pairs += ",(" + std::to_string(i) + ",'a')";
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a int); INSERT INTO t VALUES (-1), (0), (20001), (500001), (510007)"));
+  CHECK(rows(talk, "SELECT count(*), 1 FROM t WHERE a + 0 = ANY (ARRAY[" + numbers + "])") == "4|1");
+  CHECK(rows(talk, "SELECT count(*), sum(n) FROM (VALUES " + pairs + ") v (n, s)") == "170004|14450595006");
+}
+
+TEST_CASE("an option of a table that promises behaviour gets a warning") {
+  Talk talk;
+  const auto warnings = [&](const std::string& sql) {
+    const std::string said = talk.sql(sql);
+    CHECK(said.contains("C "));
+    return said.substr(0, said.find("C "));
+  };
+  CHECK(warnings("CREATE TABLE a (n int) WITH (fillfactor = 70, toast.autovacuum_enabled = off, oids = false)").empty());
+  for (const char* sql : {"CREATE TABLE b (n int) WITH (ttl_expire_after = '1 day')", "ALTER TABLE a SET (ttl = 'on')",
+                          "CREATE TABLE c WITH (ttl_expiration_expression = 'n') AS SELECT 1 AS n",
+                          "CREATE TABLE `d` (n int) WITH (ttl_expire_after = '1 day')",
+                          "CREATE TABLE e (n int) PARTITION BY RANGE (n) WITH (ttl_expire_after = '1 day')"})
+    CHECK(warnings(sql).contains("has no effect in ddb: rows do not expire"));
+  CHECK(warnings("ALTER TABLE a SET (timescaledb.compress)").contains("option timescaledb.compress has no effect"));
+  CHECK(warnings("CREATE TABLE f (n int) WITH (oids = true)").contains("option oids has no effect"));
+}
+
+TEST_CASE("what PostgreSQL refuses and a release has answered rightly is answered") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (j json, m money, f bit); SET NAMES utf8"));
+  REQUIRE(does(talk, "INSERT INTO t VALUES ('{\"n\": 7}', 1.5::float8, 1), (NULL, 4, false)"));
+  CHECK(rows(talk, "SELECT (j->'n')::int FROM t WHERE f") == "7");
+  CHECK(rows(talk, "SELECT m + 1, round(m) FROM t WHERE m < 2 AND f = 1 AND f = true") == "2.50|2");
+  CHECK(rows(talk, "SELECT avg(m) = 2.75 FROM t") == "t");
+  CHECK(rows(talk, "INSERT INTO t (f) VALUES (2)").starts_with("E 22"));
+  CHECK(rows(talk, "SELECT '2024-01-15' + interval '1 day', '1 hour' - interval '1 min'") == "2024-01-16 00:00:00|00:59:00");
+  CHECK(rows(talk, "SELECT array_agg('a'), array_agg(NULL), array_agg(ARRAY[1])") == "{a}|{NULL}|{{1}}");
+  CHECK(rows(talk, "SELECT CAST('7' AS SIGNED)") == "7");
+  CHECK(rows(talk, "SELECT 'a_c'::bytea LIKE 'a$__'::bytea ESCAPE '$'::bytea") == "t");
+  CHECK(does(talk, "CREATE FUNCTION either(int, int) RETURNS int LANGUAGE sql AS 'SELECT coalesce($1, $2)'"));
+  CHECK(rows(talk, "SELECT either(NULL, 2)") == "2");
+}
