@@ -80,7 +80,8 @@ else
 fi
 
 test_expect_success 'DROP TABLE, which changes a child; all replicas hold the same' '
-	sql "INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1)" && fill 5000 && sql "DROP TABLE log" && test_within 65 writes 5000 && test_within 60 cluster_agree 3
+	sql "INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1)" && fill 5000 &&
+	sql "PRAGMA foreign_keys = ON; DROP TABLE log" && test_within 65 writes 5000 && test_within 60 cluster_agree 3
 '
 
 test_done

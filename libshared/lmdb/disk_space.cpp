@@ -22,6 +22,14 @@ uint64_t size_of_disk(const std::string& directory) {
 
 std::string reserve_path(const std::string& directory) { return directory + "/reserve"; }
 
+Error explain_short_write(Error error, env::FileSystem& files, const std::string& directory) {
+  if (error.code != Code::io) return error;
+  const std::string probe = directory + "/probe";
+  const auto reserved = files.reserve(probe, write_bytes_max);
+  (void)files.remove(probe);
+  return !reserved && reserved.error().code == Code::store_full ? reserved.error() : error;
+}
+
 DiskSpace::DiskSpace(const Environment& env, env::FileSystem& files, wal::Log& log, std::string directory,
                      const StoreOptions& options)
     : files_{files},
@@ -71,7 +79,8 @@ Result<DiskSpace::Reach> DiskSpace::reach() const {
   if (!pages) return std::unexpected(pages.error());
   const auto disk = files_.free_bytes(directory_);
   if (!disk) return std::unexpected(disk.error());
-  return Reach{less_by(pages->reusable, pages->newest) + std::min(*disk + reserved_, pages->unbacked), pages->used};
+  return Reach{less_by(pages->reusable, pages->newest) + std::min(*disk + reserved_, pages->unbacked), pages->used,
+               std::clamp(pages->used, reserve_min_, reserve_max_)};
 }
 
 Result<void> DiskSpace::make_way() {

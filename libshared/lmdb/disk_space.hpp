@@ -11,7 +11,12 @@
 
 namespace ddb::lmdb {
 
+constexpr uint64_t write_bytes_max = 1 << 20;  // more than LMDB writes at once
+
 std::string reserve_path(const std::string& directory);
+
+/// LMDB calls a write that was cut short an I/O error. That becomes store_full if the disk of `directory` is full.
+Error explain_short_write(Error error, env::FileSystem& files, const std::string& directory);
 
 /// Flusher's. What it is given outlives it. Errors: bad_data, io.
 class DiskSpace {
@@ -28,12 +33,13 @@ class DiskSpace {
 
   /// Bytes.
   struct Reach {
-    uint64_t state = 0;  // that LMDB can get for new pages, with the reserve
-    uint64_t used = 0;   // by its pages now
+    uint64_t state = 0;    // that LMDB can get for new pages, with the reserve
+    uint64_t used = 0;     // by its pages now
+    uint64_t reserve = 0;  // that it should have
   };
   Result<Reach> reach() const;
 
-  /// For a flush that has found no space: gives back the free pages, and gives up the reserve until the next maintain().
+  /// For a flush or a batch of the log that has found no space: gives back the free pages, and gives up the reserve until the next maintain().
   Result<void> make_way();
 
  private:

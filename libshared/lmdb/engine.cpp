@@ -112,6 +112,7 @@ class DiskEngine final : public Engine, private env::State {
 
   wal::Log& log() override { return *parts_.log; }
   Result<SpaceState> maintain() override;
+  Result<void> make_way() override { return space_.make_way(); }
   Room room() const override;
 
  private:
@@ -122,6 +123,7 @@ class DiskEngine final : public Engine, private env::State {
 
   View view() { return {reader_, current_.get(), flushing_.get()}; }
   void fatal(const Error& error) const;
+  Result<void> edit_record(const std::function<void(StoreRecord&)>& edit);
 
   const std::string directory_;
   const StoreOptions options_;
@@ -147,13 +149,18 @@ void DiskEngine::fatal(const Error& error) const {
   stop_process(directory_, error);
 }
 
+Result<void> DiskEngine::edit_record(const std::function<void(StoreRecord&)>& edit) {
+  const auto done = commit_record(*parts_.env, *parts_.record, edit);
+  return done ? done : std::unexpected(explain_short_write(done.error(), context_.files, directory_));
+}
+
 Result<void> DiskEngine::adopt(uint64_t cluster, NodeId node) {
   const bool same = identity_.cluster == cluster && identity_.node == node;
   if (!same && (identity_.cluster != 0 || identity_.node))
     return fail(Code::refused, directory_ + " belongs to node " + std::to_string(identity_.node.value) +
                                    " of cluster " + std::to_string(identity_.cluster),
                 "use the directory of this node, or an empty one");
-  auto done = commit_record(*parts_.env, *parts_.record, [&](StoreRecord& record) {
+  auto done = edit_record([&](StoreRecord& record) {
     record.identity.cluster = cluster;
     record.identity.node = node;
     record.identity.boots = {record.identity.boots.back()};
@@ -165,14 +172,14 @@ Result<void> DiskEngine::adopt(uint64_t cluster, NodeId node) {
 }
 
 Result<void> DiskEngine::succeed(uint64_t cluster) {
-  auto done = commit_record(*parts_.env, *parts_.record, [&](StoreRecord& record) { record.identity.cluster = cluster; });
+  auto done = edit_record([&](StoreRecord& record) { record.identity.cluster = cluster; });
   if (done) identity_ = parts_.record->get().identity;
   return done;
 }
 
 Result<void> DiskEngine::need(uint32_t level) {
   if (parts_.record->get().needs >= level) return {};
-  return commit_record(*parts_.env, *parts_.record, [&](StoreRecord& record) { lmdb::need(record, level); });
+  return edit_record([&](StoreRecord& record) { lmdb::need(record, level); });
 }
 
 /// What the reader has pinned can then be reused by the next slices of a flush. The memtable being flushed hides what is new (A3).
@@ -243,7 +250,7 @@ Result<SpaceState> DiskEngine::maintain() {
   const auto report = space_.maintain(unflushed_);
   if (!report) return std::unexpected(report.error());
   if (report->wants_commit) {
-    const auto done = commit_record(*parts_.env, *parts_.record, [](StoreRecord&) {});
+    const auto done = edit_record([](StoreRecord&) {});
     if (!done && done.error().code != Code::store_full) return std::unexpected(done.error());
     commits_.fetch_add(1, std::memory_order_release);
   }
@@ -324,7 +331,10 @@ Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const S
 
 Result<std::unique_ptr<Engine>> Engine::open(const std::string& directory, const StoreOptions& options,
                                            env::FileSystem& files) {
+  // A7: a failed attempt has used up a segment, and the next one needs another.
+  if (files.free_bytes(directory).value_or(UINT64_MAX) < write_bytes_max && files.lock(directory)) (void)files.remove(reserve_path(directory));
   auto store = open_store(directory, options, files);
+  if (!store) store.error() = explain_short_write(store.error(), files, directory);
   if (store || store.error().code != Code::store_full) return store;
   if (!files.remove(reserve_path(directory))) return store;
   return open_store(directory, options, files);  // in the space that was kept back for this, too (A7)

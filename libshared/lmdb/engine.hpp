@@ -145,6 +145,8 @@ class Engine {
   virtual wal::Log& log() = 0;
   /// After each flush and about once a second: spare segments, reserve, and how much space is left.
   virtual Result<SpaceState> maintain() = 0;
+  /// Flusher, instead of maintain() while the log waits for space: gives up the reserve and the free pages.
+  virtual Result<void> make_way() = 0;
   /// As of the last maintain(). Any thread.
   virtual Room room() const = 0;
 };

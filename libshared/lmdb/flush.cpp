@@ -12,12 +12,14 @@ namespace ddb::lmdb {
 namespace {
 
 constexpr std::array row_tables{env::Table::data, env::Table::lock, env::Table::txn};
-constexpr uint64_t write_bytes_max = 1 << 20;  // more than LMDB writes at once
-constexpr uint64_t pages_in_transit = 6000;    // that slices have freed, and cannot use again yet: see Pages::committed()
+// Pages that slices have freed, and cannot use again yet: see Pages::committed(). Small slices that are synced each leave few.
+constexpr uint64_t pages_in_transit = 6000;
+constexpr size_t tight_slice_pages = 64;
+constexpr uint64_t tight_pages_in_transit = 8 * tight_slice_pages;
 
-/// At most.
+/// About.
 uint64_t image_bytes_of(const Memtable& memtable) {
-  constexpr uint64_t around_each = 8;
+  constexpr uint64_t around_each = 6;
   uint64_t bytes = 0;
   for (int i = 0; i < env::table_count; ++i) {
     for (const Memtable::Entry& entry : memtable.table(static_cast<env::Table>(i)))
@@ -82,12 +84,17 @@ Result<void> FlushJob::plan() {
   // Each row may need a copy of its leaf, and split it.
   const uint64_t worst = 2 * std::min(memtable_->size() * page_bytes, reach->used) + 4 * memtable_->bytes();
   bool slices_fit = true, whole_fits = true;
-  if (worst > reach->state) {
+  if (worst + reach->reserve > reach->state) {
     const auto state = ReadTxn::begin(context_.env);
     if (!state) return std::unexpected(state.error());
     const Growth growth = estimate_growth(*state, *memtable_, page_bytes);
-    slices_fit = image_bytes_of(*memtable_) + growth.peak + std::min(growth.copied, pages_in_transit * page_bytes) <= reach->state;
-    whole_fits = growth.added + growth.copied <= reach->state;
+    const uint64_t image = image_bytes_of(*memtable_);
+    // Tombstones split the leaves of the rows that they hide. They take less space in the log, and erasing these rows needs the reserve.
+    const bool wastes_reserve = 2 * growth.peak > 3 * image && growth.peak + reach->reserve > reach->state;
+    const uint64_t needed = image + growth.peak;
+    is_tight_ = needed + pages_in_transit * page_bytes > reach->state;
+    slices_fit = !wastes_reserve && needed + tight_pages_in_transit * page_bytes <= reach->state;
+    whole_fits = !wastes_reserve && growth.added + growth.copied <= reach->state;
   }
   const auto prepared = slices_fit ? prepare_slices() : false;
   if (!prepared) return std::unexpected(prepared.error());
@@ -128,7 +135,7 @@ Result<bool> FlushJob::attempt() {
   }
   if (!done) {
     place_ = before;
-    return std::unexpected(explain(done.error()));
+    return std::unexpected(explain_short_write(done.error(), context_.files, context_.directory));
   }
   has_begun_ = true;
   context_.commits.fetch_add(1, std::memory_order_release);
@@ -142,7 +149,7 @@ Result<bool> FlushJob::attempt() {
 
 /// Neighbours fall on the same pages: thousands of rows that were loaded cost the disk no more than a few hundred here and there.
 bool FlushJob::is_full(const WriteTxn& txn, size_t ops) const {
-  return sliced_ && ops >= slice_.ops && txn.pages() >= slice_.pages;
+  return sliced_ && (is_tight_ ? txn.pages() >= tight_slice_pages : ops >= slice_.ops && txn.pages() >= slice_.pages);
 }
 
 Result<void> FlushJob::write_slice(WriteTxn& txn) {
@@ -174,7 +181,7 @@ void FlushJob::note_format(StoreRecord& record) const {
 /// crash may take slices back: the image holds them all, and if even its name is lost, nothing has changed.
 Result<void> FlushJob::finish_slice(WriteTxn& txn, bool last) {
   if (!last)
-    return context_.record.commit(context_.env, txn, Durability::late, [this](StoreRecord& record) {
+    return context_.record.commit(context_.env, txn, is_tight_ ? Durability::now : Durability::late, [this](StoreRecord& record) {
       note_format(record);
       record.image = image_;
     });
@@ -195,15 +202,6 @@ Result<void> FlushJob::write_records(WriteTxn& txn) {
     if (!done) return done;
   }
   return writer.finish();
-}
-
-/// LMDB calls a write that was cut short an I/O error; want of space is what cuts writes short.
-Error FlushJob::explain(Error error) const {
-  if (error.code != Code::io) return error;
-  const std::string probe = context_.directory + "/probe";
-  const auto reserved = context_.files.reserve(probe, write_bytes_max);
-  (void)context_.files.remove(probe);
-  return !reserved && reserved.error().code == Code::store_full ? reserved.error() : error;
 }
 
 }  // namespace ddb::lmdb

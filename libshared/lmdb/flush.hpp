@@ -76,7 +76,6 @@ class FlushJob final : public Flush {
   Result<void> finish_slice(WriteTxn& txn, bool last);
   void note_format(StoreRecord& record) const;
   Place start_of(size_t table) const;
-  Error explain(Error error) const;
 
   FlushContext& context_;
   const std::shared_ptr<const Memtable> memtable_;
@@ -87,6 +86,7 @@ class FlushJob final : public Flush {
   Place place_;
   wal::Position position_;  // that the last slice wrote
   bool is_planned_ = false;
+  bool is_tight_ = false;  // space is, so slices are small
   bool has_begun_ = false;
   bool done_ = false;
 };

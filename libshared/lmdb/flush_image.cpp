@@ -11,7 +11,7 @@ namespace ddb::lmdb {
 
 namespace {
 
-constexpr size_t piece_bytes = 1 << 20;  // of one frame, or of a row that is longer: one transaction when it is replayed
+constexpr size_t piece_bytes = 1 << 20;  // of one frame, or of a row that is longer
 constexpr uint32_t frame_bytes_max = 256 << 20;
 
 std::string path_of(const std::string& directory) { return directory + "/flush"; }
@@ -82,14 +82,18 @@ Result<uint64_t> write_durably(env::FileSystem& files, const std::string& direct
   return writer.size();
 }
 
-Result<void> replay(const std::vector<env::StateOp>& ops, const Environment& env) {
-  auto txn = WriteTxn::begin(env);
-  if (!txn) return std::unexpected(txn.error());
-  for (const auto& op : ops) {
-    auto done = op.value ? txn->put(env.table(op.table), op.key, *op.value) : txn->erase(env.table(op.table), op.key);
-    if (!done) return done;
+/// In transactions that write about `pages_max` pages: each needs space for copies of these.
+Result<void> replay(const std::vector<env::StateOp>& ops, const Environment& env, size_t pages_max) {
+  for (auto op = ops.begin(); op != ops.end();) {
+    auto txn = WriteTxn::begin(env);
+    if (!txn) return std::unexpected(txn.error());
+    for (; op != ops.end() && txn->pages() < pages_max; ++op) {
+      auto done = op->value ? txn->put(env.table(op->table), op->key, *op->value) : txn->erase(env.table(op->table), op->key);
+      if (!done) return done;
+    }
+    if (auto done = txn->commit(); !done) return done;
   }
-  return txn->commit();
+  return {};
 }
 
 }  // namespace
@@ -101,7 +105,9 @@ Result<uint64_t> write_flush_image(env::FileSystem& files, const std::string& di
 }
 
 Result<void> replay_flush_image(env::FileSystem& files, const std::string& directory, uint64_t bytes, const Environment& env) {
-  return read_flush_image(files, directory, bytes, [&](const auto& ops) { return replay(ops, env); });
+  constexpr size_t pages_min = 64, share_of_disk = 8;
+  const size_t pages_max = std::max(pages_min, files.free_bytes(directory).value_or(0) / share_of_disk / env.pages().page_bytes());
+  return read_flush_image(files, directory, bytes, [&](const auto& ops) { return replay(ops, env, pages_max); });
 }
 
 Result<void> read_flush_image(env::FileSystem& files, const std::string& directory, uint64_t bytes,

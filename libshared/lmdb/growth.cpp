@@ -22,7 +22,6 @@ class LeafTally {
     if (leaf == nullptr) return;
     const BytesView page{leaf, page_header_bytes};
     used_ = capacity_ - (load<uint16_t>(page, 14) - load<uint16_t>(page, 12));
-    growth_.copied += static_cast<uint64_t>(page_);
   }
 
   void put(BytesView key, BytesView value) {
@@ -61,6 +60,8 @@ class LeafTally {
   void leave() {
     if (used_ + change_ > capacity_) grow(1 + (packed_ + capacity_ / 2) / capacity_);
     if (used_ + change_ <= 0) grow(-1);
+    // Leaves that are less than a quarter full are merged, and a transaction reuses the copies that it has made itself.
+    if (leaf_ != nullptr) growth_.copied += static_cast<uint64_t>(std::clamp<int64_t>(3 * (used_ + change_), 0, page_));
     used_ = capacity_;
     change_ = packed_ = 0;
   }

@@ -211,12 +211,16 @@ Instant Store::next_tick() const {
 void Store::truncate_logs() {
   const size_t total = truncated_to_ = log_bytes_;
   const auto& [keep, keep_max] = options_.truncation;
-  if (total <= keep) return;
+  if (total <= keep && space_ == Space::ample) return;
   for (const auto& [range, replica] : replicas_) {
-    const size_t share = replica->raft().log_bytes() * (keep / 2) / total;
+    // A11: nobody needs the log of an only replica, and the next flush frees its segments.
+    const bool keeps_none = space_ != Space::ample && replica->descriptor().replicas.size() == 1;
+    if (total <= keep && !keeps_none) continue;
+    const size_t share = keeps_none ? 0 : replica->raft().log_bytes() * (keep / 2) / total;
     const bool patient = total <= 4 * keep_max;  // with snapshots on their way
     replica->truncate({share, total <= keep_max, patient ? sender_.pinned(range) : std::nullopt});
     if (!replica->is_base_flushed()) replicas_.note_change(range);
+    turn_.unflushed |= space_ != Space::ample && !replica->is_base_flushed();
     count_log(*replica);
   }
   truncated_to_ = log_bytes_;

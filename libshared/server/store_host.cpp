@@ -347,9 +347,11 @@ void StoreHost::maintain(Instant now) {
   next_maintain_ = now + (ample_ && !core_->has_unflushed() ? maintain_interval_idle : maintain_interval);
   const bool trim = trim_after_ && now >= *trim_after_ && !core_->has_unflushed();
   if (trim) trim_after_.reset();
-  flusher_.start([this, trim] {
+  flusher_.start([this, trim, log_waits = waits_to_write_] {
     if (trim) give_memory_back();
-    auto space = store_->maintain();
+    Result<lmdb::SpaceState> space = lmdb::SpaceState::none;
+    if (!log_waits) space = store_->maintain();
+    else if (const auto made = store_->make_way(); !made) space = std::unexpected(made.error());
     loop_.post(guarded([this, space] {
       flushing_ = false;
       maintained(space);

@@ -1,6 +1,7 @@
 // ddb-route: run SQL against a cluster. See ddb-route(1).
 #include <filesystem>
 
+#include "cli/ready.hpp"
 #include "filter.hpp"
 #include "import.hpp"
 #include "outcome.hpp"
@@ -222,6 +223,7 @@ int main(int argc, char** argv) {
     if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
     serve.node.locality = where.locality;
     if (serves) {
+      cli::ignore_hangups();
       cli::Log log;
       return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve, log); }, &log);
     }

@@ -402,7 +402,7 @@ TEST_CASE("a read that gives up behind a lock names the lock") {
   world.sent();
   world.reply(proto::Locked{{Timestamp{5}, Timestamp{6}}, "a", {"k"}});
   world.sent_as<proto::RecoverRequest>();
-  world.reply(proto::RecoverReply{proto::RecoverReply::State::pending});
+  world.reply(proto::RecoverReply{proto::RecoverReply::State::pending, {}, {}});
   world.sent();
   world.coordinator.no_answer(world.last.token, {Code::unavailable, "no time is left", {}, {}});
   world.coordinator.give_up();
