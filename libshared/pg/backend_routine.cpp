@@ -84,7 +84,7 @@ bool gives_rows(std::string_view statement) {
 /// its calls to find out.
 SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) {
   if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return {};
-  const uint32_t sole = type_of_cast(routine.returns);
+  const uint32_t declared = type_of_cast(routine.returns), sole = declared == oid::record ? oid::unknown : declared;
   const auto wrong = [&](std::string detail) {
     auto error = refuse("42P13", "return type mismatch in function declared to return " +
                                      (!routine.columns.empty() && sole == oid::unknown ? std::string{"record"}

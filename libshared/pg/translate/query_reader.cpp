@@ -166,6 +166,8 @@ class QueryReader {
     auto written = unread(reading.text);
     if (!written || of_past || (!reading.describe && !parsed)) return written;
     if (!reading.describe) return std::unexpected(std::move(error));
+    // The session carries out such a change itself, and cannot describe it.
+    if (sql::same_name(sql::parse_statement(written->sql).head.dml.table, "sqlite_sequence")) return written;
     auto columns = reading.describe(written->sql);
     if (columns) return written;
     // The session knows what a role may see, and what is wrong with a view.

@@ -166,4 +166,11 @@ TEST_CASE("what PostgreSQL refuses and a release has answered rightly is answere
   CHECK(rows(talk, "SELECT 'a_c'::bytea LIKE 'a$__'::bytea ESCAPE '$'::bytea") == "t");
   CHECK(does(talk, "CREATE FUNCTION either(int, int) RETURNS int LANGUAGE sql AS 'SELECT coalesce($1, $2)'"));
   CHECK(rows(talk, "SELECT either(NULL, 2)") == "2");
+  CHECK(does(talk,
+             "CREATE FUNCTION pairs(anyarray) RETURNS SETOF record LANGUAGE sql AS 'SELECT i, $1[i] FROM generate_subscripts($1, "
+             "1) i'"));
+  CHECK(rows(talk, "SELECT pairs(ARRAY['a', 'b'])") == "(1,a) (2,b)");
+  REQUIRE(does(talk, "CREATE TABLE s (a INTEGER PRIMARY KEY AUTOINCREMENT, b); DELETE FROM sqlite_sequence"));
+  CHECK(does(talk, "INSERT INTO sqlite_sequence VALUES ('s', 41); UPDATE sqlite_sequence SET seq = seq + 1"));
+  CHECK(rows(talk, "INSERT INTO s (b) VALUES (0) RETURNING a") == "43");
 }
