@@ -127,6 +127,10 @@ int add(Connection& connection, const char* name, int arguments, int encoding, c
 }
 
 int add(Connection& connection, const char* name, int encoding, const Collation& collation) {
+  // Stored keys and CHECKs rely on ddb's own. That of the sqlite3 shell takes 2.0 for another number than 2.
+  if (name != nullptr && sqlite3_stricmp(name, "decimal") == 0)
+    return own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare,
+                                           collation.destroy);
   own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare, nullptr);
   if (collation.compare == nullptr)
     return on_inner(connection, [&](sqlite3* inner) {
