@@ -36,10 +36,14 @@ used() {
 	df --output=pcent "$1" | tr -dc 0-9
 }
 
+# collect_after SECONDS: of the database in a directory.
+collect_after() {
+	test_start server ddb-route --data "$small/db" --listen 127.0.0.1:0 && test_within 30 grep event=started server.err &&
+		ddb-oracle put config/collect_age "$1" -o "unix:$small/db/oracle-1/socket" && test_stop server
+}
+
 test_expect_success 'a database in a directory is full' '
-	where="--data $small/db" && test_start server ddb-route --data "$small/db" --listen 127.0.0.1:0 &&
-	test_within 20 ddb-oracle put config/collect_age 5 -o "unix:$small/db/oracle-1/socket" && test_within 20 grep event=started server.err &&
-	test_stop server && fill 500
+	where="--data $small/db" && collect_after 5 && fill 500
 '
 
 test_expect_success 'its rows are deleted, and programs that only run for a moment write again' '
@@ -48,6 +52,15 @@ test_expect_success 'its rows are deleted, and programs that only run for a mome
 
 test_expect_success 'the same by DROP TABLE, when another file has taken the last byte' '
 	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && test_within 65 writes 500
+'
+
+# Their tombstones would split all pages, and do not fit. Each start of the program needs a segment of the log.
+test_expect_success 'most of many small rows are deleted, and the program is started again and again' '
+	rm "$small/filler" && sql "CREATE TABLE tiny (id INTEGER PRIMARY KEY, n); CREATE INDEX tiny_n ON tiny (n)" && collect_after 600 &&
+	while sql "INSERT INTO tiny (n) SELECT value FROM generate_series(1, 20000)"; do :; done &&
+	sql "DELETE FROM tiny WHERE id % 10 <> 0" && left=$(sql "SELECT count(*) FROM tiny") &&
+	for _ in $(seq 20); do sql "SELECT 1" >/dev/null || return; done && test "$(du -sm "$small/db/node-1/data/log" | cut -f 1)" -lt 15 &&
+	collect_after 5 && test_within 65 writes 500 && test "$(sql "SELECT count(*) FROM tiny")" = "$left" && test "$(sql "PRAGMA integrity_check")" = ok
 '
 
 test_expect_success 'three nodes are full' '

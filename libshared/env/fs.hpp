@@ -43,6 +43,8 @@ class FileSystem {
   virtual Result<std::unique_ptr<DirectoryLock>> lock(const std::string& directory) = 0;
   /// A file of that many bytes whose contents mean nothing: its space is taken until it is removed.
   virtual Result<void> reserve(const std::string& path, uint64_t bytes) = 0;
+  /// Frees the space of these bytes, which are zeroes from then on, if the file system can. reserve() takes it again.
+  virtual void punch_hole(const std::string& /*path*/, uint64_t /*offset*/, uint64_t /*bytes*/) {}
   virtual Result<uint64_t> free_bytes(const std::string& directory) = 0;  // to an unprivileged process
 };
 

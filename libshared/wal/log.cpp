@@ -79,6 +79,12 @@ Result<void> Log::Impl::recover(const Position& position, std::vector<proto::Log
   rubbish_ = log->rubbish;
   auto opened = open_after(*log);
   if (!opened) return opened;
+  // A9: no segment is deleted while flushes are taken back, so each start would cost a whole one.
+  constexpr uint64_t ample_segments = 64;
+  if (!log->segments.empty() && files_.free_bytes(directory_).value_or(UINT64_MAX) < ample_segments * options_.segment_bytes) {
+    const SegmentHeader& last = log->segments.back().header;
+    if (const uint64_t end = whole_blocks(log->end); end < last.size) files_.punch_hole(path(last.number), end, last.size - end);
+  }
   for (auto& segment : log->segments)
     std::move(segment.batches.begin(), segment.batches.end(), std::back_inserter(recovered));
   return {};

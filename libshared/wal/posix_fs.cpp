@@ -187,6 +187,11 @@ class PosixFileSystem final : public env::FileSystem {
     return {};
   }
 
+  void punch_hole(const std::string& path, uint64_t offset, uint64_t bytes) override {
+    const Descriptor fd{::open(path.c_str(), O_RDWR | O_CLOEXEC)};
+    (void)::fallocate(fd.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset), static_cast<off_t>(bytes));
+  }
+
   Result<uint64_t> free_bytes(const std::string& directory) override {
     struct statvfs status{};
     if (::statvfs(directory.c_str(), &status) != 0) return file_error("examine", directory, errno);

@@ -106,6 +106,7 @@ Result<void> Spares::give(const std::vector<std::pair<std::string, uint64_t>>& s
 
 Result<void> Spares::give_one(const std::string& path, uint64_t size, uint32_t limit) {
   if (size != file_bytes_ || count() >= limit) return files_.remove(path);
+  if (!files_.reserve(path, size)) return files_.remove(path);  // a start on a full disk may have punched a hole into it
   std::string spare = fresh_path();
   auto renamed = files_.rename(path, spare);
   if (!renamed) return renamed;
