@@ -11,6 +11,7 @@
 #include "codec/archive.hpp"
 #include "net/entropy.hpp"
 #include "net/in_process.hpp"
+#include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
 #include "proto/process.hpp"
@@ -94,9 +95,22 @@ void NodeServer::stop(std::function<void()> done) {
 
 void NodeServer::make_room(Duration patience, std::function<void()> done) {
   if (!host_ || !host_->is_short_of_space()) return done();
+  // All readers have ended. Their protections would stay, because no lease runs out in so short a process.
+  const Bytes prefix = Bytes{proto::collect_prefix} + "reader/";
+  oracle_->range(prefix, prefix_end(prefix), [this, patience, done = std::move(done)](const Result<env::MetaRange>& readers) {
+    std::vector<env::MetaOp> ends;
+    const env::MetaRange found = readers.value_or(env::MetaRange{});
+    for (const env::MetaEntry& reader : found.entries)
+      if (reader.lease) ends.push_back({.key = reader.key, .value = std::nullopt, .end = {}, .lease = {}});
+    if (ends.empty()) return await_collection(patience, done);
+    oracle_->txn({}, std::move(ends), [this, patience, done](const Result<env::MetaTxnResult>&) { await_collection(patience, done); });
+  });
+}
+
+void NodeServer::await_collection(Duration patience, const std::function<void()>& done) {
   host_->feed([](replica::Store& core, Instant) { core.collect_last(); });
   if (patience <= Duration{} || !host_->core().is_making_room()) return done();
-  room_timer_.after(room_poll, [this, patience, done = std::move(done)] { make_room(patience - room_poll, done); });
+  room_timer_.after(room_poll, [this, patience, done] { await_collection(patience - room_poll, done); });
 }
 
 const lmdb::Identity& NodeServer::identity() const { return host_ ? host_->identity() : store_->identity(); }

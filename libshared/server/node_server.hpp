@@ -79,6 +79,7 @@ class NodeServer {
   Result<void> serve_metrics();
   void check_ready(net::MetricsServer::Checked done);
   const lmdb::Identity& identity() const;
+  void await_collection(Duration patience, const std::function<void()>& done);
 
   std::string address() const;
   std::string locality() const;
