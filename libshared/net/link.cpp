@@ -22,7 +22,7 @@ Result<void> check_hello(const proto::Hello& theirs, const Identity& ours) {
                     std::to_string(proto::protocol_version),
                 "use programs of one release");
   if (theirs.cluster != 0 && ours.cluster != 0 && theirs.cluster != ours.cluster)
-    return fail(Code::refused, another_cluster, "check the addresses given");
+    return fail(Code::refused, another_cluster, "check the addresses given", std::to_string(theirs.store.value));
   return {};
 }
 

@@ -1,11 +1,13 @@
 #include "server/oracle_server.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <fmt/format.h>
 #include <set>
 
 #include "client/oracle_client.hpp"
 #include "net/entropy.hpp"
+#include "net/link.hpp"
 #include "server/known_level.hpp"
 #include "server/oracle_host.hpp"
 
@@ -158,6 +160,7 @@ void OracleServer::serving() {
   meeting_.after({}, [this] {  // not within a callback of the client that goes
     connect();
     connected_ = true;
+    look_for_successor();
     register_member();
     look_around();
   });
@@ -190,8 +193,22 @@ void OracleServer::look_around() {
   if (!host_->hears_leader() && now - sought_ > seek_interval) {
     sought_ = now;
     look_for_moved();
+    look_for_successor();
   }
   meeting_.after(meeting_interval, [this] { look_around(); });
+}
+
+/// N4: a member that is of another cluster now has gone on alone, and this one was given up. The refusal of a Hello names the store that has
+/// said it; any other store there is a stranger (Z4).
+void OracleServer::look_for_successor() {
+  const auto known = oracle_->addresses();
+  for (const auto& member : host_->members()) {
+    const auto address = net::parse_address(member.address);
+    if (member.id == host_->self() || !address || std::ranges::find(known, *address) == known.end()) continue;
+    oracle_->status(*address, [this, store = std::to_string(member.store.value)](const Result<proto::OracleStatusReply>& said) {
+      if (!said && net::is_of_another_cluster(said.error()) && said.error().detail == store) events_.failed(said.error());
+    });
+  }
 }
 
 /// The log says where members are; unless most have moved since, for then it cannot learn of that.

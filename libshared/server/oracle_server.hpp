@@ -64,6 +64,7 @@ class OracleServer {
   void register_member();
   void look_around();
   void look_for_moved();
+  void look_for_successor();
 
   const OracleServerOptions options_;
   const Events events_;
