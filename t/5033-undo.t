@@ -94,7 +94,7 @@ test_expect_success 'DROP TABLE ... CASCADE: the table returns with its sequence
 test_expect_success 'the past of a dropped table is for its owner and superusers' '
 	pg -c "CREATE TABLE hidden (a int); INSERT INTO hidden VALUES (1); GRANT SELECT ON hidden TO app" && before=$(now) &&
 	pg -c "DROP TABLE hidden" -c "CREATE TABLE hidden (other text)" && is 1 pg -c "SELECT a FROM hidden AS OF SYSTEM TIME $before" &&
-	is 1 pg -c "BEGIN AS OF SYSTEM TIME $before" -c "SELECT a FROM hidden" && ! pg -U app -c "SELECT a FROM hidden AS OF SYSTEM TIME $before"
+	is 1 sql "BEGIN AS OF SYSTEM TIME $before; SELECT a FROM hidden; COMMIT" && ! pg -U app -c "SELECT a FROM hidden AS OF SYSTEM TIME $before"
 '
 
 test_expect_success 'J19: TRUNCATE: rows return without triggers, beside newer ones, and no number is given twice' '
@@ -106,7 +106,7 @@ test_expect_success 'J19: TRUNCATE: rows return without triggers, beside newer o
 test_expect_success 'a DELETE without WHERE is undone with its cascade; one that was rolled back is not listed' '
 	state >expected && sql "BEGIN; SAVEPOINT s; DELETE FROM audit; ROLLBACK TO s; INSERT INTO step VALUES (2); COMMIT; DELETE FROM step WHERE n = 2" &&
 	sql "DELETE FROM item" && undo truncate item && ! grep "\"object\":\"audit\"" history.json &&
-	is "a b d 3" sql "SELECT code FROM item; SELECT count(*) FROM sale"
+	is "a b d 3" sql "SELECT code FROM item ORDER BY 1; SELECT count(*) FROM sale"
 '
 
 test_expect_success 'J19: rows that do not fit are refused, and nothing is added' '

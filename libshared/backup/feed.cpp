@@ -250,8 +250,9 @@ class Feed {
       std::erase_if(position_.followed.tables, [&](const sql::Table& table) { return !is_wanted(table.name); });
       // The copy may compute a column by a function of sqlite3's shell, and would refuse its values.
       if (position_.sql && !std::exchange(position_.portable, true))
-        std::erase_if(position_.followed.tables,
-                      [](const sql::Table& table) { return shell::portable_table(table).table.columns != table.columns; });
+        std::erase_if(position_.followed.tables, [](const sql::Table& table) {
+          return shell::portable_table(table, shell::Defaults::left_out).table.sql != table.sql;
+        });
     } else if (auto begun = begin(); !begun) {
       return begun;
     }

@@ -29,7 +29,7 @@ class CopiedTables {
  public:
   const sql::Table& of(const sql::Table& table) {
     const auto [at, is_new] = tables_.try_emplace(&table);
-    if (is_new) at->second = shell::portable_table(table).table;
+    if (is_new) at->second = shell::portable_table(table, shell::Defaults::left_out).table;
     return at->second;
   }
   void clear() { tables_.clear(); }

@@ -184,7 +184,11 @@ class Saver {
       const Instant began = net::Loop::now();
       const auto moment = take(Kind::follow);
       const bool is_full = !moment && moment.error().code == Code::store_full;
-      if (!moment && !is_full) return std::unexpected(moment.error());
+      if (!moment && !is_full) {
+        if (base_ && chain_.last_moment().value_or(base_->at) < base_->at)
+          continue;  // the directory went during the writing (J18)
+        return std::unexpected(moment.error());
+      }
       if (is_full != std::exchange(was_full, is_full))
         connection_.note(is_full ? to_string(moment.error()) + "; the changes wait in the cluster" : "there is room again");
       if (is_full) {

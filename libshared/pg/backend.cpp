@@ -17,6 +17,7 @@
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/read/as_of.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
@@ -158,6 +159,7 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   if (session_ && !failed_)
     if (auto known = session_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
   if (nests_too_deeply(text)) return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
+  if (!session_ && !failed_ && sql::find_as_of(sql::parse_statement(text))) (void)ready_session();  // which knows dropped tables
   auto schema = with_temporaries();
   if (auto past = session_ && !failed_ ? session_->past_schema(text) : nullptr) schema = joined(shown(std::move(past)));
   if (partitioned_)

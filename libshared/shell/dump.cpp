@@ -52,7 +52,7 @@ class Dump {
 
   const sql::Table& as_dumped(const sql::Table& table) {
     if (!options_.left_out) return table;
-    PortableTable portable = portable_table(table);
+    PortableTable portable = portable_table(table, Defaults::kept);
     for (const std::string& lost : portable.lost) options_.left_out("left out, because SQLite cannot compute it: " + lost);
     return portable_[table.id] = std::move(portable.table);
   }

@@ -36,8 +36,8 @@ class StockSqlite {
 /// Cuts out of CREATE TABLE what stock SQLite lacks.
 class TableCutter {
  public:
-  TableCutter(const sql::Table& table, PortableTable& out)
-      : table_{table}, s_{sql::parse_statement(table.sql)}, edits_{table.sql}, out_{out} {
+  TableCutter(const sql::Table& table, Defaults defaults, PortableTable& out)
+      : table_{table}, defaults_{defaults}, s_{sql::parse_statement(table.sql)}, edits_{table.sql}, out_{out} {
     for (const sql::Column& column : table.columns) columns_ += (columns_.empty() ? "" : ", ") + sql::quote_name(column.name);
   }
 
@@ -59,7 +59,8 @@ class TableCutter {
         cut({i, i + 2}, position, "");
       } else if (has_expression || (s_.is(i, "DEFAULT") && s_.symbol(i + 1, "("))) {
         const size_t end = sql::skip_parentheses(s_, i + 1, element.last);
-        if (has_expression && lacks(s_.cut({i + 1, end}))) cut_expression({i, end}, position);
+        if ((has_expression || defaults_ == Defaults::left_out) && lacks(s_.cut({i + 1, end})))
+          cut_expression({i, end}, position);
         i = end;
         continue;
       }
@@ -69,6 +70,7 @@ class TableCutter {
 
   void cut_expression(sql::TokenSpan span, size_t position) {
     if (s_.is(span.first, "CHECK")) return cut(span, position, "CHECK (1)");  // it may have a name, or be all of its element
+    if (s_.is(span.first, "DEFAULT")) return cut(span, position, "DEFAULT NULL");
     if (s_.is(span.first - 1, "ALWAYS")) span.first -= 2;
     if (s_.is(span.last, "STORED") || s_.is(span.last, "VIRTUAL")) ++span.last;
     cut(span, position, "");
@@ -88,6 +90,7 @@ class TableCutter {
   }
 
   const sql::Table& table_;
+  const Defaults defaults_;
   const sql::ParsedStatement s_;
   sql::Edits edits_;
   PortableTable& out_;
@@ -96,10 +99,10 @@ class TableCutter {
 
 }  // namespace
 
-PortableTable portable_table(const sql::Table& table) {
+PortableTable portable_table(const sql::Table& table, Defaults defaults) {
   PortableTable portable{table, {}};
   if (table.text) return portable;
-  portable.table.sql = TableCutter{table, portable}.run();
+  portable.table.sql = TableCutter{table, defaults, portable}.run();
   StockSqlite stock;
   (void)stock.lacks_something_for(portable.table.sql);
   std::erase_if(portable.table.indexes, [&](const sql::Index& index) {

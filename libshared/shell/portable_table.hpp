@@ -1,6 +1,7 @@
 // A table as stock SQLite can have it: without the definitions that call ddb's own functions or collations, and with the same values.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,10 @@ struct PortableTable {
   std::vector<std::string> lost;
 };
 
-/// Asks the SQLite library that this program is linked with. A DEFAULT stays: SQLite looks at it only when a row needs it.
-PortableTable portable_table(const sql::Table& table);
+/// Of a DEFAULT that SQLite cannot compute. It takes such a table, and refuses the statements that may need the value: also each REPLACE.
+enum class Defaults : uint8_t { kept, left_out };
+
+/// Asks the SQLite library that this program is linked with.
+PortableTable portable_table(const sql::Table& table, Defaults defaults);
 
 }  // namespace ddb::shell

@@ -13,7 +13,7 @@ shell::PortableTable portable_of(std::initializer_list<const char*> statements) 
   const auto shadow = sql::ShadowCatalog::open({});
   REQUIRE(shadow);
   for (const char* ddl : statements) REQUIRE((*shadow)->execute(ddl));
-  return shell::portable_table(*(*shadow)->schema().find_table("t"));
+  return shell::portable_table(*(*shadow)->schema().find_table("t"), shell::Defaults::kept);
 }
 
 }  // namespace
