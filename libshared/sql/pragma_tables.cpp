@@ -10,6 +10,7 @@
 
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/stand_ins.hpp"
 #include "sql/executor.hpp"
 #include "sql/integrity.hpp"
 #include "sql/pragma.hpp"
@@ -69,6 +70,10 @@ class PragmaRows {
     if (schema == schema_ && hidden == hidden_) return rows_;
     const auto done = executor_.with_shadow([&](sqlite3* shadow) -> Result<void> {
       auto rows = read_rows(shadow, sql_);
+      if (!rows) {  // one view that calls a session's function would hide the columns of all tables
+        const StandIns stand_ins{shadow, *schema};
+        rows = read_rows(shadow, sql_);
+      }
       if (!rows) return std::unexpected(rows.error());
       if (hidden) std::erase_if(*rows, [&](const auto& row) { return is_among(*hidden, row.back()); });
       rows_ = list_of(*std::move(rows));
