@@ -13,12 +13,12 @@ namespace ddb::pg {
 struct ConstraintView {
   int64_t oid = 0;
   const sql::Table* table = nullptr;
-  std::string name;                    // as declared, or as PostgreSQL would have named it
-  std::string text;                    // CHECK ((a > 0)), FOREIGN KEY (a) REFERENCES p(id) ON DELETE CASCADE
-  std::vector<size_t> columns;         // that it is about: positions from 1
-  const sql::Table* parent = nullptr;  // nullptr: a CHECK, or there is no such table
+  std::string name;                     // as declared, or as PostgreSQL would have named it
+  std::string text;                     // CHECK ((a > 0)), FOREIGN KEY (a) REFERENCES p(id) ON DELETE CASCADE
+  std::vector<size_t> columns;          // that it is about: positions from 1
+  const sql::Table* parent = nullptr;   // nullptr: a CHECK, or there is no such table
   std::vector<size_t> parent_columns;
-  char on_update = ' ';  // a, r, n, d, c; blank: a CHECK
+  char on_update = ' ';                 // a, r, n, d, c; blank: a CHECK
   char on_delete = ' ';
   bool deferred = false;    // until the transaction commits
   bool deferrable = false;  // if asked for

@@ -181,8 +181,7 @@ std::string array_text(const Array& elements) {
       out += "NULL";
       continue;
     }
-    const bool plain = !element->empty() && !sql::equal_nocase(*element, "null") &&
-                       element->find_first_of("{},\"\\ \t\n\r\f\v") == std::string::npos;
+    const bool plain = !element->empty() && !sql::equal_nocase(*element, "null") && element->find_first_of("{},\"\\ \t\n\r\f\v") == std::string::npos;
     if (plain) {
       out += *element;
       continue;

@@ -262,9 +262,8 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_bits(type)) return value_of_text(unpacked_bits(bytes));
   if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of_bytes(bytes, type)));
   const Type& known = type_of(type);
-  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean ||
-                     type == oid::date || type == oid::time || type == oid::timestamp || type == oid::timestamptz ||
-                     type == oid::interval;
+  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
+                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -430,8 +429,7 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
 SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (is_composite(type))
     return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
-  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type))
-    return out += packed_bits(*bits), SqlResult<void>{};
+  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type)) return out += packed_bits(*bits), SqlResult<void>{};
   if (const auto range = range_of(type)) {
     const auto integer = as_integer(value);
     if (!integer) return no_binary(type, value);
@@ -494,8 +492,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (type == oid::hstore || is_geometric(type)) {
     Bytes text;
     put_text(text, type, value);
-    const auto bytes =
-        type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
+    const auto bytes = type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
     if (!bytes) return no_binary(type, value);
     out += *bytes;
     return {};

@@ -52,8 +52,7 @@ std::string table_made(std::string_view ddl) {
 /// The table that a statement makes, changes or drops, or that its index or trigger is on.
 std::string table_defined(const ParsedStatement& s) {
   if (s.head.tag.ends_with(" TABLE")) return s.head.object.empty() ? "" : s.head.object.back();
-  const size_t on =
-      s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
+  const size_t on = s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
   const size_t name = s.symbol(on + 2, ".") ? on + 3 : on + 1;
   return s.is_name(name) ? s.name(name) : "";
 }
@@ -73,7 +72,7 @@ Affinity affinity_of_type(std::string_view type) {
 struct ShadowCatalog::Impl {
   PrivateDb db;
   Schema schema;
-  Schema before;          // the last execute()
+  Schema before;       // the last execute()
   bool can_undo = false;  // the savepoint of the last execute() is open
 
   Result<void> settle() {
@@ -96,8 +95,7 @@ struct ShadowCatalog::Impl {
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
     if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
       if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
-      return fail(Code::failed, "table " + table_defined(s) + " may not be modified",
-                  "it is a part of the full-text table " + owner->name);
+      return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);
     }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
     if (auto done = rename_included_columns(db.get(), ddl); !done) return std::unexpected(done.error());
@@ -120,7 +118,8 @@ Result<std::unique_ptr<ShadowCatalog>> ShadowCatalog::open(const Schema& schema)
   sqlite3_limit(impl->db.get(), SQLITE_LIMIT_EXPR_DEPTH, stored_depth_max);
   // No trigger may fire for a sample row.
   sqlite3_db_config(impl->db.get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
-  if (auto done = impl->db.run("PRAGMA foreign_keys = OFF"); !done) return std::unexpected(done.error());
+  if (auto done = impl->db.run("PRAGMA foreign_keys = OFF"); !done)
+    return std::unexpected(done.error());
   for (const auto& row : schema_rows(schema))
     if (row.sql)
       if (auto done = impl->db.run(*row.sql); !done) return std::unexpected(done.error());
@@ -156,9 +155,7 @@ Result<void> ShadowCatalog::replace(Schema schema, uint64_t table) {
   if (auto done = impl_->settle(); !done) return done;
   const std::string name = schema.tables.at(table).name;
   // Without SQLite's look at views that read it.
-  if (auto done = impl_->db.run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) +
-                                "; PRAGMA legacy_alter_table = OFF");
-      !done)
+  if (auto done = impl_->db.run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) + "; PRAGMA legacy_alter_table = OFF"); !done)
     return done;
   for (const auto& row : schema_rows(schema))
     if (row.sql && row.type != "view" && same_name(row.tbl_name, name))
