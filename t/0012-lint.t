@@ -5,7 +5,7 @@ test_computes=220
 . t/lib/tap.sh
 
 first=763055b
-last=ec7ae3c
+last=60fb23d2
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
 
