@@ -38,6 +38,7 @@ Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course
     {
       const std::lock_guard lock{mutex_};
       Sequence& sequence = sequences_[table];
+      sequence.only_observed = false;
       if (sequence.next < sequence.end && sequence.next <= course.last) {
         if (!autoincrement || sequence.next < sequence.noted)
           return static_cast<int64_t>(std::exchange(sequence.next, sequence.next + course.step));
@@ -78,7 +79,7 @@ Result<void> RowIds::set(uint64_t table, uint64_t next) {
   if (!put) return std::unexpected(put.error());
   const std::lock_guard lock{mutex_};
   Sequence& sequence = sequences_[table];
-  if (put->revision > sequence.mark) sequence = {.next = next, .end = next, .mark = put->revision, .noted = sequence.noted};
+  if (put->revision > sequence.mark) sequence = {.next = next, .end = next, .mark = put->revision, .noted = sequence.noted, .only_observed = false};
   return {};
 }
 
@@ -87,11 +88,12 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
   const auto taken = static_cast<uint64_t>(rowid);
   if (autoincrement)
     if (auto noted = note(table, taken + 1); !noted) return noted;
-  for (;;) {
+  for (bool first = true;; first = false) {
     uint64_t block = 0;
     {
       const std::lock_guard lock{mutex_};
       Sequence& sequence = sequences_[table];
+      sequence.observed += first ? 1 : 0;
       if (taken < sequence.next) return {};
       if (taken < sequence.end) {
         sequence.next = taken + 1;
@@ -101,6 +103,18 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
     }
     if (auto leased = lease(table, block, taken + 1, {}); !leased) return std::unexpected(leased.error());
   }
+}
+
+Result<uint64_t> RowIds::sole_observations(uint64_t table) {
+  const auto known = [&] {
+    const std::lock_guard lock{mutex_};
+    return sequences_[table];
+  };
+  if (!known().only_observed) return 0;
+  const auto mark = meta_.range(mark_key(table), {});
+  if (!mark) return std::unexpected(mark.error());
+  const Sequence sequence = known();
+  return sequence.only_observed && !mark->entries.empty() && mark->entries.front().mod_revision == sequence.mark ? sequence.observed : 0;
 }
 
 Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course) {
@@ -137,7 +151,8 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
     // Another thread may have leased a later block meanwhile: this one is a gap then, so that ids never fall back.
     if (put->revision > sequence.mark)
       sequence = {.next = from, .end = end, .block = std::min(block * 2, block_max), .mark = put->revision,
-                  .ahead = after(block * noted_blocks), .noted = sequence.noted};
+                  .ahead = after(block * noted_blocks), .noted = sequence.noted,
+                  .only_observed = sequence.only_observed && revision == sequence.mark, .observed = sequence.observed};
     return true;
   }
   return fail(Code::try_again, "rowids are being leased by too many gateways at once", "try again");

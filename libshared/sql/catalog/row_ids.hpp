@@ -45,7 +45,10 @@ class RowIds {
   Result<void> set(uint64_t table, uint64_t next);
   /// A row brings its own id: later ones come after it. Cheap below the leased block's end. Ids below 1 do not count.
   Result<void> observe(uint64_t table, int64_t rowid, bool autoincrement);
-  /// Both, for rows that another table's are made into; nullopt: draws one.
+  /// The calls of observe() here, with ids from 1 on, if no row of the table has ever got its id otherwise: by next(), or at another gateway.
+  /// Else zero. One metadata request at most.
+  Result<uint64_t> sole_observations(uint64_t table);
+  /// next() and observe(), for rows that another table's are made into; nullopt: draws one.
   Numbering numbering(uint64_t table, bool autoincrement);
   /// The gateway ends: blocks that nobody has leased beyond are shortened to what was given, so that a script of one-shot
   /// gateways numbers its rows without gaps. No next() may follow. Errors are gaps.
@@ -64,6 +67,8 @@ class RowIds {
     Revision mark;           // of the shared mark when the block was leased
     uint64_t ahead = 1;      // the end of some blocks to come, and perhaps of this one
     uint64_t noted = 1;      // numbers below this are noted as given
+    bool only_observed = true;  // no id was drawn here, and no other gateway had leased before `mark`
+    uint64_t observed = 0;
   };
   Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement);
   /// Has numbers below `end` noted.

@@ -559,7 +559,7 @@ Result<void> Stages::end_statement() {
     stage->fresh.clear();
     const auto brought = std::exchange(stage->brought, std::nullopt);
     if (!brought) continue;
-    if (auto told = row_ids_.observe(id, *brought, stage->table->autoincrement); !told) return told;
+    if (auto told = used_rowids_.observe(*stage->table, *brought); !told) return told;
   }
   return {};
 }
@@ -576,7 +576,7 @@ void Stages::begin_row(bool alone) {
 Result<int64_t> Stages::draw_rowid(Stage& stage) {
   if (alone_ && stage.sole) return *stage.sole;
   if (stage.brought) {  // the next one is above what this statement's rows have brought
-    if (auto told = row_ids_.observe(stage.table->id, *stage.brought, stage.table->autoincrement); !told) return std::unexpected(told.error());
+    if (auto told = used_rowids_.observe(*stage.table, *stage.brought); !told) return std::unexpected(told.error());
     stage.brought.reset();
   }
   const auto fresh = [&] { return row_ids_.next(stage.table->id, stage.table->autoincrement); };
@@ -831,7 +831,8 @@ void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& afte
   const Table& table = *stage.table;
   const int64_t new_rowid = after.rowid;
   if (!table.has_rowid()) return;
-  if (before != nullptr && new_rowid > before->rowid) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
+  const bool lowers = before != nullptr && new_rowid < before->rowid && table.clustering == Clustering::primary_key;  // for UsedRowids
+  if (before != nullptr && (new_rowid > before->rowid || lowers)) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
   if (before != nullptr) return;
   stage.sole.reset();
   if (table.clustering == Clustering::primary_key) used_rowids_.add(table, new_rowid);

@@ -211,7 +211,7 @@ class Stages {
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;
-  UsedRowids used_rowids_;
+  UsedRowids used_rowids_{row_ids_};
   std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (OtherSide)
   std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one

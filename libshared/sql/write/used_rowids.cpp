@@ -41,11 +41,22 @@ Result<void> UsedRowids::add_changes(Reader& reader, const Table& table, Known& 
   return {};
 }
 
+/// After a large commit, a range finds the changes only by walking over all rows: a load in batches must not ask for them.
+Result<void> UsedRowids::catch_up(Reader& reader, const Table& table, int64_t rowid, Known& known) {
+  if (known.is_current) return {};
+  if (!known.is_sole) {
+    const auto observed = row_ids_.sole_observations(table.id);
+    if (!observed) return std::unexpected(observed.error());
+    known.is_sole = *observed != 0 && *observed == known.observed;
+  }
+  return *known.is_sole && rowid >= 1 ? Result<void>{} : add_changes(reader, table, known);
+}
+
 Result<std::optional<env::KeyValue>> UsedRowids::holder(Reader& reader, const Table& table, int64_t rowid) {
   const Bytes prefix = row_prefix(table);
   if (const auto found = tables_.find(prefix); found != tables_.end()) {
     Known& known = found->second;
-    const auto caught_up = known.is_current ? Result<void>{} : add_changes(reader, table, known);
+    const auto caught_up = catch_up(reader, table, rowid, known);
     const bool reads_all = !caught_up && (caught_up.error().code == Code::usage || caught_up.error().code == Code::too_old);
     if (!caught_up && !reads_all) return std::unexpected(caught_up.error());
     if (caught_up && known.undos.value_or(reader.own().undos()) == reader.own().undos() && !known.has(rowid)) return std::nullopt;
@@ -76,9 +87,18 @@ void UsedRowids::add(const Table& table, int64_t rowid) {
   if (const auto found = tables_.find(row_prefix(table)); found != tables_.end()) found->second.add(rowid);
 }
 
+Result<void> UsedRowids::observe(const Table& table, int64_t rowid) {
+  const auto found = tables_.empty() || rowid < 1 ? tables_.end() : tables_.find(row_prefix(table));
+  if (found != tables_.end()) ++found->second.observed;
+  return row_ids_.observe(table.id, rowid, table.autoincrement);
+}
+
 void UsedRowids::end_transaction() {
   std::erase_if(tables_, [](const auto& entry) { return entry.second.undos || !entry.second.at; });
-  for (auto& [prefix, known] : tables_) known.is_current = false;
+  for (auto& [prefix, known] : tables_) {
+    known.is_current = false;
+    known.is_sole.reset();
+  }
 }
 
 }  // namespace ddb::sql

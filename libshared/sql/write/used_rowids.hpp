@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "sql/catalog/row_ids.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/reader.hpp"
 
@@ -14,11 +15,15 @@ namespace ddb::sql {
 /// Of one session. Memory: about a bit for each row where rowids are dense, for the few tables that were last asked about. Not thread-safe.
 class UsedRowids {
  public:
+  explicit UsedRowids(RowIds& row_ids) : row_ids_{row_ids} {}
+
   /// The row that has the rowid, as the transaction sees it; nullopt: none.
   /// Errors: of Reader::scan(); bad_data.
   Result<std::optional<env::KeyValue>> holder(Reader& reader, const Table& table, int64_t rowid);
   /// To be told of each rowid that the session writes to such a table.
   void add(const Table& table, int64_t rowid);
+  /// RowIds::observe(), for all tables of the session.
+  Result<void> observe(const Table& table, int64_t rowid);
   /// Others may have written since the last call of holder().
   void end_transaction();
 
@@ -28,14 +33,18 @@ class UsedRowids {
     std::map<int64_t, uint64_t> words;  // a bit for each rowid, by its upper 58 bits
     Timestamp at;                       // of the last read
     bool is_current = true;             // that was in this transaction
+    std::optional<bool> is_sole;        // no other session has written rowids from 1 on; nullopt: not asked in this transaction
+    uint64_t observed = 0;              // calls of observe() since the table was scanned
     std::optional<uint64_t> undos;      // of the buffer, if rows that the transaction has deleted are left out
 
     void add(int64_t rowid) { words[rowid >> 6] |= uint64_t{1} << (rowid & 63); }
     bool has(int64_t rowid) const;
   };
 
+  Result<void> catch_up(Reader& reader, const Table& table, int64_t rowid, Known& known);
   static Result<void> add_changes(Reader& reader, const Table& table, Known& known);
 
+  RowIds& row_ids_;
   std::map<Bytes, Known> tables_;  // by the prefix of their rows
 };
 

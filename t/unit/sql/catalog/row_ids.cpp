@@ -49,6 +49,23 @@ TEST_CASE("after an explicit id the next one is above it, here and elsewhere") {
   CHECK(*two.next(1, false) > 1'000'001);
 }
 
+TEST_CASE("a gateway knows when all ids of a table were given to it, so that a load need not look for others' rows") {
+  test::MemoryMeta meta;
+  test::MemoryKv kv;
+  RowIds one{meta, kv, 1};
+  RowIds two{meta, kv, 2};
+  for (const uint64_t table : {1, 2, 3})
+    for (const int64_t id : {5, 1'000'000, 7}) REQUIRE(one.observe(table, id, false));
+  CHECK(*one.sole_observations(1) == 3);
+  REQUIRE(one.next(2, false));
+  CHECK(*one.sole_observations(2) == 0);
+  REQUIRE(two.observe(3, 6, false));
+  CHECK(*one.sole_observations(3) == 0);
+  CHECK(*two.sole_observations(3) == 0);
+  REQUIRE(one.observe(3, 9'000'000, false));
+  CHECK(*one.sole_observations(3) == 0);
+}
+
 namespace {
 
 /// Metadata at which somebody else of the same gateway is faster, every time.
