@@ -59,7 +59,7 @@ class SqlLines final : public Lines {
 
   /// Without .bail the shell would go on after an error, and commit the rest. The source has checked the rows.
   std::string begin(const Followed& before, const Followed& after) override {
-    const std::string text =
+    std::string text =
         ".bail on\n.timeout 60000\nPRAGMA foreign_keys=OFF;\nPRAGMA ignore_check_constraints=ON;\nBEGIN IMMEDIATE;\n";
     copied_.clear();
     if (before == after) return text;

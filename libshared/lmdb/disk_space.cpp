@@ -60,8 +60,9 @@ Result<DiskSpace::Report> DiskSpace::maintain(uint64_t unflushed) {
   if (!has_spares) return std::unexpected(has_spares.error());
   if (auto restored = restore_reserve(reserve); !restored) return std::unexpected(restored.error());
 
-  if (gives_back && !(pages = pages_.usage())) return std::unexpected(pages.error());
-  if (!(disk = files_.free_bytes(directory_))) return std::unexpected(disk.error());
+  if (gives_back) pages = pages_.usage();
+  disk = files_.free_bytes(directory_);
+  if (!pages || !disk) return std::unexpected(pages ? disk.error() : pages.error());
   const uint64_t all = pages->reusable + std::min(*disk, pages->unbacked) + reserved_;
   const uint64_t free = less_by(all, reserve + unflushed);
   // Some more, once it was low: what leads goes elsewhere each time.

@@ -254,7 +254,7 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
   const std::string change =
       "ALTER COLUMN " + plain_name(name) + " TYPE " +
       (counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation));
-  if (!retyping_) retyping_.emplace().place = command_.actions.size();
+  if (!retyping_) retyping_.emplace(Retyping{}).place = command_.actions.size();
   if (column.id != 0 && !retyping_->types.emplace(column.id, column.type).second)
     stop("0A000", fmt::format("cannot alter type of column \"{}\" twice", name));
   const bool sorts_alike =

@@ -8,6 +8,7 @@
 #include "pg/query/portable.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/stored_pattern.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
 
