@@ -75,11 +75,21 @@ Result<env::MetaTxnResult> JournaledMeta::txn(std::vector<env::MetaCompare> comp
 }
 
 Result<void> JournaledMeta::note_emptied(Timestamp at, std::vector<uint64_t> tables) {
+  std::erase_if(full_at_ms_, [&](const auto& bucket) { return bucket.second <= at.millis(); });
+  if (std::ranges::count_if(tables, [&](uint64_t table) { return take_token(table, at); }) == 0) return {};
   Bytes key = proto::journal_key(at) + "/" + std::to_string(tables.front());
   std::vector<env::MetaOp> ops;
   append(std::move(key), codec::encode(proto::JournalEntry{.at = at, .emptied = std::move(tables)}), ops);
   const auto done = meta_.txn({}, std::move(ops));
   return done ? Result<void>{} : std::unexpected(done.error());
+}
+
+bool JournaledMeta::take_token(uint64_t table, Timestamp at) {
+  constexpr uint64_t burst = 16, interval_ms = 10'000;
+  uint64_t& full_at = full_at_ms_.try_emplace(table, at.millis()).first->second;
+  if (full_at > at.millis() + (burst - 1) * interval_ms) return false;
+  full_at += interval_ms;
+  return true;
 }
 
 Result<proto::JournalEntry> JournaledMeta::describe(const std::vector<env::MetaCompare>& compares,

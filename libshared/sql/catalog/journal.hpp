@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -42,18 +43,21 @@ class JournaledMeta final : public env::Meta {
   Result<void> keep_alive(LeaseId lease) override { return meta_.keep_alive(lease); }
   Result<void> revoke(LeaseId lease) override { return meta_.revoke(lease); }
 
-  /// The commit at `at` has deleted all rows of these tables, of which there is at least one.
+  /// The commit at `at` has deleted all rows of these tables, of which there is at least one. A table that is emptied
+  /// again and again is noted 16 times, and then every ten seconds: its notes would slow each commit, and displace the definitions.
   Result<void> note_emptied(Timestamp at, std::vector<uint64_t> tables);
 
  private:
   Result<proto::JournalEntry> describe(const std::vector<env::MetaCompare>& compares, const std::vector<env::MetaOp>& ops);
   Result<void> add_ended(const env::MetaOp& op, proto::JournalEntry& entry);
+  bool take_token(uint64_t table, Timestamp at);
   void append(Bytes key, Bytes entry, std::vector<env::MetaOp>& ops);
 
   env::Meta& meta_;
   env::Kv& kv_;
   std::deque<std::pair<Bytes, size_t>> written_;  // keys and sizes, oldest first
   size_t written_bytes_ = 0;
+  std::map<uint64_t, uint64_t> full_at_ms_;  // by table: when its token bucket for notes is full again
 };
 
 }  // namespace ddb::sql
