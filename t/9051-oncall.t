@@ -160,7 +160,7 @@ test_expect_success 'then the last node goes on alone' '
 
 test_expect_success 'no job of the page is left out, and it has each event of a store' '
 	for file in job-*; do test -e "ran-${file#job-}" || return; done &&
-	grep -ohE "\"(event=[a-z_]+|(peer|disk)_[a-z_]+)" "$top/libshared/server/story.cpp" | sed "s/^\"//; s/^event=//" >events && test -s events &&
+	grep -ohE "\"(event=[a-z_]+|(peer|disk)_[a-z_]+)" "$top/libshared/server/event_log.cpp" | sed "s/^\"//; s/^event=//" >events && test -s events &&
 	for event in $(cat events); do grep -q "^[.]It Li.* $event\\b" "$top/man/ddb-oncall.7" || return; done
 '
 

@@ -6,7 +6,7 @@
 
 #include "base/assert.hpp"
 #include "client/stacks.hpp"
-#include "client/visitor.hpp"
+#include "client/blocking_scope.hpp"
 
 namespace ddb::client {
 
@@ -84,7 +84,7 @@ void Fibers::spawn(std::function<void()> body) {
 }
 
 bool Fibers::park(const std::shared_ptr<Parking>& parking) {
-  if (impl_->running == 0 && Visitor::scheduler() != nullptr) return Visitor::scheduler()->park(parking);
+  if (impl_->running == 0 && BlockingScope::scheduler() != nullptr) return BlockingScope::scheduler()->park(parking);
   DDB_ASSERT(impl_->running != 0);
   const uint64_t id = impl_->running;
   Fiber& fiber = impl_->fibers.at(id);

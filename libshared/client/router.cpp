@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/later.hpp"
-#include "client/patience.hpp"
+#include "client/timeout_scaling.hpp"
 #include "codec/archive.hpp"
 #include "env/random.hpp"
 #include "net/entropy.hpp"

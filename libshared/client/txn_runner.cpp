@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "client/patience.hpp"
-#include "client/unanswered.hpp"
+#include "client/timeout_scaling.hpp"
+#include "client/timeout_error.hpp"
 #include "env/span.hpp"
 
 namespace ddb::client {

@@ -2,7 +2,7 @@
 
 namespace ddb::gateway {
 
-Newcomer newcomer_at(const net::Connection& connection) {
+LoginAttempt newcomer_at(const net::Connection& connection) {
   const auto address = net::parse_address(connection.peer());
   const bool local = !address || address->is_local();
   return {.role = {},
@@ -12,21 +12,21 @@ Newcomer newcomer_at(const net::Connection& connection) {
           .binding = connection.binding()};
 }
 
-Result<std::optional<uint64_t>> LogIns::recognize(const Newcomer& who) {
+Result<std::optional<uint64_t>> LogIns::recognize(const LoginAttempt& who) {
   auto known = door_.recognize(who);
   if (!known) tell(false, who, known.error().message);
   if (known && *known) tell(true, who, who.party ? "certificate" : who.local_user.empty() ? "trust" : "local user");
   return known;
 }
 
-Result<uint64_t> LogIns::judge(const Newcomer& who, const Result<std::string>& proof) {
+Result<uint64_t> LogIns::judge(const LoginAttempt& who, const Result<std::string>& proof) {
   const Duration wait = failures_.wait(who.role, who.address, room_.now());
   if (wait > Failures::wait_max) {
     tell(false, who, "too many log-ins have failed");
     return fail(Code::refused, "too many log-ins of \"" + who.role + "\" have failed", "wait a minute");
   }
   if (wait > Duration::zero()) room_.sleep(wait);
-  const auto admitted = proof ? door_.admit(who) : std::unexpected(Doorkeeper::turned_away(who.role));
+  const auto admitted = proof ? door_.admit(who) : std::unexpected(Authenticator::turned_away(who.role));
   if (admitted) failures_.succeeded(who.role, who.address);
   else failures_.failed(who.role, who.address, room_.now());
   tell(admitted.has_value(), who, admitted ? "password" : admitted.error().message);

@@ -1,13 +1,13 @@
 // Log-ins at one gateway, whatever protocol they come by: decided, slowed when they fail, counted and told (SE11).
 #pragma once
 
-#include "gateway/doorkeeper.hpp"
+#include "gateway/authenticator.hpp"
 #include "net/connection.hpp"
 
 namespace ddb::gateway {
 
 /// Who is at the other end of a connection, but for the role that he names.
-Newcomer newcomer_at(const net::Connection& connection);
+LoginAttempt newcomer_at(const net::Connection& connection);
 
 /// Belongs to one loop and its thread.
 class LogIns {
@@ -15,40 +15,40 @@ class LogIns {
   static constexpr Duration patience = std::chrono::seconds{30};  // with somebody who is to log in (SE5)
 
   struct Room {
-    Doorkeeper::Room door;
+    Authenticator::Room door;
     std::function<Instant()> now;
     std::function<void(Duration)> sleep;  // suspends the fiber
     /// Hears of each that has ended, in one line. `in`: he came in.
-    std::function<void(bool in, const Newcomer& who, const std::string& how)> told = {};
+    std::function<void(bool in, const LoginAttempt& who, const std::string& how)> told = {};
     /// Of what those who came in did, as sql::SessionOptions::audit; empty: nobody wants to know.
-    std::function<void(const Newcomer& who, std::string_view tag, std::string_view object, const Error* error)> audit = {};
+    std::function<void(const LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error)> audit = {};
   };
   explicit LogIns(Room room) : room_{std::move(room)}, door_{room_.door} {}
 
   Method method() const { return door_.method(); }
   /// As Doorkeeper's.
-  Result<std::optional<uint64_t>> recognize(const Newcomer& who);
-  sql::ScramServer challenge(const Newcomer& who) const { return door_.challenge(who); }
-  std::optional<Doorkeeper::HashChallenge> hash_challenge(const Newcomer& who) const { return door_.hash_challenge(who); }
+  Result<std::optional<uint64_t>> recognize(const LoginAttempt& who);
+  sql::ScramServer challenge(const LoginAttempt& who) const { return door_.challenge(who); }
+  std::optional<Authenticator::HashChallenge> hash_challenge(const LoginAttempt& who) const { return door_.hash_challenge(who); }
   /// The end of a log-in: `proof` is what ScramServer::last() has said, or any text, if his answer was the right one. May suspend the caller. refused: he does not come in.
-  Result<uint64_t> judge(const Newcomer& who, const Result<std::string>& proof);
+  Result<uint64_t> judge(const LoginAttempt& who, const Result<std::string>& proof);
 
   uint64_t failed() const { return failed_; }
   /// For the session of somebody who came in; he is copied.
-  std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit_of(const Newcomer& who) const {
+  std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit_of(const LoginAttempt& who) const {
     if (!room_.audit) return {};
     return
         [this, who](std::string_view tag, std::string_view object, const Error* error) { room_.audit(who, tag, object, error); };
   }
 
  private:
-  void tell(bool in, const Newcomer& who, const std::string& how) {
+  void tell(bool in, const LoginAttempt& who, const std::string& how) {
     if (!in) ++failed_;
     if (room_.told) room_.told(in, who, how);
   }
 
   const Room room_;
-  const Doorkeeper door_;
+  const Authenticator door_;
   Failures failures_;
   uint64_t failed_ = 0;
 };

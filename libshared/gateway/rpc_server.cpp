@@ -336,7 +336,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   std::deque<Request> waiting_;  // at most requests_waiting_max
   std::optional<uint32_t> running_;
   std::unique_ptr<sql::Session> session_;
-  Newcomer newcomer_;
+  LoginAttempt newcomer_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come
   std::optional<uint64_t> role_;
   std::optional<Account> account_;  // with the session

@@ -52,15 +52,15 @@ Result<void> Keeper::serve() {
     if (!stopping_) shell_.rest();
   }
   finish();
-  if (office_.held()) (void)remember();
-  office_.leave();
+  if (election_.held()) (void)remember();
+  election_.leave();
   return options_.once ? last : Result<void>{};
 }
 
 /// Whoever looks seldom, or copies for long, holds it all the same.
 void Keeper::keep_office() {
-  while (cluster_.pause(Office::term / 3)) {
-    if (office_.held()) (void)office_.confirm();
+  while (cluster_.pause(LeaderElection::term / 3)) {
+    if (election_.held()) (void)election_.confirm();
   }
 }
 
@@ -73,16 +73,16 @@ void Keeper::finish() {
 }
 
 Result<void> Keeper::round() {
-  const Revision before = office_.since();
-  const auto ours = office_.take();
+  const Revision before = election_.since();
+  const auto ours = election_.take();
   if (!ours) return std::unexpected(ours.error());
   if (!*ours) {
     if (options_.once)
-      return fail(Code::try_again, "the ranges are looked after by " + office_.holder(), "nothing has to be done");
-    note("standing by: the ranges are looked after by " + office_.holder());
+      return fail(Code::try_again, "the ranges are looked after by " + election_.holder(), "nothing has to be done");
+    note("standing by: the ranges are looked after by " + election_.holder());
     return {};
   }
-  if (office_.since() != before) {
+  if (election_.since() != before) {
     if (auto taken = take_over(); !taken) return taken;
   }
   auto looked = look();
@@ -99,7 +99,7 @@ Result<void> Keeper::take_over() {
   auto known = recall(cluster_);
   saving_ = false;
   if (!known) {
-    office_.leave();
+    election_.leave();
     return std::unexpected(known.error());
   }
   upkeep_ = policy::Upkeep{*known};
@@ -165,7 +165,7 @@ void Keeper::carry_out(const Decision& decision, const Gathered& gathered) {
 
 /// U8: cuts are known before they are made. However this ends, whoever looks after the ranges by then would merge them again.
 Result<void> Keeper::prepare(const std::vector<Bytes>& cuts, Timestamp now) {
-  if (cuts.empty() || !DDB_KEEPS("U8.known")) return office_.confirm();
+  if (cuts.empty() || !DDB_KEEPS("U8.known")) return election_.confirm();
   if (auto waited = wait_for_turn(); !waited) return waited;
   upkeep_.cut(cuts, now);
   return remember();
@@ -185,7 +185,7 @@ Result<void> Keeper::remember() {
   if (changes.empty()) return {};
   const policy::Memory now = upkeep_.memory;
   saving_ = true;
-  auto written = office_.write(changes);
+  auto written = election_.write(changes);
   saving_ = false;
   if (written) saved_ = now;
   return written;

@@ -9,7 +9,7 @@
 #include <tuple>
 
 #include "keeper/gather.hpp"
-#include "keeper/office.hpp"
+#include "keeper/leader_election.hpp"
 
 namespace ddb::keeper {
 
@@ -31,7 +31,7 @@ class Keeper {
  public:
   /// The cluster must outlive it.
   Keeper(Cluster& cluster, const KeeperOptions& options, Shell shell)
-      : cluster_{cluster}, options_{options}, shell_{std::move(shell)}, office_{cluster} {}
+      : cluster_{cluster}, options_{options}, shell_{std::move(shell)}, election_{cluster} {}
 
   /// Until stop(), or the one time. What others would wait for is done by then.
   Result<void> run() { return options_.dry_run ? watch() : serve(); }
@@ -59,7 +59,7 @@ class Keeper {
   Cluster& cluster_;
   const KeeperOptions options_;
   const Shell shell_;
-  Office office_;
+  LeaderElection election_;
   policy::Upkeep upkeep_;
   policy::Memory saved_;  // as the metadata has it
   bool saving_ = false;

@@ -29,7 +29,7 @@ std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(d
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector, Passed* passed)
+  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed)
       : bounds_{bounds},
         selector_{selector},
         passed_{passed},
@@ -81,7 +81,7 @@ class Reader::PageWriter {
 
   const ScanBounds& bounds_;
   codec::Selector* const selector_;
-  Passed* const passed_;
+  KeySampler* const passed_;
   const bool gathers_;
   const bool reads_keys_;  // else only those of rows that are given out are decoded
   Bytes key_;

@@ -11,7 +11,7 @@
 #include "env/kv.hpp"
 #include "env/state.hpp"
 #include "mvcc/key.hpp"
-#include "mvcc/passed.hpp"
+#include "mvcc/key_sampler.hpp"
 #include "mvcc/version.hpp"
 
 namespace ddb::mvcc {
@@ -31,9 +31,9 @@ struct Page {
 class Reader {
  public:
   /// `passed`: gets the keys that scans come by; null: nobody wants them.
-  explicit Reader(env::State& state, Passed* passed = nullptr) : state_{state}, passed_{passed} {}
+  explicit Reader(env::State& state, KeySampler* passed = nullptr) : state_{state}, passed_{passed} {}
   /// Through this cursor of table `data`.
-  Reader(env::State& state, Passed* passed, std::unique_ptr<env::Cursor> cursor) : state_{state}, passed_{passed}, cursor_{std::move(cursor)} {}
+  Reader(env::State& state, KeySampler* passed, std::unique_ptr<env::Cursor> cursor) : state_{state}, passed_{passed}, cursor_{std::move(cursor)} {}
 
   /// The newest version of the key at or below `ts`, tombstones included (R4). Until the next call.
   Result<std::optional<Version>> at(BytesView user_key, Timestamp ts);
@@ -58,7 +58,7 @@ class Reader {
   bool skip_key(BytesView encoded);
 
   env::State& state_;
-  Passed* const passed_;
+  KeySampler* const passed_;
   std::unique_ptr<env::Cursor> cursor_;
   Bytes sought_;  // its memory serves key after key
 };

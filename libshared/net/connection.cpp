@@ -154,7 +154,7 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   Timer linger;
   Timer watch;
   std::unique_ptr<Secured> secured;  // null: not encrypted
-  std::optional<proto::Party> party;
+  std::optional<proto::PeerIdentity> party;
   bool has_twin = false;      // in place of a socket
   std::weak_ptr<Impl> twin;
   std::vector<proto::Packet> packets;  // for the twin
@@ -477,7 +477,7 @@ bool Connection::open() const { return impl_->open; }
 size_t Connection::output_bytes() const { return impl_->output.size(); }
 const std::string& Connection::peer() const { return impl_->peer; }
 bool Connection::encrypted() const { return impl_->secured != nullptr; }
-const std::optional<proto::Party>& Connection::party() const { return impl_->party; }
+const std::optional<proto::PeerIdentity>& Connection::party() const { return impl_->party; }
 void Connection::limit_frames(uint32_t bytes_max) { impl_->reader.limit(bytes_max); }
 
 std::string Connection::local_user() const {

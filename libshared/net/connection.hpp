@@ -11,7 +11,7 @@
 #include "base/result.hpp"
 #include "net/address.hpp"
 #include "net/loop.hpp"
-#include "proto/party.hpp"
+#include "proto/peer_role.hpp"
 #include "proto/wire.hpp"
 
 namespace ddb::net {
@@ -76,7 +76,7 @@ class Connection {
 
   bool encrypted() const;
   /// By the certificate that the peer has shown; nullopt: it has shown none.
-  const std::optional<proto::Party>& party() const;
+  const std::optional<proto::PeerIdentity>& party() const;
   /// Whose process has connected to a local socket, by the system's word; empty: it cannot be told.
   std::string local_user() const;
   /// What SCRAM binds a log-in to: a hash of the server's certificate (RFC 5929, tls-server-end-point); empty: not encrypted.

@@ -81,19 +81,19 @@ std::shared_ptr<Keys> Keys::unverified() {
 void Keys::use(std::shared_ptr<Keys> keys) { of_process() = std::move(keys); }
 const std::shared_ptr<Keys>& Keys::in_use() { return of_process(); }
 
-std::optional<proto::Party> party_of(SSL* session) {
+std::optional<proto::PeerIdentity> party_of(SSL* session) {
   const std::unique_ptr<X509, decltype(&X509_free)> certificate{SSL_get1_peer_certificate(session), X509_free};
   if (!certificate) return std::nullopt;
-  proto::Party party{.rank = proto::Rank::user, .name = entry_of(certificate.get(), NID_commonName)};
+  proto::PeerIdentity party{.rank = proto::PeerRole::user, .name = entry_of(certificate.get(), NID_commonName)};
   const std::string said = entry_of(certificate.get(), NID_organizationalUnitName);
-  for (const auto rank : {proto::Rank::gateway, proto::Rank::operator_, proto::Rank::member})
+  for (const auto rank : {proto::PeerRole::gateway, proto::PeerRole::operator_, proto::PeerRole::member})
     if (said == to_string(rank)) party.rank = rank;
   return party;
 }
 
 Result<void> check_gateway(const Connection& connection) {
   const auto& party = connection.party();
-  if (!party || party->rank != proto::Rank::user) return {};
+  if (!party || party->rank != proto::PeerRole::user) return {};
   return fail(Code::refused, connection.peer() + " has the certificate of a user, and no gateway's",
               "check which program listens there");
 }

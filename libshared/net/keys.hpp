@@ -14,7 +14,7 @@
 #include "base/result.hpp"
 #include "net/key_choice.hpp"
 #include "net/traffic_keys.hpp"
-#include "proto/party.hpp"
+#include "proto/peer_role.hpp"
 
 namespace ddb::net {
 
@@ -75,7 +75,7 @@ class Keys {
 };
 
 /// Whose certificate a handshake has brought; nullopt: none.
-std::optional<proto::Party> party_of(SSL* session);
+std::optional<proto::PeerIdentity> party_of(SSL* session);
 
 /// refused: what the other side has shown is a user's certificate, and whoever has one could take passwords and answer as he likes.
 Result<void> check_gateway(const Connection& connection);

@@ -116,9 +116,9 @@ void Link::finish() {
 bool Link::open() const { return !impl_->closed && impl_->connection->open(); }
 size_t Link::output_bytes() const { return impl_->connection->output_bytes(); }
 const std::string& Link::peer() const { return impl_->connection->peer(); }
-proto::Rank Link::rank() const {
+proto::PeerRole Link::rank() const {
   const auto& party = impl_->connection->party();
-  return party ? party->rank : proto::Rank::member;
+  return party ? party->rank : proto::PeerRole::member;
 }
 
 }  // namespace ddb::net

@@ -43,7 +43,7 @@ class Link {
   size_t output_bytes() const;
   const std::string& peer() const;
   /// What the other side may do: everything, where connections are not encrypted.
-  proto::Rank rank() const;
+  proto::PeerRole rank() const;
 
  private:
   struct Impl;

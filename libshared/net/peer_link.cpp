@@ -22,7 +22,7 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
                    [self = shared_from_this()](Result<ConnectionPtr> connection) {
                      if (!connection) return self->failed(connection.error());
                      const auto& party = (*connection)->party();
-                     if (party && party->rank != proto::Rank::member)
+                     if (party && party->rank != proto::PeerRole::member)
                        return self->failed({Code::refused, (*connection)->peer() + " has the certificate of a " + std::string{proto::to_string(party->rank)} + ", and no member's", {}, {}});
                      self->greet(std::move(*connection));
                    });

@@ -13,7 +13,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
-#include "pg/wording.hpp"
+#include "pg/error_messages.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/sql_error.hpp"

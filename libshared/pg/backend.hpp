@@ -30,7 +30,7 @@
 #include "pg/firings.hpp"
 #include "pg/notification.hpp"
 #include "pg/policies.hpp"
-#include "pg/translate/changing_with.hpp"
+#include "pg/translate/modifying_cte.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/locking_query.hpp"
 #include "pg/translate/statement.hpp"
@@ -46,7 +46,7 @@ constexpr size_t statements_bytes_max = 64 << 20;  // texts of the prepared stat
 constexpr size_t output_batch_bytes = 64 << 10;    // rows leave as soon as there is so much of them
 constexpr const char* stopping_words = "terminating connection: the gateway is stopping";
 
-struct LiftedStatement;
+struct ParameterizedStatement;
 struct SessionDefaults;
 struct RoutineRows;
 
@@ -62,12 +62,12 @@ struct Surroundings {
   std::function<void(int64_t)> alarm;
   uint32_t process = 0;
   uint32_t secret = 0;
-  LockRoom locks = {};
+  LockContext locks = {};
   DatabaseRoom databases = {};
   /// Has hear() called, from then on, for what is notified in this database. May suspend the caller.
-  std::function<Result<void>(const LockRoom& database)> listen = {};
+  std::function<Result<void>(const LockContext& database)> listen = {};
   gateway::LogIns* log_ins = nullptr;                 // nullptr: nobody has to log in
-  std::function<gateway::Newcomer()> newcomer = {};   // who the client is, but for the role that he names
+  std::function<gateway::LoginAttempt()> newcomer = {};   // who the client is, but for the role that he names
   std::string isolation = {};                            // as ServerOptions has it
   gateway::AllGateways* gateways = nullptr;   // nullptr: it knows of no session or statement
   gateway::Statements* statements = nullptr;  // nullptr: they are not counted
@@ -198,7 +198,7 @@ class Backend {
   Tag perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   /// Whether the client has been sent some of them.
   static bool has_sent(const sql::RowSink& rows);
-  Tag run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
+  Tag run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   /// One whose rows are locked before it reads them (backend_locking.cpp).
   Tag run_minding_locks(const Statement& statement, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone);
   SqlResult<std::string> choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters);
@@ -238,7 +238,7 @@ class Backend {
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);  // with those that are known
   SqlResult<std::shared_ptr<Statement>> make_statement(std::string_view text, std::span<const uint32_t> parameter_types = {});
   std::shared_ptr<Statement> shared_statement(std::string_view text, std::vector<sql::Parameter>& values);
-  std::shared_ptr<Statement> make_shared_statement(const LiftedStatement& one);
+  std::shared_ptr<Statement> make_shared_statement(const ParameterizedStatement& one);
   /// nullopt: there is no schema beside public.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
   void note_temporary(const std::string& table);
@@ -272,7 +272,7 @@ class Backend {
   std::vector<std::string> what_goes_with(const sql::Table& table, const std::string& column);
   Tag define_type(const TypeCommand& command, bool alone);  // backend_type.cpp
   /// ENABLE and DISABLE TRIGGER, for this session: others go on to keep what they keep.
-  SqlResult<void> relieve(const std::string& table, const Relief& relief);
+  SqlResult<void> relieve(const std::string& table, const DisableTriggers& relief);
   bool relieves();  // of any table, or did
   SqlResult<void> mind(std::string_view table);  // what its rows are relieved of, before they are changed
   Tag alter(const AlterCommand& command, bool alone);
@@ -364,7 +364,7 @@ class Backend {
   Tag copy_out(const Statement& statement, const CopyCommand& command);
 
   Surroundings surroundings_;
-  gateway::Newcomer newcomer_;
+  gateway::LoginAttempt newcomer_;
   std::optional<sql::ScramServer> scram_;  // while the client proves himself
   bool scram_begun_ = false;
   std::optional<std::string> hash_answer_;  // that he has to give, if his role has an MD5 verifier
@@ -441,9 +441,9 @@ class Backend {
   std::optional<uint64_t> ran_version_;                      // the same, as of the transaction's first query or change
   std::shared_ptr<const sql::Schema> formed_;                // whose keys have their values in one form
   std::string changed_;                                      // the table that the statement which failed last was to change
-  std::map<std::string, Relief> relieved_;  // tables, in lower case
-  std::optional<std::map<std::string, Relief>> relieved_at_begin_;  // of a transaction that has changed them
-  Relief relief_;                                                   // as the session was told
+  std::map<std::string, DisableTriggers> relieved_;  // tables, in lower case
+  std::optional<std::map<std::string, DisableTriggers>> relieved_at_begin_;  // of a transaction that has changed them
+  DisableTriggers relief_;                                                   // as the session was told
   uint64_t relief_version_ = 0;                                     // of the settings, as of when it was asked for
   bool replica_ = false;                                            // session_replication_role
   std::set<std::string> dropped_sequences_;                  // of columns that number themselves all the same

@@ -6,10 +6,10 @@
 #include <iterator>
 
 #include "pg/block_run.hpp"
+#include "pg/error_messages.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/array.hpp"
 #include "pg/wire/reply.hpp"
-#include "pg/wording.hpp"
 
 namespace ddb::pg {
 

@@ -1,4 +1,4 @@
-// Values of indexes and foreign keys in one form (type/forms.hpp). Rows that the first release stored are brought into it before a client's
+// Values of indexes and foreign keys in one form (type/canonical_text.hpp). Rows that the first release stored are brought into it before a client's
 // first statement on their database: an index finds, and keeps apart, what has the same bytes. Elsewhere pg_formed() compares such values.
 #include <algorithm>
 #include <functional>
@@ -6,8 +6,8 @@
 #include "codec/archive.hpp"
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"
-#include "pg/type/forms.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -25,7 +25,7 @@ const std::string forming = "row/forms";           // the lock of the session th
 using Columns = std::map<uint64_t, std::set<uint32_t>>;  // by table
 
 bool varies(const sql::Table& table, const sql::Column& column) {
-  return has_forms(declared_type(declaration_of(table, column)).oid);
+  return has_canonical_text(declared_type(declaration_of(table, column)).oid);
 }
 
 /// Those that indexes and keys have, and whoever refers to them.
@@ -92,7 +92,7 @@ SqlResult<void> form_column(sql::Session& session, const sql::Table& table, cons
     if (rows.empty()) return {};
     last = {{.name = {}, .value = rows.back().front()}};
     const bool is_formed = type != oid::interval && std::ranges::all_of(rows, [&](const auto& row) {
-                             return in_form(codec::to_view(row.front()), type) == row.front();
+                             return in_canonical_form(codec::to_view(row.front()), type) == row.front();
                            });
     NoRows none;
     const std::vector<sql::Parameter> bounds{{.name = {}, .value = rows.front().front()}, last.front()};

@@ -307,7 +307,7 @@ Backend::Tag Backend::run_minding_locks(const Statement& statement, std::span<co
     }
     const auto made = make_statement(text);
     if (!made) return std::unexpected(made.error());
-    const auto changing = ChangingWith::of((*made)->sql());
+    const auto changing = ModifyingCte::of((*made)->sql());
     auto tag = changing ? run_changing(*changing, all, rows, false) : run_sql(**made, all, rows, false);
     if (!tag || !own) return tag;
     auto ended = end_implicit();

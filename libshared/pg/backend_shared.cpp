@@ -1,10 +1,10 @@
-// Statements of the simple protocol that come again with other numbers: translate/lifted_numbers.hpp.
+// Statements of the simple protocol that come again with other numbers: translate/auto_parameterization.hpp.
 #include <algorithm>
 #include <functional>
 
 #include "pg/backend_inside.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/translate/lifted_numbers.hpp"
+#include "pg/translate/auto_parameterization.hpp"
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {
@@ -26,7 +26,7 @@ bool has_partial_index(std::string_view statement, const sql::Schema& schema) {
 }  // namespace
 
 /// nullptr: a number in it may mean something else than a parameter would.
-std::shared_ptr<Statement> Backend::make_shared_statement(const LiftedStatement& one) {
+std::shared_ptr<Statement> Backend::make_shared_statement(const ParameterizedStatement& one) {
   auto made = make_statement(one.text, std::vector<uint32_t>(one.numbers.size(), oid::int4)).value_or(nullptr);
   if (!made || !made->is_sql() || !describe_statement(*made)) return environment_.raised.clear(), nullptr;
   const auto is_whole = [](uint32_t type) { return type == oid::int4 || type == oid::int8; };

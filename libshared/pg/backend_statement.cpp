@@ -24,7 +24,7 @@ bool changes_data(StatementKind kind) {
 
 /// Also by a sequence, a PRAGMA, or EXPLAIN ANALYZE of a statement that does.
 bool writes(const Statement& statement) {
-  if (ChangingWith::of(statement.sql())) return true;
+  if (ModifyingCte::of(statement.sql())) return true;
   if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select || statement.kind == StatementKind::explain)) {
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());
     for (size_t i = 0; i < s.tokens.size(); ++i) {
@@ -264,7 +264,7 @@ SqlResult<void> Backend::describe_statement(Statement& statement) {
   if (auto readied = ready_session(); !readied) return readied;
   if (auto added = add_functions_for(statement); !added) return added;
   std::string sql = statement.sql();
-  if (const auto changing = ChangingWith::of(sql)) {
+  if (const auto changing = ModifyingCte::of(sql)) {
     auto rest = changing->rest([&](const std::string& part) -> SqlResult<ChangedRows> {
       auto described = describe_sql(part);
       if (!described) return std::unexpected(described.error());
@@ -406,7 +406,7 @@ Backend::Tag Backend::perform_sql(const Statement& statement, std::span<const sq
   const bool finds_first = statement.written.minds_locks ||
                            (statement.locks() && (begins || (block_ && found_first(named_whole(statement.text), *with_temporaries()))));
   if (finds_first && statement.kind != StatementKind::explain) return run_minding_locks(statement, parameters, rows, alone);
-  const auto changing = ChangingWith::of(statement.sql());
+  const auto changing = ModifyingCte::of(statement.sql());
   const bool changes = statement.kind >= StatementKind::insert && statement.kind <= StatementKind::erase;
   if (changes && add_functions_for(statement) && fires_)
     return in_transaction(alone, [&] { return run_sql(statement, parameters, rows, false); }, &rows);
@@ -418,7 +418,7 @@ bool Backend::has_sent(const sql::RowSink& rows) {
   return sending != nullptr && sending->sent() > 0;
 }
 
-Backend::Tag Backend::run_changing(const ChangingWith& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone) {
+Backend::Tag Backend::run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, sql::RowSink& rows, bool alone) {
   const bool own = alone && !block_ && !implicit_;
   const auto execute = [&](const std::string& sql, sql::RowSink& sink) {
     const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();

@@ -20,7 +20,7 @@ using SchemaNow = std::function<std::shared_ptr<const sql::Schema>()>;
 struct Connected {
   OpenSession open_session;  // nullptr: it is the main database, and the rest is, too
   SchemaNow schema = {};
-  LockRoom locks = {};
+  LockContext locks = {};
   bool is_new = false;  // the name was never heard of, and means the main database from now on
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "pg/wording.hpp"
+#include "pg/error_messages.hpp"
 
 namespace ddb::pg {
 

@@ -23,7 +23,7 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   Impl(net::Loop& the_loop, ServerOptions the_options) : loop{the_loop}, options{std::move(the_options)} {}
   void accepted(net::ConnectionPtr connection);
   void cancel(const CancelRequest& request);
-  Result<void> listen(const LockRoom& database);
+  Result<void> listen(const LockContext& database);
 
   net::Loop& loop;
   ServerOptions options;
@@ -57,7 +57,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .secret = secret,
                   .locks = server.options.locks,
                   .databases = server.options.databases,
-                  .listen = [this](const LockRoom& database) { return server_.listen(database); },
+                  .listen = [this](const LockContext& database) { return server_.listen(database); },
                   .log_ins = server.options.log_ins,
                   .newcomer = [this] { return gateway::newcomer_at(*connection_); },
                   .isolation = server.options.isolation,
@@ -217,7 +217,7 @@ void Server::Impl::cancel(const CancelRequest& request) {
 }
 
 /// By one watch for all clients of a database.
-Result<void> Server::Impl::listen(const LockRoom& database) {
+Result<void> Server::Impl::listen(const LockContext& database) {
   if (heard.contains(database.meta)) return {};
   if (!database.watch) return fail(Code::refused, "LISTEN is not supported here");
   const auto now = database.meta->range(notification_key, {});

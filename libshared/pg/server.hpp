@@ -29,7 +29,7 @@ struct ServerOptions {
   gateway::Sessions& sessions;
   gateway::Statements* statements = nullptr;  // as in Surroundings
   gateway::AllGateways* gateways = nullptr;
-  LockRoom locks = {};
+  LockContext locks = {};
   DatabaseRoom databases = {};
   gateway::LogIns* log_ins = nullptr;  // as in Surroundings
   std::function<std::shared_ptr<const sql::Access>()> access = {};

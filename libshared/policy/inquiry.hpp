@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "policy/picture.hpp"
+#include "policy/cluster_snapshot.hpp"
 
 namespace ddb::policy {
 

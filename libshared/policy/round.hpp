@@ -21,7 +21,7 @@ class Round {
   const Timestamp now;
   Memory& memory;
   History& history;
-  Picture picture;
+  ClusterSnapshot picture;
   const Places places;
   std::vector<Decision> decisions;
 

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
+#include "policy/cluster_snapshot.hpp"
 #include "policy/memory.hpp"
-#include "policy/picture.hpp"
 
 namespace ddb::policy {
 

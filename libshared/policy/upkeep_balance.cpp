@@ -184,7 +184,7 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
 }
 
 /// U19: those that share a range with the node.
-std::set<NodeId> partner_nodes(const Picture& picture, NodeId node) {
+std::set<NodeId> partner_nodes(const ClusterSnapshot& picture, NodeId node) {
   std::set<NodeId> partners;
   for (const RangeView& range : picture.ranges) {
     if (!range.has(node)) continue;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration region_patience = std::chrono::hours{1};
 
-uint64_t count_living(const Picture& picture, const proto::RangeDescriptor& range) {
+uint64_t count_living(const ClusterSnapshot& picture, const proto::RangeDescriptor& range) {
   return static_cast<uint64_t>(std::ranges::count_if(range.replicas, [&](const proto::ReplicaInfo& replica) {
     const auto node = picture.nodes.find(replica.node);
     return replica.role != proto::ReplicaRole::learner && node != picture.nodes.end() && node->second.store.answers;
@@ -25,7 +25,7 @@ uint64_t count_voters(const proto::RangeDescriptor& range) {
 }
 
 /// U13: a whole region that is silent is more likely cut off than lost, and its copies would fill what is left.
-bool is_region_silent(const Picture& picture, const NodeView& node) {
+bool is_region_silent(const ClusterSnapshot& picture, const NodeView& node) {
   if (node.region.empty()) return false;
   bool others = false;
   for (const auto& [id, other] : picture.nodes) {

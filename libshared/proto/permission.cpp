@@ -28,36 +28,36 @@ bool concerns_operators(const env::MetaOp& op) {
 }
 
 struct ForOracle {
-  Rank operator()(const MetaTxnRequest& txn) const {
-    return std::ranges::any_of(txn.ops, concerns_operators) ? Rank::operator_ : Rank::gateway;
+  PeerRole operator()(const MetaTxnRequest& txn) const {
+    return std::ranges::any_of(txn.ops, concerns_operators) ? PeerRole::operator_ : PeerRole::gateway;
   }
-  Rank operator()(const AddMemberRequest&) const { return Rank::operator_; }
-  Rank operator()(const RemoveMemberRequest&) const { return Rank::operator_; }
-  Rank operator()(const RegisterStoreRequest&) const { return Rank::member; }
-  Rank operator()(const StoreHeartbeatRequest&) const { return Rank::member; }
-  Rank operator()(const RegisterMemberRequest&) const { return Rank::member; }
-  Rank operator()(const LevelRequest& request) const { return request.raise ? Rank::operator_ : Rank::gateway; }
-  Rank operator()(const auto&) const { return Rank::gateway; }
+  PeerRole operator()(const AddMemberRequest&) const { return PeerRole::operator_; }
+  PeerRole operator()(const RemoveMemberRequest&) const { return PeerRole::operator_; }
+  PeerRole operator()(const RegisterStoreRequest&) const { return PeerRole::member; }
+  PeerRole operator()(const StoreHeartbeatRequest&) const { return PeerRole::member; }
+  PeerRole operator()(const RegisterMemberRequest&) const { return PeerRole::member; }
+  PeerRole operator()(const LevelRequest& request) const { return request.raise ? PeerRole::operator_ : PeerRole::gateway; }
+  PeerRole operator()(const auto&) const { return PeerRole::gateway; }
 };
 
 struct ForRange {
-  Rank operator()(const SplitRequest*) const { return Rank::operator_; }
-  Rank operator()(const ChangeReplicasRequest*) const { return Rank::operator_; }
-  Rank operator()(const LeadRequest*) const { return Rank::operator_; }
-  Rank operator()(const MergeRequest*) const { return Rank::operator_; }
-  Rank operator()(const AheadRequest*) const { return Rank::operator_; }
-  Rank operator()(const auto*) const { return Rank::gateway; }
+  PeerRole operator()(const SplitRequest*) const { return PeerRole::operator_; }
+  PeerRole operator()(const ChangeReplicasRequest*) const { return PeerRole::operator_; }
+  PeerRole operator()(const LeadRequest*) const { return PeerRole::operator_; }
+  PeerRole operator()(const MergeRequest*) const { return PeerRole::operator_; }
+  PeerRole operator()(const AheadRequest*) const { return PeerRole::operator_; }
+  PeerRole operator()(const auto*) const { return PeerRole::gateway; }
 };
 
 struct ForNode {
-  Rank operator()(const CheckRequest&) const { return Rank::operator_; }
-  Rank operator()(const auto&) const { return Rank::gateway; }
+  PeerRole operator()(const CheckRequest&) const { return PeerRole::operator_; }
+  PeerRole operator()(const auto&) const { return PeerRole::gateway; }
 };
 
 template <class Request, class Judge>
-Rank by_content(const Bytes& body, Judge judge) {
+PeerRole by_content(const Bytes& body, Judge judge) {
   const auto request = codec::decode<Request>(body);
-  return request ? std::visit(judge, *request) : Rank::member;
+  return request ? std::visit(judge, *request) : PeerRole::member;
 }
 
 /// Bytes of an unsigned number of MessagePack; nullopt: it is none.
@@ -83,31 +83,32 @@ std::optional<size_t> alternative_in(BytesView body) {
 }
 
 template <size_t I = 0>
-Rank by_alternative(size_t alternative) {
+PeerRole by_alternative(size_t alternative) {
   if constexpr (I < std::variant_size_v<RangeRequestBody>) {
     if (alternative != I) return by_alternative<I + 1>(alternative);
     return ForRange{}(static_cast<const std::variant_alternative_t<I, RangeRequestBody>*>(nullptr));
   } else {
-    return Rank::member;
+    return PeerRole::member;
   }
 }
 
 }  // namespace
 
-Rank rank_for(Asked whom, const ClientRequest& request) {
+PeerRole rank_for(Asked whom, const ClientRequest& request) {
   if (whom == Asked::oracle) return by_content<OracleRequest>(request.body, ForOracle{});
   if (!request.range) return by_content<AdminRequest>(request.body, ForNode{});
   const auto alternative = alternative_in(request.body);
-  return alternative ? by_alternative(*alternative) : Rank::member;
+  return alternative ? by_alternative(*alternative) : PeerRole::member;
 }
 
-Result<void> may_ask(Rank rank, Asked whom, const ClientRequest& request) {
-  if (rank == Rank::member) return {};
-  const Rank least = rank == Rank::user ? Rank::gateway : rank_for(whom, request);
+Result<void> may_ask(PeerRole rank, Asked whom, const ClientRequest& request) {
+  if (rank == PeerRole::member) return {};
+  const PeerRole least = rank == PeerRole::user ? PeerRole::gateway : rank_for(whom, request);
   if (rank >= least) return {};
   return fail(Code::refused,
-              "that takes the certificate of a" + std::string{least == Rank::operator_ ? "n " : " "}.append(to_string(least)) +
-                  ", this one is of a " + std::string{to_string(rank)},
+              "that takes the certificate of a" +
+                  std::string{least == PeerRole::operator_ ? "n " : " "}.append(to_string(least)) + ", this one is of a " +
+                  std::string{to_string(rank)},
               "ddb-keys makes one");
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/result.hpp"
-#include "proto/party.hpp"
+#include "proto/peer_role.hpp"
 #include "proto/wire.hpp"
 
 namespace ddb::proto {
@@ -10,9 +10,9 @@ namespace ddb::proto {
 enum class Asked : uint8_t { oracle, node };
 
 /// The least rank that a request takes. What cannot be read takes the highest.
-Rank rank_for(Asked whom, const ClientRequest& request);
+PeerRole rank_for(Asked whom, const ClientRequest& request);
 
 /// refused: names the rank that is missing.
-Result<void> may_ask(Rank rank, Asked whom, const ClientRequest& request);
+Result<void> may_ask(PeerRole rank, Asked whom, const ClientRequest& request);
 
 }  // namespace ddb::proto

@@ -511,7 +511,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     task.has_rows = false;
     return latch(id, task);
   }
-  mvcc::Passed* passed = tally_.begin();
+  mvcc::KeySampler* passed = tally_.begin();
   auto verdict = verdict_of(task, passed);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict); reply != nullptr && std::holds_alternative<proto::Locked>(*reply)) {
     if (auto row = committed_row(task)) reply->emplace<proto::ReadReply>().values.emplace_back(*std::move(row));
@@ -541,7 +541,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   propose(id, task, std::move(command));
 }
 
-Verdict DataMachine::verdict_of(const Task& task, mvcc::Passed* passed) {
+Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {

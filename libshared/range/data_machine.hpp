@@ -31,7 +31,7 @@
 #include "mvcc/recent_writes.hpp"
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/postponed.hpp"
-#include "range/ahead.hpp"
+#include "range/read_leases.hpp"
 #include "range/collector.hpp"
 #include "range/data_state.hpp"
 #include "range/evaluate_commit.hpp"
@@ -45,7 +45,7 @@
 #include "range/split.hpp"
 #include "range/sweeper.hpp"
 #include "range/tally.hpp"
-#include "range/verdicts.hpp"
+#include "range/txn_status_cache.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
@@ -123,7 +123,7 @@ class DataMachine : public replica::Machine {
   bool met_damage() const override { return met_damage_; }
   void begin_check(Timestamp now) override;
   void conclude_check(LogIndex check, std::vector<ReplicaId> damaged, std::vector<ReplicaId> silent, bool stopped) override;
-  replica::Coming coming(BytesView command) const override;
+  replica::UnappliedIds coming(BytesView command) const override;
   void loaded() override;
 
  private:
@@ -215,7 +215,7 @@ class DataMachine : public replica::Machine {
   void await_lease(TaskId id);
   void ask_lease();
   void evaluate(TaskId id, Task& task);
-  Verdict verdict_of(const Task& task, mvcc::Passed* passed);
+  Verdict verdict_of(const Task& task, mvcc::KeySampler* passed);
   void refuse_full(TaskId id, Task& task, Error full);
   void propose(TaskId id, Task& task, CommandBody command);
   void proposed(TaskId id, Task& task, const Result<LogIndex>& index);
@@ -258,7 +258,7 @@ class DataMachine : public replica::Machine {
   const DataOptions options_;
   DataState state_;
   Growth growth_;
-  HeldAhead held_;
+  HeldReadLease held_;
   std::vector<proto::RowLock> inherited_;  // K12: from whoever led before, if it leads next
   Instant inherited_at_{};
 
@@ -269,8 +269,8 @@ class DataMachine : public replica::Machine {
   TaskId last_id_ = 0;
   Latches latches_;
   LockWaits lock_waits_;
-  Verdicts verdicts_;
-  Verdicts committed_;  // K17: their locks may be read, but not yet resolved (P9)
+  TxnStatusCache verdicts_;
+  TxnStatusCache committed_;  // K17: their locks may be read, but not yet resolved (P9)
   RowLocks row_locks_;
   std::vector<proto::RowLock> split_off_;     // K12: those beyond the last split
   bool split_lately_ = false;                 // since the last applied()
@@ -294,7 +294,7 @@ class DataMachine : public replica::Machine {
   std::map<TaskId, uint64_t> questions_;  // to the oracle, by cookie: their numbers as floor_ has them
   Round leases_;
 
-  GivenAhead given_;
+  GrantedReadLeases given_;
   bool ahead_open_ = false;                // E4: promises are out, and none was taken back
   Share ahead_share_;
   std::vector<TaskId> awaiting_answers_;   // E2

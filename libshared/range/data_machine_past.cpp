@@ -79,7 +79,7 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
 }
 
 proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
-  mvcc::Passed* passed = tally_.begin();
+  mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict = evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_);
   tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));

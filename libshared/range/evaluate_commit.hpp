@@ -24,7 +24,7 @@ namespace ddb::range {
 constexpr size_t locks_named_max = 64;  // in one answer
 
 /// The versions of a range, for whoever compares their timestamps with none below `since` (T3).
-inline mvcc::Reader reader_of(env::State& state, const replica::DataRecord& record, Timestamp since, mvcc::Passed* passed = nullptr) {
+inline mvcc::Reader reader_of(env::State& state, const replica::DataRecord& record, Timestamp since, mvcc::KeySampler* passed = nullptr) {
   return {state, passed, record.tentatives.cursor(state, since)};
 }
 inline mvcc::LockReader locks_of(env::State& state, const replica::DataRecord& record) { return {state, record.locks > 0, record.tentatives}; }

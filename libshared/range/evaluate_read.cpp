@@ -10,7 +10,7 @@
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
 #include "range/changes.hpp"
-#include "range/clear_way.hpp"
+#include "range/unblocked_span.hpp"
 
 namespace ddb::range {
 
@@ -142,13 +142,13 @@ Result<void> read_changes(std::unique_ptr<env::Cursor> versions, const proto::Re
 
 /// `floor`: null where it is closed.
 proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                          mvcc::TimestampCache* floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
+                          mvcc::TimestampCache* floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
   proto::ReadReply reply;
   const auto changes = proto::changes_wanted(request.select);
   std::optional<proto::ReadRequest> part;  // J3: up to where table `lock` has nothing in its way
   const auto later = later_attempts(request);
   if (record.locks > 0 && !later.empty()) {
-    const auto clear = clear_way(state, request);
+    const auto clear = unblocked_span(state, request);
     if (!clear) return clear.error();
     if (*clear) part.emplace(request).scan = *clear;
   }
@@ -194,7 +194,7 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 }  // namespace
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
+                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
   if (auto error = too_old(request, record)) return *std::move(error);
   proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
@@ -209,7 +209,7 @@ Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, cons
 }
 
 proto::RangeReply evaluate_closed_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record,
-                                       const ReadLimits& limits, mvcc::Passed* passed, mvcc::RecentWrites* recent) {
+                                       const ReadLimits& limits, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
   if (auto error = too_old(request, record)) return *std::move(error);
   return read_at(state, request, record, limits, nullptr, passed, recent);
 }

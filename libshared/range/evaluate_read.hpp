@@ -2,7 +2,7 @@
 #pragma once
 
 #include "env/state.hpp"
-#include "mvcc/passed.hpp"
+#include "mvcc/key_sampler.hpp"
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/range.hpp"
 #include "range/data_state.hpp"
@@ -28,12 +28,12 @@ struct ReadLimits {
 /// `passed` gets the keys that a scan which selects comes by; null: nobody wants them. `recent`: spares a scan for changes the
 /// walk over all rows (J4); may be null.
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::Passed* passed = nullptr,
+                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed = nullptr,
                       mvcc::RecentWrites* recent = nullptr);
 
 /// The same at a time that is closed, on any replica: nobody can commit below it any more, so no floor has to rise (F13). Not for an
 /// update, nor as of now.
 proto::RangeReply evaluate_closed_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record,
-                                       const ReadLimits& limits, mvcc::Passed* passed = nullptr, mvcc::RecentWrites* recent = nullptr);
+                                       const ReadLimits& limits, mvcc::KeySampler* passed = nullptr, mvcc::RecentWrites* recent = nullptr);
 
 }  // namespace ddb::range

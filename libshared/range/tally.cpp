@@ -11,7 +11,7 @@ constexpr size_t sampled_bytes_max = 1 << 10;  // of a key
 
 }  // namespace
 
-mvcc::Passed* Tally::begin() {
+mvcc::KeySampler* Tally::begin() {
   replica::Load* load = host_.load();
   if (load == nullptr) return nullptr;
   sampled_ = load->draws();

@@ -1,7 +1,7 @@
 // Which rows requests touch, for the figures of their range.
 #pragma once
 
-#include "mvcc/passed.hpp"
+#include "mvcc/key_sampler.hpp"
 #include "range/evaluate_commit.hpp"
 #include "replica/machine.hpp"
 
@@ -12,7 +12,7 @@ class Tally {
   explicit Tally(replica::MachineHost& host) : host_{host} {}
 
   /// Before a request is evaluated: where a scan that selects notes the keys it comes by, for its answer does not have them.
-  mvcc::Passed* begin();
+  mvcc::KeySampler* begin();
   void end(const proto::RangeRequestBody& request, const Verdict& verdict);
 
  private:
@@ -21,7 +21,7 @@ class Tally {
   void sample(const proto::RangeRequestBody& request);
 
   replica::MachineHost& host_;
-  mvcc::Passed passed_;
+  mvcc::KeySampler passed_;
   bool sampled_ = false;
 };
 

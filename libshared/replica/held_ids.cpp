@@ -79,7 +79,7 @@ void note_unapplied(const Replica& replica, proto::HeldIds& held, Highest& out) 
   const raft::Raft& raft = replica.raft();
   for (LogIndex at = raft.applied_index().next(); at <= raft.last().index; at = at.next()) {
     if (raft.entry(at).kind != proto::EntryKind::command) continue;
-    const Coming coming = replica.coming(raft.entry(at).data);
+    const UnappliedIds coming = replica.coming(raft.entry(at).data);
     held.range = std::max(held.range, coming.range);
     for (const Bytes& key : coming.keys) (void)note(key, out);
   }

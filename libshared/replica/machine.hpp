@@ -160,7 +160,7 @@ class MachineHost {
 };
 
 /// What an entry of the log adds once it is applied (N5).
-struct Coming {
+struct UnappliedIds {
   std::vector<Bytes> keys;  // of rows
   RangeId range{};          // that a split makes
 };
@@ -233,7 +233,7 @@ class Machine {
   virtual void begin_check(Timestamp /*now*/) {}     // at a leader: through the log
   virtual void conclude_check(LogIndex /*check*/, std::vector<ReplicaId> /*damaged*/, std::vector<ReplicaId> /*silent*/,
                               bool /*stopped*/) {}
-  virtual Coming coming(BytesView /*command*/) const { return {}; }
+  virtual UnappliedIds coming(BytesView /*command*/) const { return {}; }
   virtual void loaded() {}             // the state was replaced by a snapshot, or recovered: reload what is cached
 };
 

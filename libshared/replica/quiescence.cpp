@@ -14,7 +14,8 @@ constexpr Duration quiet_leader_tick = std::chrono::seconds{1};  // of its machi
 
 }  // namespace
 
-Quiescence::Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, RestRounds& rounds, const raft::Options& timing)
+Quiescence::Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, ClosedTsSideTransport& rounds,
+                       const raft::Options& timing)
     : turn_{turn},
       replicas_{replicas},
       outbox_{outbox},

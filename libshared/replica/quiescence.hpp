@@ -15,10 +15,10 @@
 #include <optional>
 #include <set>
 
+#include "replica/closed_ts_side_transport.hpp"
 #include "replica/outbox.hpp"
 #include "replica/peer_watch.hpp"
 #include "replica/replicas.hpp"
-#include "replica/rest_rounds.hpp"
 #include "replica/store_turn.hpp"
 
 namespace ddb::replica {
@@ -28,7 +28,8 @@ class Quiescence {
   static constexpr size_t wakes_per_tick = 32;
   static constexpr size_t quiet_leaders_per_tick = 1000;  // and second: with more of them each has its turn less often
 
-  Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, RestRounds& rounds, const raft::Options& timing);
+  Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, ClosedTsSideTransport& rounds,
+             const raft::Options& timing);
 
   // Replicas.
   /// It begins to live; `restarted`: it did so before the process ended.
@@ -74,7 +75,7 @@ class Quiescence {
   const StoreTurn& turn_;
   Replicas& replicas_;
   Outbox& outbox_;
-  RestRounds& rounds_;
+  ClosedTsSideTransport& rounds_;
   const Duration idle_;      // without a request, before a leader rests
   const Duration late_max_;  // of a tick: more, and this process stood still
   PeerWatch peers_;

@@ -161,7 +161,7 @@ class Replica final : public MachineHost {
 
   // Merges (M1, M2).
   const proto::Frozen* frozen() const { return machine_->frozen(); }
-  Coming coming(BytesView command) const { return machine_->coming(command); }
+  UnappliedIds coming(BytesView command) const { return machine_->coming(command); }
   /// What its next entry waits for.
   const std::optional<proto::Absorb>& awaited() const { return awaited_; }
   /// The range that what was applied last has taken in.

@@ -17,7 +17,7 @@
 #include "replica/checker.hpp"
 #include "replica/closer.hpp"
 #include "replica/collection.hpp"
-#include "replica/cutter.hpp"
+#include "replica/split_key_finder.hpp"
 #include "replica/disk_watch.hpp"
 #include "replica/figures.hpp"
 #include "replica/founder.hpp"
@@ -237,7 +237,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   DiskWatch disk_;
 
   // The life of replicas.
-  RestRounds rest_rounds_{outbox_, timestamps_};
+  ClosedTsSideTransport rest_rounds_{outbox_, timestamps_};
   Quiescence quiescence_;
   Clearings clearings_;
   BulkRows bulk_rows_;
@@ -260,7 +260,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   SnapshotReceiver receiver_;
   Scanner scanner_;
   Checker checker_;
-  Cutter cutter_;
+  SplitKeyFinder cutter_;
 };
 
 }  // namespace ddb::replica

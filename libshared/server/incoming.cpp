@@ -49,7 +49,7 @@ void Incoming::accept(net::ConnectionPtr connection) {
 /// SE3. Members alone speak to each other; whoever else does is let go.
 bool Incoming::permits(replica::ConnectionId from, const proto::Packet& packet) {
   net::Link& link = *links_.at(from);
-  if (link.rank() == proto::Rank::member) return true;
+  if (link.rank() == proto::PeerRole::member) return true;
   const auto* request = std::get_if<proto::ClientRequest>(&packet);
   const auto may =
       request != nullptr

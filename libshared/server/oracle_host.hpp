@@ -34,7 +34,7 @@ struct OracleHostEvents {
   std::function<void()> serving;             // once: the replica lives, and knows who the members are
   std::function<void(const Error&)> failed;  // the member has stopped for good: the process must end
   std::function<void(const std::string&)> refused{};  // as Incoming's
-  Story::Tell story{};
+  EventLog::Tell story{};
 };
 
 /// Loop's thread only. Listens from open() on; until it serves, clients hear what it waits for.

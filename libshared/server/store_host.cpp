@@ -107,7 +107,7 @@ StoreHost::StoreHost(net::Loop& loop, std::unique_ptr<lmdb::Engine> store, const
       synced_{store_->log().next_batch().prev()},
       next_flush_{net::Loop::now() + options.flush_interval} {
   flusher_.start(give_way);
-  if (events_.story) story_.emplace(events_.story, options.core.has_oracle);
+  if (events_.story) event_log_.emplace(events_.story, options.core.has_oracle);
 }
 
 StoreHost::~StoreHost() {
@@ -178,7 +178,7 @@ SnapshotFiles::Events StoreHost::file_events() {
 }
 
 void StoreHost::tick() {
-  if (story_ && ticks_at_ != Instant::max()) story_->woke(net::Loop::now() - ticks_at_);
+  if (event_log_ && ticks_at_ != Instant::max()) event_log_->woke(net::Loop::now() - ticks_at_);
   ticks_at_ = Instant::max();
   core_->tick(net::Loop::now(), wall_clock_millis());
   cover_idle();
@@ -214,7 +214,7 @@ void StoreHost::turn() {
     if (events_.warning) events_.warning(line);
   }
   if (!out.orphans.empty() && events_.orphans) events_.orphans(std::move(out.orphans));
-  if (story_) story_->look(*core_, now);
+  if (event_log_) event_log_->look(*core_, now);
   maybe_flush(now);
   maybe_stop(now);
   arm_tick(now);
@@ -251,7 +251,7 @@ void StoreHost::cover_idle() {
 
 void StoreHost::write(proto::LogBatch batch) {
   writing_ = true;
-  if (story_) story_->began_write(net::Loop::now());
+  if (event_log_) event_log_->began_write(net::Loop::now());
   last_records_ = batch.records.size();
   for (const auto& record : batch.records) {
     for (const auto& entry : record.entries) logged_ += entry.data.size(), unmeasured_ += entry.data.size();
@@ -276,7 +276,7 @@ void StoreHost::tell_full(bool& what) {
 
 void StoreHost::batch_synced(BatchNumber number, const Result<void>& written) {
   writing_ = waits_to_write_ = false;
-  if (story_) story_->wrote(net::Loop::now());
+  if (event_log_) event_log_->wrote(net::Loop::now());
   cover_at_ = net::Loop::now() + cover_after;
   if (!written) return events_.failed(written.error());  // W4
   synced_ = number;
@@ -371,8 +371,8 @@ void StoreHost::maintained(const Result<lmdb::SpaceState>& space) {
                               : left == lmdb::SpaceState::low ? replica::Space::low
                                                               : replica::Space::none;
   core_->space(told, net::Loop::now());
-  if (story_)
-    story_->space(waits_to_flush_ ? replica::Space::none : told, store_->room().free, waits_to_write_, net::Loop::now());
+  if (event_log_)
+    event_log_->space(waits_to_flush_ ? replica::Space::none : told, store_->room().free, waits_to_write_, net::Loop::now());
 }
 
 void StoreHost::flushed(const Result<void>& done) {
@@ -401,7 +401,7 @@ void StoreHost::maybe_stop(Instant now) {
   const bool stuck =
       ((waits_to_write_ || waits_to_flush_) && now >= stop_by_) || (owed_ && is_last_flush_ && !flush_ && !writing_);
   if (!handed_over || ((writing_ || flushing_ || has_unflushed()) && !stuck)) return;
-  if (story_) story_->finish(*core_, now);
+  if (event_log_) event_log_->finish(*core_, now);
   loop_.post(std::exchange(stopped_, nullptr));
 }
 

@@ -16,8 +16,8 @@
 #include "net/loop.hpp"
 #include "net/metrics.hpp"
 #include "replica/store.hpp"
+#include "server/event_log.hpp"
 #include "server/snapshot_files.hpp"
-#include "server/story.hpp"
 #include "server/worker.hpp"
 
 namespace ddb::server {
@@ -43,7 +43,7 @@ struct StoreHostEvents {
   std::function<void(const std::string&)> warning = {};          // one line, for people
   /// A write or sync failed: the store has stopped for good (W4). The process must end.
   std::function<void(const Error&)> failed;
-  Story::Tell story = {};
+  EventLog::Tell story = {};
 };
 
 class StoreHost {
@@ -109,7 +109,7 @@ class StoreHost {
   std::unique_ptr<lmdb::Engine> store_;
   SnapshotFiles files_;
   std::unique_ptr<replica::Store> core_;
-  std::optional<Story> story_;  // if somebody reads it
+  std::optional<EventLog> event_log_;  // if somebody reads it
   net::Timer tick_timer_;
   BatchNumber synced_;
   Instant write_began_{};

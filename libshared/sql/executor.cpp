@@ -159,7 +159,7 @@ Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
   txn_ = std::make_unique<Transaction>(named_ != nullptr ? *named_ : kv_, *std::move(pin), as_of, isolation, lock_limits);
   if (role_ != everybody) txn_->ask_before_going_on([this] { return still_permits(); });
   txn_->only_under(under_);
-  txn_->mind([this](const Doubt& doubt) { return minds(doubt); });
+  txn_->mind([this](const InDoubtSchema& doubt) { return minds(doubt); });
   one_statement_ = one_statement;
   if (locks_all_) txn_->validate_reads(true);
   if (log_ != nullptr) txn_->trace(&log_->reads);
@@ -211,7 +211,7 @@ Result<void> Executor::catch_up() {
 }
 
 /// SC12. If later statements read at the same timestamp, any definition may concern the transaction.
-bool Executor::minds(const Doubt& doubt) const {
+bool Executor::minds(const InDoubtSchema& doubt) const {
   const bool reads_on = !one_statement_ && isolation != env::Isolation::read_committed;
   return reads_on || doubt.concerns(running_);
 }

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "env/kv.hpp"
-#include "sql/access/judge.hpp"
+#include "sql/access/authorizer.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/draft.hpp"
@@ -247,12 +247,12 @@ class Executor {
   };
 
   Result<void> catch_up();
-  bool minds(const Doubt& doubt) const;
+  bool minds(const InDoubtSchema& doubt) const;
   SqlResult<void> permits(const ParsedStatement& s);
   SqlResult<std::shared_ptr<Plan>> make_secured_plan(const ParsedStatement& s, SqlError refusal);
   SqlResult<void> admits(const Plan& plan);
   Result<void> still_permits();
-  Judge& judge();
+  Authorizer& judge();
   void note_audited(const ParsedStatement& s, Plan& plan);
   std::vector<std::string> temporary_texts() const;
   Result<void> install(std::shared_ptr<const Schema> schema);
@@ -368,7 +368,7 @@ class Executor {
     uint64_t at = 0;       // rights_changes_
   } judged_;
   std::shared_ptr<const std::set<std::string>> hidden_;
-  std::unique_ptr<Judge> judge_;
+  std::unique_ptr<Authorizer> judge_;
   RouteLog* log_ = nullptr;
   bool transaction_lost_ = false;
   bool kept_changes_ = false;

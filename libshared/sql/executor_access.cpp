@@ -127,9 +127,9 @@ std::vector<std::string> Executor::temporary_texts() const {
   return texts;
 }
 
-Judge& Executor::judge() {
+Authorizer& Executor::judge() {
   if (!judge_) {
-    judge_ = std::make_unique<Judge>(
+    judge_ = std::make_unique<Authorizer>(
         [this](sqlite3* db) {
           DDB_ASSERT(add_generate_series(db) == SQLITE_OK);
           return options_.extend ? options_.extend(db) : Result<void>{};

@@ -170,7 +170,7 @@ void take_arguments(sqlite3_context* context, int count, sqlite3_value** values)
 }  // namespace
 
 int add_answer_table(sqlite3* outer, std::unique_ptr<Connection> connection) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   Connection* const kept = connection.get();
   own.sqlite3_create_function_v2(outer, "ddb_arguments", -1, SQLITE_UTF8, kept, take_arguments, nullptr, nullptr, nullptr);
   own.sqlite3_create_module_v2(outer, "ddb_wide", &wide_module, kept, nullptr);

@@ -41,7 +41,7 @@ bool configure(sqlite3* db, int option, int on, int* now) {
 const Calls* attach(const Calls& own_calls) {
   own = own_calls;
   pthread_atfork(hold_handles, release_handles, release_handles);
-  (void)std::atexit([] { Home::leave_all(leave_connections()); });
+  (void)std::atexit([] { ClusterClient::leave_all(leave_connections()); });
 #define DDB_SQLITE_CALL(result, name, parameters, arguments) .name = call::name,
   static const Calls calls{DDB_SQLITE_CALLS(DDB_SQLITE_CALL).configure = configure};
 #undef DDB_SQLITE_CALL

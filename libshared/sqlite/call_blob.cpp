@@ -84,7 +84,7 @@ int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const 
     return set_error(db, read_only_trouble());
   }
   if (is_attached(schema)) {
-    const Inside inside;
+    const ReentrancyGuard inside;
     return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
   }
   *blob = nullptr;

@@ -20,7 +20,7 @@ Hooks::Reported* reported(sqlite3* db) {
 int give_value(Hooks::Reported& row, const std::vector<sql::Value>& values, int column, sqlite3_value** value) {
   if (values.empty()) return SQLITE_MISUSE;
   if (column < 0 || static_cast<size_t>(column) >= values.size()) return SQLITE_RANGE;
-  const Inside inside;
+  const ReentrancyGuard inside;
   thread_local const OwnDatabase scratch = memory();
   const auto query = sql::Query::prepare(scratch.get(), "SELECT ?");
   if (!query) return SQLITE_NOMEM;

@@ -51,7 +51,7 @@ int sqlite3_busy_timeout(sqlite3* db, int ms) {
     const Guard guard{db};
     connection->patience = {.timeout_ms = std::max(ms, 0)};
   }
-  const Inside inside;  // SQLite sets a busy handler of its own
+  const ReentrancyGuard inside;  // SQLite sets a busy handler of its own
   return own.sqlite3_busy_timeout(db, ms);
 }
 int sqlite3_busy_handler(sqlite3* db, int (*handler)(void*, int), void* app) {
@@ -75,7 +75,7 @@ int sqlite3_table_column_metadata(sqlite3* db, const char* schema, const char* t
                                   const char** collation, int* not_null, int* primary_key, int* autoincrement) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr || is_attached(schema)) {
-    const Inside inside;
+    const ReentrancyGuard inside;
     return own.sqlite3_table_column_metadata(db, schema, table, column, type, collation, not_null, primary_key, autoincrement);
   }
   sqlite3* const mirror = connection->fitted_mirror().db();

@@ -28,7 +28,7 @@ sqlite3_backup* sqlite3_backup_init(sqlite3* to, const char* to_name, sqlite3* f
   auto* const target = Connection::find(to);
   auto* const source = Connection::find(from);
   if (target == nullptr && source == nullptr) return own.sqlite3_backup_init(to, to_name, from, from_name);
-  const Inside inside;
+  const ReentrancyGuard inside;
   const auto no = [&](const Trouble& trouble) -> sqlite3_backup* {
     if (target == nullptr) add_raise(to);
     set_error(to, trouble);
@@ -71,7 +71,7 @@ int sqlite3_backup_finish(sqlite3_backup* backup) {
 unsigned char* sqlite3_serialize(sqlite3* db, const char* schema, sqlite3_int64* bytes, unsigned flags) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_serialize(db, schema, bytes, flags);
-  const Inside inside;
+  const ReentrancyGuard inside;
   if (is_attached(schema)) return own.sqlite3_serialize(db, schema, bytes, flags);
   if (bytes != nullptr) *bytes = -1;
   if (!is_main(schema) || (flags & SQLITE_SERIALIZE_NOCOPY) != 0)

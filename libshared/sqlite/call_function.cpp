@@ -1,7 +1,7 @@
 // The program's own functions and collations: they belong to the session's connection, which runs the SQL.
 //
-// They run in the thread that called SQLite, and without the turn: another thread may hold what they wait for, such as an interpreter's lock, and wait
-// for the turn itself.
+// They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
+// for the loop lock itself.
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/utf16.hpp"
@@ -36,7 +36,7 @@ void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
   {
-    const LendsTurn others{connection.home().turn()};
+    const LoopUnlock others{connection.home().loop_lock()};
     const Running now{context, function, running};
     running = &now;
     ++connection.functions_running;
@@ -66,7 +66,7 @@ void call_value(sqlite3_context* context) {
 void destroy_function(void* gone) {
   const std::unique_ptr<Function> function{static_cast<Function*>(gone)};
   if (function->destroy == nullptr || is_ending()) return;
-  const LendsTurn others{function->connection.home().turn()};
+  const LoopUnlock others{function->connection.home().loop_lock()};
   function->destroy(function->app);
 }
 
@@ -78,13 +78,13 @@ struct Collation {
 };
 int call_compare(void* data, int a_bytes, const void* a, int b_bytes, const void* b) {
   const auto& collation = *static_cast<const Collation*>(data);
-  const LendsTurn others{collation.connection.home().turn()};
+  const LoopUnlock others{collation.connection.home().loop_lock()};
   return collation.compare(collation.app, a_bytes, a, b_bytes, b);
 }
 void destroy_collation(void* gone) {
   const std::unique_ptr<Collation> collation{static_cast<Collation*>(gone)};
   if (collation->destroy == nullptr || is_ending()) return;
-  const LendsTurn others{collation->connection.home().turn()};
+  const LoopUnlock others{collation->connection.home().loop_lock()};
   collation->destroy(collation->app);
 }
 
@@ -155,7 +155,7 @@ void* sqlite3_user_data(sqlite3_context* context) {
 
 sqlite3* sqlite3_context_db_handle(sqlite3_context* context) {
   // SQLite asks, too, while it computes a result for the function.
-  for (const Running* one = Inside::now ? nullptr : running; one != nullptr; one = one->before)
+  for (const Running* one = ReentrancyGuard::now ? nullptr : running; one != nullptr; one = one->before)
     if (one->context == context) return one->function.connection.outer();
   return own.sqlite3_context_db_handle(context);
 }
@@ -190,7 +190,7 @@ int sqlite3_create_window_function(sqlite3* db, const char* name, int arguments,
 int sqlite3_overload_function(sqlite3* db, const char* name, int arguments) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_overload_function(db, name, arguments);
-  const Inside inside;
+  const ReentrancyGuard inside;
   own.sqlite3_overload_function(db, name, arguments);
   return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_overload_function(inner, name, arguments); });
 }
@@ -221,7 +221,7 @@ int sqlite3_collation_needed(sqlite3* db, void* app, void (*needed)(void*, sqlit
     if (needed == nullptr) return own.sqlite3_collation_needed(inner, nullptr, nullptr);
     return own.sqlite3_collation_needed(inner, connection, [](void* data, sqlite3*, int encoding, const char* name) {
       auto& self = *static_cast<Connection*>(data);
-      const LendsTurn others{self.home().turn()};
+      const LoopUnlock others{self.home().loop_lock()};
       self.hooks.collation.needed(self.hooks.collation.app, self.outer(), encoding, name);
     });
   });
@@ -257,12 +257,12 @@ int sqlite3_drop_modules(sqlite3* db, const char** keep) {
 /// These register a function, which only SQLite's own connection needs: it has the R-Trees.
 int sqlite3_rtree_geometry_callback(sqlite3* db, const char* name,
                                     int (*geometry)(sqlite3_rtree_geometry*, int, sqlite3_rtree_dbl*, int*), void* app) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   return own.sqlite3_rtree_geometry_callback(db, name, geometry, app);
 }
 int sqlite3_rtree_query_callback(sqlite3* db, const char* name, int (*query)(sqlite3_rtree_query_info*), void* app,
                                  Destroy destroy) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   return own.sqlite3_rtree_query_callback(db, name, query, app, destroy);
 }
 
@@ -281,7 +281,7 @@ int sqlite3_load_extension(sqlite3* db, const char* file, const char* entry, cha
   });
   if (loaded != SQLITE_OK) return loaded;
   const Guard guard{db};
-  const Inside inside;
+  const ReentrancyGuard inside;
   Registrations of_extension;
   const int code = own.sqlite3_load_extension(db, file, entry, error);
   of_extension.give_to(connection->modules, db);

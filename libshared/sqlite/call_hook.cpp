@@ -10,7 +10,7 @@ namespace {
 
 /// SQLite traces the SELECTs that stand for statements, and those of the library itself, which no program is to see.
 int trace_all(unsigned event, void* data, void* subject, void* detail) {
-  const Inside outside{false};
+  const ReentrancyGuard outside{false};
   auto& connection = *static_cast<Connection*>(data);
   const Hooks& hooks = connection.hooks;
   auto* const stmt = static_cast<sqlite3_stmt*>(subject);

@@ -25,7 +25,7 @@ int fail_open(sqlite3** db, const Error& error) {
 }  // namespace
 
 int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) {
-  if (Inside::now) return own.sqlite3_open_v2(name, db, flags, vfs);
+  if (ReentrancyGuard::now) return own.sqlite3_open_v2(name, db, flags, vfs);
   const std::string_view given = name == nullptr ? "" : name;
   const auto file = (flags & SQLITE_OPEN_MEMORY) != 0 ? std::nullopt : file_of(given);
   if (!file) {

@@ -32,7 +32,7 @@ void finalize_spares(sqlite3* db) {
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return;
   const Guard guard{db};
-  for (const Spares::Spare& spare : connection->spares.close()) call::sqlite3_finalize(spare.stmt);
+  for (const StatementCache::Spare& spare : connection->spares.close()) call::sqlite3_finalize(spare.stmt);
 }
 
 }  // namespace

@@ -42,13 +42,13 @@ bool only_reads(const Statement& statement) {
 
 int sqlite3_step(sqlite3_stmt* stmt) {
   if (Statement* const statement = Connection::find(stmt)) {
-    const Inside inside;  // SQLite may prepare the SELECT anew
+    const ReentrancyGuard inside;  // SQLite may prepare the SELECT anew
     return only_reads(*statement) ? own.sqlite3_step(stmt) : statement->connection.open_changes.step(*statement, stmt);
   }
   Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
   if (connection == nullptr) return own.sqlite3_step(stmt);
   const bool of_attached = connection->beside.is_used() && !connection->modules.are_at_work();
-  const Inside inside;
+  const ReentrancyGuard inside;
   return of_attached ? connection->beside.step(*connection, stmt) : own.sqlite3_step(stmt);
 }
 
@@ -71,7 +71,7 @@ const char* sqlite3_sql(sqlite3_stmt* stmt) {
 char* sqlite3_expanded_sql(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_expanded_sql(stmt);
-  const Inside inside;
+  const ReentrancyGuard inside;
   char* const select = own.sqlite3_expanded_sql(stmt);
   if (select == nullptr) return nullptr;
   const std::string expanded = expand(statement->shown, select);

@@ -68,8 +68,8 @@ bool leave_connections() {
   return all;
 }
 
-Connection* Connection::find(sqlite3* outer) { return Inside::now ? nullptr : connections().find(outer); }
-Statement* Connection::find(sqlite3_stmt* stmt) { return Inside::now ? nullptr : statements().find(stmt); }
+Connection* Connection::find(sqlite3* outer) { return ReentrancyGuard::now ? nullptr : connections().find(outer); }
+Statement* Connection::find(sqlite3_stmt* stmt) { return ReentrancyGuard::now ? nullptr : statements().find(stmt); }
 
 Statement* Connection::find(int64_t number) const {
   const std::lock_guard lock{mutex_};
@@ -178,10 +178,10 @@ Trouble Connection::enter(const Stub& stub) {
         {Code::refused, "it is on its way back from the cluster", "repeat \"ddb-sqlite return\" if that was interrupted", {}});
   const auto oracles = stub.data.empty() ? Result<std::string>{stub.oracles} : serve_directory(stub.data);
   if (!oracles) return no(oracles.error());
-  auto home = Home::find(*oracles);
+  auto home = ClusterClient::find(*oracles);
   if (!home) return no(home.error());
   home_ = *std::move(home);
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   sql::SessionOptions options;
   options.foreign_keys = false;
   options.read_only = read_only;
@@ -213,7 +213,7 @@ Connection::~Connection() {
     (void)std::make_unique<Seat>(std::move(seat_)).release();
     return;
   }
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   seat_.session.reset();
   write_lock_.reset();
   seat_.database.reset();
@@ -221,7 +221,7 @@ Connection::~Connection() {
 
 bool Connection::leave() {
   if (!home_ || home_->is_inherited()) return true;
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   if (busy_) return false;
   seat_.session.reset();
   write_lock_.reset();
@@ -231,7 +231,7 @@ bool Connection::leave() {
 
 sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view sql) {
   if (functions_running > 0) {
-    const HasTurn turn{home_->turn()};
+    const LoopGuard loop_lock{home_->loop_lock()};
     return seat_.session->describe_within(sql);
   }
   const auto body = [&] {
@@ -283,7 +283,7 @@ void Connection::watch_progress(int steps, int (*hook)(void*), void* app) {
 void Connection::ask_progress() {
   if (!busy_ || open_changes.is_final()) return;
   if (hooks.progress.hook != nullptr) {
-    const LendsTurn others{home_->turn()};
+    const LoopUnlock others{home_->loop_lock()};
     if (hooks.progress.hook(hooks.progress.app) != 0) interrupts.stop();
   }
   pass_interrupt();

@@ -14,19 +14,19 @@
 #include <unordered_map>
 
 #include "sqlite/answer.hpp"
-#include "sqlite/beside.hpp"
+#include "sqlite/attached_databases.hpp"
 #include "sqlite/calls.hpp"
+#include "sqlite/cluster_client.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
 #include "sqlite/history.hpp"
-#include "sqlite/home.hpp"
-#include "sqlite/inside.hpp"
 #include "sqlite/interrupts.hpp"
 #include "sqlite/mirror.hpp"
 #include "sqlite/modules.hpp"
 #include "sqlite/open_changes.hpp"
+#include "sqlite/reentrancy_guard.hpp"
 #include "sqlite/row_log.hpp"
-#include "sqlite/spares.hpp"
+#include "sqlite/statement_cache.hpp"
 #include "sqlite/stub.hpp"
 
 namespace ddb::sqlite {
@@ -129,7 +129,7 @@ class Connection {
   sqlite3* outer() const { return outer_; }
   /// The session's own, where functions are registered.
   sqlite3* inner() const { return inner_; }
-  Home& home() { return *home_; }
+  ClusterClient& home() { return *home_; }
   /// Fitted to the schema as it is now.
   Mirror& fitted_mirror();
   Mirror& mirror() { return mirror_; }
@@ -137,7 +137,7 @@ class Connection {
   /// The same as SQLite wants to have it: sqlite3_filename_database() and others read before its begin.
   const char* file_name() const { return file_name_; }
 
-  /// The following take the turn by themselves, and fail where the process has forked. A function that a statement of this connection
+  /// The following take the loop lock by themselves, and fail where the process has forked. A function that a statement of this connection
   /// has called can only run queries.
 
   sql::SqlResult<sql::Session::Description> describe(std::string_view sql);
@@ -194,11 +194,11 @@ class Connection {
   // Under SQLite's mutex of the connection:
   Patience patience;
   Hooks hooks;
-  Beside beside;
+  AttachedDatabases beside;
   Modules modules;
   Interrupts interrupts;
   OpenChanges open_changes{*this};
-  Spares spares;
+  StatementCache spares;
   int functions_running = 0;  // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;
@@ -214,7 +214,7 @@ class Connection {
   Connection(std::string path, sqlite3* outer);
   Trouble enter(const Stub& stub);
   static int hand_over(std::unique_ptr<Connection> made, const Trouble& trouble);
-  /// `body`, with the turn and the session; or why not, as `as` puts it.
+  /// `body`, with the loop lock and the session; or why not, as `as` puts it.
   template <class Body, class As>
   auto use(Body body, As as) -> decltype(body());
   using Ran = sql::SqlResult<sql::StatementResult>;
@@ -225,7 +225,7 @@ class Connection {
   };
   /// The shortest wait for a lock, also without a busy timeout: a transaction holds its locks longer here than in a file.
   static constexpr Duration least_wait = std::chrono::milliseconds{50};
-  // connection_hooks.cpp, without the turn:
+  // connection_hooks.cpp, without the loop lock:
   Ran run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   Ran run_reported(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void report(const RowChange& change, bool replaced);
@@ -241,7 +241,7 @@ class Connection {
   sql::SqlResult<void> resume();
   Ran give_up(std::string_view sql);
   Duration patience_left(Instant began) const;
-  /// After `error`, with the turn: whether to try once more. Waits first, if that is due.
+  /// After `error`, with the loop lock: whether to try once more. Waits first, if that is due.
   bool tries_again(const sql::SqlError& error, Attempts& attempts);
   bool wait(int times, Instant began);
   void take_counts(std::string_view sql, const Ran& result);
@@ -254,11 +254,11 @@ class Connection {
   sqlite3* const outer_;
   sqlite3* inner_ = nullptr;
   std::string unopened_;  // why there is no session
-  std::shared_ptr<Home> home_;
+  std::shared_ptr<ClusterClient> home_;
   std::string database_;  // its name in the cluster
   RowLog rows_;           // outlives the session
   Seat seat_;
-  bool busy_ = false;  // with the turn: a statement runs
+  bool busy_ = false;  // with the loop lock: a statement runs
   History history_;
   /// Of the transaction that the program believes to be open:
   ///
@@ -326,7 +326,7 @@ auto Connection::use(Body body, As as) -> decltype(body()) {
   if (!unopened_.empty()) return no(unopened_, "");
   if (home_->is_inherited())
     return no("this connection is of the process before its fork()", "open the database again in the child");
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   if (!seat_.session) return no("the program is ending", "");
   if (busy_) return no("this connection is running a statement", "use another connection in the callback");
   busy_ = true;
@@ -341,7 +341,7 @@ Result<void> Connection::with_inner(Body body) {
   if (!unopened_.empty()) return fail(Code::refused, unopened_);
   if (home_->is_inherited())
     return fail(Code::refused, "this connection is of the process before its fork()", "open the database again in the child");
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   if (!seat_.session) return fail(Code::refused, "the program is ending");
   body(inner_);
   return {};

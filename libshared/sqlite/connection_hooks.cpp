@@ -21,7 +21,7 @@ Connection::Ran Connection::run_reported(std::string_view sql, std::span<const s
 
 /// As in SQLite, the update hook hears nothing of WITHOUT ROWID tables, nor of rows that REPLACE removes.
 void Connection::report(const RowChange& change, bool replaced) {
-  const Inside outside{false};
+  const ReentrancyGuard outside{false};
   const char* const table = change.table.c_str();
   if (hooks.preupdate.hook != nullptr) {
     auto before = std::exchange(hooks.reported, {&change, {}});
@@ -34,7 +34,7 @@ void Connection::report(const RowChange& change, bool replaced) {
 
 Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   if (hooks.commit.hook == nullptr && hooks.rollback.hook == nullptr) return run_reported(sql, parameters, answer);
-  const Inside outside{false};
+  const ReentrancyGuard outside{false};
   const auto unhooked = [&](std::string_view what) {
     Answer none;
     return run_plain(what, {}, none);

@@ -121,7 +121,7 @@ Duration Connection::patience_left(Instant began) const {
 bool Connection::wait(int times, Instant began) {
   if (is_interrupted()) return false;
   if (patience.handler != nullptr) {
-    const LendsTurn others{home_->turn()};
+    const LoopUnlock others{home_->loop_lock()};
     return patience.handler(patience.app, times) != 0;
   }
   const Duration left = patience_left(began);
@@ -148,7 +148,7 @@ void Connection::take_counts(std::string_view sql, const Ran& result) {
 
 /// A query of a function that the session has called.
 Connection::Ran Connection::run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
-  const HasTurn turn{home_->turn()};
+  const LoopGuard loop_lock{home_->loop_lock()};
   Ran result = seat_.session->query_within(sql, parameters, answer);
   // The function might go on without the rows, and its result would be wrong.
   if (!result && (is_passing(result.error()) || result.error().error.code == Code::unavailable)) failed_within = result.error();

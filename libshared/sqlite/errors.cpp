@@ -3,7 +3,7 @@
 #include <array>
 
 #include "sqlite/calls.hpp"
-#include "sqlite/inside.hpp"
+#include "sqlite/reentrancy_guard.hpp"
 
 namespace ddb::sqlite {
 
@@ -108,7 +108,7 @@ bool is_raise(sqlite3_stmt* stmt) {
 }
 
 int set_error(sqlite3* outer, const Trouble& trouble) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   sqlite3_stmt* stmt = nullptr;
   int code = own.sqlite3_prepare_v2(outer, raise_text.data(), -1, &stmt, nullptr);
   if (code != SQLITE_OK) return code;

@@ -7,7 +7,7 @@
 #include <ctime>
 
 #include "sqlite/answer.hpp"
-#include "sqlite/home.hpp"
+#include "sqlite/cluster_client.hpp"
 
 namespace ddb::sqlite {
 
@@ -19,9 +19,9 @@ Result<std::optional<Stub>> memory_database(const std::string& shared) {
   static const std::string since = std::to_string(std::time(nullptr));
   const std::string own_part = shared.empty() ? std::to_string(++count) : "s" + std::to_string(mix(0, shared));
   Stub stub{.oracles = oracles, .database = "memory-" + std::to_string(::getpid()) + "-" + since + "-" + own_part};
-  const auto home = Home::find(stub.oracles);
+  const auto home = ClusterClient::find(stub.oracles);
   if (!home) return std::unexpected(home.error());
-  const HasTurn turn{(*home)->turn()};
+  const LoopGuard loop_lock{(*home)->loop_lock()};
   const auto made = (*home)->create(stub.database);
   if (!made && (shared.empty() || made.error().code != Code::exists)) return std::unexpected(made.error());
   return stub;

@@ -62,7 +62,7 @@ Ran run_in_session(Connection& connection, const std::string& sql) {
 }
 
 std::vector<std::string> columns_at_outer(const Connection& connection, const std::string& table) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   return shell::columns_of(connection.outer(), table);
 }
 
@@ -157,7 +157,7 @@ class RowStatement {
   }
 
   std::vector<sql::ColumnInfo> columns(const Connection& connection) const {
-    const Inside inside;
+    const ReentrancyGuard inside;
     const auto query = transfer_ ? Result<sql::Query>{} : sql::Query::prepare(connection.outer(), text_);
     return query ? columns_of(*query) : std::vector<sql::ColumnInfo>{};
   }
@@ -189,7 +189,7 @@ class RowStatement {
   }
 
   Ran step(const Statement& statement, Answer& answer) const {
-    const Inside inside;
+    const ReentrancyGuard inside;
     sqlite3* const outer = statement.connection.outer();
     const auto query = sql::Query::prepare(outer, text_);
     if (!query) return std::unexpected(to_error(trouble_at(outer)));

@@ -52,7 +52,7 @@ struct Relay : sqlite3_module {
 
    private:
     Modules& modules_;
-    const Inside outside_{false};
+    const ReentrancyGuard outside_{false};
   };
 
   static Relay& of(const sqlite3_vtab* table) { return *static_cast<Relay*>(const_cast<sqlite3_module*>(table->pModule)); }

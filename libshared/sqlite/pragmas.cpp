@@ -54,7 +54,7 @@ void busy_timeout(Connection& connection, const sql::PragmaHead& pragma, Answer&
     int ms = 0;
     std::from_chars(pragma.value.data(), pragma.value.data() + pragma.value.size(), ms);
     connection.patience = {.timeout_ms = std::max(ms, 0)};
-    const Inside inside;
+    const ReentrancyGuard inside;
     own.sqlite3_busy_timeout(connection.outer(), ms);
   }
   answer.set("timeout", int64_t{connection.patience.timeout_ms});

@@ -40,7 +40,7 @@ Cut first_statement(std::string_view script) {
 namespace {
 
 int prepare_own(Connection& connection, std::string_view sql, unsigned flags, sqlite3_stmt** stmt) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   const auto size = static_cast<int>(sql.size());
   if ((flags & legacy) != 0) return own.sqlite3_prepare(connection.outer(), sql.data(), size, stmt, nullptr);
   return own.sqlite3_prepare_v3(connection.outer(), sql.data(), size, flags, stmt, nullptr);
@@ -71,7 +71,7 @@ std::optional<sql::SqlError> syntax_error(Connection& connection, const sql::Par
   const sql::StatementKind kind = parsed.head.kind;
   const bool of_ddb = sql::access_statement(parsed) || parsed.is(0, "TRUNCATE");
   if (of_ddb || (kind != other && kind != create && kind != drop)) return std::nullopt;
-  const Inside inside;
+  const ReentrancyGuard inside;
   const auto tried = sql::Query::prepare(connection.outer(), parsed.text);
   if (tried) return std::nullopt;
   sql::SqlError error = sql::to_sql_error(tried.error());

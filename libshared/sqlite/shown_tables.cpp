@@ -196,7 +196,7 @@ Result<void> drop_shown(Connection& connection, const std::string& database, con
 }
 
 Result<void> run_outer(sqlite3* outer, const std::string& sql) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   if (own.sqlite3_exec(outer, sql.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return {};
   return std::unexpected(sql::sqlite_error(outer));
 }
@@ -216,7 +216,7 @@ void forbid_tables(sqlite3* outer) {
 
 Result<void> ShownTables::show(Connection& connection, const std::string& database, const std::string& name,
                                const std::string& source) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   sqlite3* const outer = connection.outer();
   const auto schema = connection.schema();
   if (!schema) return std::unexpected(schema.error());
@@ -237,7 +237,7 @@ Result<void> ShownTables::show(Connection& connection, const std::string& databa
 }
 
 Result<void> ShownTables::show(Connection& connection, const sql::ModuleTable& table, bool is_new) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   sqlite3* const outer = connection.outer();
   const auto relay = connection.modules.relay_for(table.module);
   if (!relay) return fail(Code::failed, "no such module: " + table.module);

@@ -46,7 +46,7 @@ sql::SqlResult<bool> create_table(Connection& connection, const Transfer& transf
 
 sql::SqlResult<sql::StatementResult> copy_rows(Connection& connection, const Transfer& transfer,
                                                std::span<const sql::Parameter> arguments) {
-  const Inside inside;
+  const ReentrancyGuard inside;
   sql::StatementResult result{.kind = sql::StatementKind::insert, .tag = "INSERT"};
   const auto wanted = transfer.create.empty() ? sql::SqlResult<bool>{true} : create_table(connection, transfer);
   if (!wanted) return std::unexpected(wanted.error());

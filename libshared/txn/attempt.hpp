@@ -18,7 +18,7 @@
 #include "txn/pieces.hpp"
 #include "txn/recovery.hpp"
 #include "txn/steps.hpp"
-#include "txn/there.hpp"
+#include "txn/existence_reads.hpp"
 
 namespace ddb::txn {
 
@@ -28,7 +28,7 @@ struct AttemptPlan {
   Writes writes;  // the first one's key is the anchor
   std::vector<env::KeySpan> read_spans;
   Steps steps{};  // of these
-  There there{};  // of these, where it is enough that a row is there
+  ExistenceReads there{};  // of these, where it is enough that a row is there
   bool makes_room = false;  // A11
 };
 

@@ -472,7 +472,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   if (!several_ranges_ && fits_one_request()) {
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
-                             .read_spans = commit_spans(), .latest = latest_, .there = there_in(commits_there_, commit_spans()),
+                             .read_spans = commit_spans(), .latest = latest_, .there = existence_reads_in(commits_there_, commit_spans()),
                              .minds_locks = true, .makes_room = makes_room_});
     writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
     return send_commit();

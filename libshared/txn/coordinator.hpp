@@ -27,7 +27,7 @@
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
-#include "txn/circle.hpp"
+#include "txn/deadlock_probe.hpp"
 #include "txn/locked_rows.hpp"
 #include "txn/read_indexes.hpp"
 #include "txn/span_set.hpp"
@@ -259,7 +259,7 @@ class Coordinator {
   std::optional<Timestamp> now_since_;  // since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known
   bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
   std::set<Bytes> there_;            // keys of which it is enough that a row is there (P12)
-  There commits_there_;              // those that the commit names
+  ExistenceReads commits_there_;              // those that the commit names
   std::vector<env::KeySpan> commit_spans_;  // with these
 
   LockedRows locked_;                // of many not all, but some of each range

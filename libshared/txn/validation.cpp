@@ -28,7 +28,7 @@ class Validator : public std::enable_shared_from_this<Validator> {
   void ask_range(const Parts& parts, size_t step) {
     const std::vector<env::KeySpan>& spans = (*parts)[step];
     const Bytes key = spans.front().start;
-    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), there_in(there_, spans)}, [self = shared_from_this(), parts, step](Answer answer) {
+    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), existence_reads_in(there_, spans)}, [self = shared_from_this(), parts, step](Answer answer) {
       if (!self->over_) self->answered(parts, step, std::move(answer.reply));
     });
   }
@@ -67,7 +67,7 @@ class Validator : public std::enable_shared_from_this<Validator> {
   const Timestamp read_ts_;
   const Timestamp at_;
   const Steps steps_;
-  const There there_;
+  const ExistenceReads there_;
   const ValidationEvents events_;
   size_t left_ = 0;  // ranges that have not answered all
   int reroutes_ = 0;

@@ -7,7 +7,7 @@
 #include "txn/calls.hpp"
 #include "txn/ranges.hpp"
 #include "txn/steps.hpp"
-#include "txn/there.hpp"
+#include "txn/existence_reads.hpp"
 
 namespace ddb::txn {
 
@@ -17,7 +17,7 @@ struct Validation {
   Timestamp at;
   std::vector<env::KeySpan> spans;
   Steps steps{};  // one request each
-  There there{};  // as AttemptPlan's
+  ExistenceReads there{};  // as AttemptPlan's
 };
 
 /// One of the first two is called, once; a failed validation may leave requests under way.

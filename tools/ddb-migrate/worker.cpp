@@ -5,7 +5,7 @@
 #include <ctime>
 #include <utility>
 
-#include "client/hands.hpp"
+#include "client/admin_client.hpp"
 #include "codec/archive.hpp"
 #include "keeper/splitter.hpp"
 #include "net/loop.hpp"
@@ -61,8 +61,8 @@ void Worker::split(const sql::WorkProgress& progress) {
   if (progress.copies.empty()) return;
   const auto ranges = gateway_.kv().places({progress.rows, prefix_end(progress.rows)});
   if (!ranges || ranges->size() < 2) return;
-  client::Hands hands{cluster_, gateway_.fibers()};
-  keeper::Splitter splitter{hands};
+  client::AdminClient admin_client{cluster_, gateway_.fibers()};
+  keeper::Splitter splitter{admin_client};
   auto id = splitter.take_ids(ranges->size());
   for (const env::RangePlace& range : *ranges) {
     if (!id || !range.span.start.starts_with(progress.rows)) continue;

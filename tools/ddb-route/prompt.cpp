@@ -17,7 +17,7 @@
 #include "cli/text.hpp"
 #include "shell/completion.hpp"
 #include "shell/descriptor.hpp"
-#include "shell/habits.hpp"
+#include "shell/psql_aliases.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::route {
@@ -176,7 +176,7 @@ std::string_view Prompt::read(bool inside_statement) {
     (void)!::write(file, impl_->line.data(), impl_->line.size());
     ::close(file);
   }
-  if (auto meant = shell::what_is_meant(impl_->line, inside_statement)) {
+  if (auto meant = shell::resolve_alias(impl_->line, inside_statement)) {
     std::fputs(meant->advice.c_str(), stdout);
     impl_->line = std::move(meant->line);
   }

@@ -14,7 +14,7 @@
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
 #include "client/oracle_check.hpp"
-#include "crew.hpp"
+#include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
@@ -199,20 +199,20 @@ class Daemon {
                      .unix_seconds = [] { return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count(); }},
             .now = net::Loop::now,
             .sleep = [this](Duration time) { gateway_.sleep(time); },
-            .told = [this, method](bool in, const gateway::Newcomer& who, const std::string& how) {
+            .told = [this, method](bool in, const gateway::LoginAttempt& who, const std::string& how) {
               if (!options_.audit.empty()) first_.audit_.info(fmt::format("log-in {} outcome={}", named(who), in ? "ok" : "refused"));
               const auto pairs = [&] { return fmt::format("role={} address={}", net::log_value(who.role), who.address.empty() ? "local" : who.address); };
               if (!in) log_.warning(fmt::format("event=log_in_refused {} reason={}", pairs(), net::log_value(how)));
               else if (method != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
             },
             .audit = options_.audit.empty() ? decltype(gateway::LogIns::Room::audit){}
-                                            : [this](const gateway::Newcomer& who, std::string_view tag, std::string_view object, const Error* error) {
+                                            : [this](const gateway::LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error) {
                                                 first_.audit_.info(fmt::format("statement {} kind=\"{}\" object={} outcome={}", named(who), tag, sql::quote_name(object), error == nullptr ? "ok" : name_of(error->code)));
                                               }};
   }
 
   /// Whoever asks to come in chooses the name, and is not to add words of his own to the line.
-  static std::string named(const gateway::Newcomer& who) { return fmt::format("role={} address={}", sql::quote_name(who.role), who.address.empty() ? "local" : who.address); }
+  static std::string named(const gateway::LoginAttempt& who) { return fmt::format("role={} address={}", sql::quote_name(who.role), who.address.empty() ? "local" : who.address); }
 
   Result<void> serve() {
     if (is_first()) give_memory_back(decay_);
@@ -281,7 +281,7 @@ class Daemon {
     return [&database](const std::string& key, Revision from, std::function<void(BytesView)> heard) { database.watch(key, from, std::move(heard)); };
   }
 
-  decltype(pg::LockRoom::row_locks) row_locks() {
+  decltype(pg::LockContext::row_locks) row_locks() {
     return [this](bool awaited) { return gateway_.row_locks(pg::row_locks_listed_max, awaited); };
   }
 
@@ -417,7 +417,7 @@ class Daemon {
   bool answering_ = true;  // other gateways
   bool stopping_ = false;
   std::set<const void*> leaving_;  // servers that are being stopped
-  Crew<Daemon> crew_{loop_};       // the first thread's; it goes first, because the others use what is above
+  GatewayThreads<Daemon> crew_{loop_};       // the first thread's; it goes first, because the others use what is above
 };
 
 }  // namespace

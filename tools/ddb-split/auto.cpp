@@ -58,8 +58,8 @@ class Auto {
 
   void tell_office() {
     if (!options_.is_daemon() || in_office_) return;
-    const auto office = session_.hands.meta().range(keeper::office_key, {});
-    in_office_ = office && !office->entries.empty() && office->entries.front().value == session_.hands.name();
+    const auto election = session_.hands.meta().range(keeper::office_key, {});
+    in_office_ = election && !election->entries.empty() && election->entries.front().value == session_.hands.name();
     if (in_office_) log_.info("event=in_charge");
   }
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "cli/tool.hpp"
-#include "client/hands.hpp"
+#include "client/admin_client.hpp"
 #include "client/kv_client.hpp"
 #include "sql/catalog/schema_store.hpp"
 
@@ -35,7 +35,7 @@ class Session {
   cli::Context& context;
   client::ClusterClient& cluster;
   client::Scheduler& scheduler;
-  client::Hands hands;
+  client::AdminClient hands;
 
  private:
   std::optional<sql::Schema> schema_;

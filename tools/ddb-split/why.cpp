@@ -6,7 +6,7 @@
 
 #include "command.hpp"
 #include "keeper/gather.hpp"
-#include "keeper/office.hpp"
+#include "keeper/leader_election.hpp"
 #include "keeper/rules.hpp"
 
 namespace ddb::split {
@@ -15,8 +15,8 @@ namespace {
 
 /// Nobody acts on what is said here.
 void note_absence(Session& session) {
-  const auto office = session.hands.meta().range(keeper::office_key, {});
-  if (office && office->entries.empty()) session.context.note("no process manages the ranges: run ddb-split auto");
+  const auto election = session.hands.meta().range(keeper::office_key, {});
+  if (election && election->entries.empty()) session.context.note("no process manages the ranges: run ddb-split auto");
 }
 
 }  // namespace

@@ -6,11 +6,11 @@
 #include <map>
 #include <thread>
 
-#include "client/hands.hpp"
+#include "certificate_expiry.hpp"
+#include "client/admin_client.hpp"
 #include "codec/archive.hpp"
+#include "keeper/leader_election.hpp"
 #include "keeper/nodes.hpp"
-#include "keeper/office.hpp"
-#include "key_ends.hpp"
 #include "policy/memory.hpp"
 #include "policy/place_rules.hpp"
 #include "policy/retired.hpp"
@@ -121,7 +121,7 @@ class Looker {
 
   /// Nothing from the first error on, which is kept.
   env::MetaRange read(BytesView key, BytesView end = {}) {
-    auto entries = so_far_ ? hands_.meta().range(key, end) : env::MetaRange{};
+    auto entries = so_far_ ? admin_client_.meta().range(key, end) : env::MetaRange{};
     if (!entries) so_far_ = std::unexpected(entries.error());
     return std::move(entries).value_or(env::MetaRange{});
   }
@@ -136,7 +136,7 @@ class Looker {
     for (const auto& entry : ranges.entries)
       if (const auto info = codec::decode<proto::RangeInfo>(entry.value)) health_.add_mapped(info->descriptor);
     const auto drained = policy::drained_nodes(marks), retired = policy::retired_nodes(marks, ranges);
-    const auto answers = hands_.ask(nodes, proto::NodeStatusRequest{}, keeper::answer_patience);
+    const auto answers = admin_client_.ask(nodes, proto::NodeStatusRequest{}, keeper::answer_patience);
     for (size_t i = 0; i < nodes.size(); ++i) {
       const NodeId id = nodes[i].node;
       auto& node = health_.nodes.emplace_back(
@@ -159,7 +159,7 @@ class Looker {
   }
 
   void read_services() {
-    const auto now = so_far_ ? hands_.time() : std::unexpected(so_far_.error());
+    const auto now = so_far_ ? admin_client_.time() : std::unexpected(so_far_.error());
     if (!now) {
       so_far_ = std::unexpected(now.error());
       return;
@@ -212,7 +212,7 @@ class Looker {
     for (const auto& node : health_.nodes)
       if (!node.silence) asked.push_back(node.info);
     // Naming a range spares them the figures of all others.
-    for (const auto& answer : hands_.ask(asked, proto::FiguresRequest{.ranges = {RangeId{1}}}, keeper::answer_patience)) {
+    for (const auto& answer : admin_client_.ask(asked, proto::FiguresRequest{.ranges = {RangeId{1}}}, keeper::answer_patience)) {
       const auto* figures = answer ? std::get_if<proto::FiguresReply>(&*answer) : nullptr;
       for (keeper::NodeHealth& node : health_.nodes) {
         if (figures == nullptr || node.info.node != figures->node) continue;
@@ -228,7 +228,7 @@ class Looker {
       if (oracle.silence || oracle.id == 0) continue;
       proto::NodeInfo member;
       member.address = oracle.address;
-      const auto answers = keeper::ask_status(hands_, {member});
+      const auto answers = keeper::ask_status(admin_client_, {member});
       oracle.full = answers.front() && answers.front()->full;
     }
   }
@@ -240,7 +240,7 @@ class Looker {
       return range.leader && range.has_quorum() && !range.lacks_room() && !range.damaged && !range.stopped;
     };
     if (std::ranges::all_of(health_.ranges, is_well)) return;
-    const auto stored = sql::SchemaStore{hands_.meta()}.load();
+    const auto stored = sql::SchemaStore{admin_client_.meta()}.load();
     if (!stored) return;
     for (const auto& [id, table] : stored->schema.tables) health_.tables.push_back({table.name, sql::table_span(table)});
   }
@@ -259,7 +259,7 @@ class Looker {
   net::Loop loop_;
   client::ClusterClient cluster_;
   client::LoopScheduler scheduler_{loop_};
-  client::Hands hands_{cluster_, scheduler_};
+  client::AdminClient admin_client_{cluster_, scheduler_};
   Look look_;
   keeper::ClusterHealth& health_ = look_.health;
   Result<void> so_far_;  // the first error of the metadata

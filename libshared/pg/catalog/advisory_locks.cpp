@@ -4,7 +4,7 @@
 #include <chrono>
 #include <memory>
 
-#include "pg/catalog/circle_watch.hpp"
+#include "pg/catalog/deadlock_detector.hpp"
 #include "proto/meta_keys.hpp"
 
 namespace ddb::pg {
@@ -20,7 +20,7 @@ Bytes key_of(const std::string& name) { return Bytes{key_prefix} + name; }
 
 }  // namespace
 
-Result<LeaseId> LockRoom::lease() const {
+Result<LeaseId> LockContext::lease() const {
   const auto known = meta->range(Bytes{proto::gateway_prefix} + gateway(), {});
   if (!known) return std::unexpected(known.error());
   if (known->entries.empty()) return fail(Code::unavailable, "the gateway is not known to the oracle just now", "try again");
@@ -84,7 +84,7 @@ Result<void> AdvisoryLocks::wait_out(const std::function<Result<std::vector<uint
 
 /// `is_blocked` keeps blockers() up to date.
 Result<void> AdvisoryLocks::wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience) {
-  CircleWatch watch{room_, owner_};
+  DeadlockDetector watch{room_, owner_};
   for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
     const auto blocked = is_blocked();
     if (!blocked) return std::unexpected(blocked.error());

@@ -12,7 +12,7 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "env/meta.hpp"
-#include "pg/catalog/lock_room.hpp"
+#include "pg/catalog/lock_context.hpp"
 #include "pg/catalog/table_locks.hpp"
 
 namespace ddb::pg {
@@ -29,7 +29,7 @@ class AdvisoryLocks {
   };
 
   /// `owner`: unique among the gateway's sessions.
-  AdvisoryLocks(LockRoom room, uint32_t owner) : room_{std::move(room)}, owner_{owner}, tables_{room_, owner} {}
+  AdvisoryLocks(LockContext room, uint32_t owner) : room_{std::move(room)}, owner_{owner}, tables_{room_, owner} {}
 
   /// Where they are: another database has others.
   const env::Meta* place() const { return room_.meta; }
@@ -91,7 +91,7 @@ class AdvisoryLocks {
   void erase_together();
   Result<bool> erase(std::map<std::string, Held>::iterator lock);
 
-  LockRoom room_;
+  LockContext room_;
   uint32_t owner_;
   std::map<std::string, Held> held_;
   TableLocks tables_;

@@ -8,7 +8,7 @@
 
 #include "base/field_list.hpp"
 #include "codec/archive.hpp"
-#include "pg/catalog/circle_watch.hpp"
+#include "pg/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
 
@@ -140,7 +140,7 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
   };
   const auto over = [](std::vector<uint32_t>* blockers) { blockers->clear(); };
   const std::unique_ptr<std::vector<uint32_t>, decltype(over)> waiting{&blockers_, over};
-  CircleWatch watch{room_, owner_};
+  DeadlockDetector watch{room_, owner_};
   for (Duration nap = lock_nap_min, waited{};;) {
     const auto all = Everybody::read(*room_.meta);
     if (!all) return std::unexpected(all.error());

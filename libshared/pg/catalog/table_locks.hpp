@@ -19,7 +19,7 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "env/meta.hpp"
-#include "pg/catalog/lock_room.hpp"
+#include "pg/catalog/lock_context.hpp"
 #include "pg/translate/lock_mode.hpp"
 #include "sql/parse/savepoints.hpp"
 
@@ -43,7 +43,7 @@ class TableLocks {
   };
 
   /// `owner`: unique among the gateway's sessions.
-  TableLocks(LockRoom room, uint32_t owner) : room_{std::move(room)}, owner_{owner} {}
+  TableLocks(LockContext room, uint32_t owner) : room_{std::move(room)}, owner_{owner} {}
 
   /// All of `wanted`, in this order; it keeps what it got. `patience`: how long it waits at most; nullopt: as long as it takes. conflict: it
   /// has lost what it had. `holds_others`: it has locks of other kinds, through which a circle may go (TL4).
@@ -76,7 +76,7 @@ class TableLocks {
 
   Result<void> give_back(Held kept);
 
-  LockRoom room_;
+  LockContext room_;
   uint32_t owner_;
   Held held_;
   LeaseId lease_;     // of its gateway, since it has some

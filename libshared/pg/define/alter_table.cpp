@@ -216,7 +216,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
     checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
   } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
-    action.relief = Relief{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
+    action.relief = DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
   } else if (kind.ends_with("Trig")) {
     unsupported("ALTER TABLE ... TRIGGER of one trigger", part.begin, "say ALL, or USER");
   } else if (std::ranges::count(idle_changes, kind) == 0) {

@@ -9,9 +9,9 @@
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/canonical_text.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
-#include "pg/type/forms.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
 #include "pg/type/letters.hpp"
@@ -255,7 +255,7 @@ void bucket_in(const Call& call) {
 void formed(const Call& call) {
   const auto type = static_cast<uint32_t>(call.integer(1));
   const std::string json = type == oid::jsonb ? call.text(0) : "";  // 1 is stored as a number
-  call.give_value(codec::to_view(in_form(type == oid::jsonb ? ValueView{std::string_view{json}} : call.view(0), type)));
+  call.give_value(codec::to_view(in_canonical_form(type == oid::jsonb ? ValueView{std::string_view{json}} : call.view(0), type)));
 }
 
 void real(const Call& call) { call.give_value(written_real(call.real(0))); }

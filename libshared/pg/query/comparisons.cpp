@@ -5,8 +5,8 @@
 
 #include "pg/query/conversions.hpp"
 #include "pg/query/refusal.hpp"
+#include "pg/type/canonical_text.hpp"
 #include "pg/type/collation.hpp"
-#include "pg/type/forms.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -59,7 +59,7 @@ bool Conversions::has_index_without_case(const Value& value) const {
 /// The first release stored arrays and addresses as they were written. Those in indexes have been converted (backend_forms.cpp).
 Value Conversions::in_one_form(Value value) const {
   const uint32_t type = value.type();
-  if (column_of(value) == nullptr || !has_forms(type) || type == oid::interval || type == oid::jsonb) return value;
+  if (column_of(value) == nullptr || !has_canonical_text(type) || type == oid::interval || type == oid::jsonb) return value;
   if (type == oid::timestamptz_array) return of_string(value, type);
   return is_indexed(value) ? value : called("pg_formed", value, type, fmt::format(", {}", type));
 }

@@ -87,7 +87,7 @@ std::string Writer::with(const Node& clause, Scope* outer) {
                             : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED "
                                                             : "",
                             select.text()));
-    // The rows of a part may be written out before another one changes them: see ChangingWith.
+    // The rows of a part may be written out before another one changes them: see ModifyingCte.
     for (Column& column : common.columns) column.kind.is_copy = column.kind.is_copy || changes;
     commons_.push_back(std::move(common));
   }

@@ -114,21 +114,21 @@ struct SequenceCommand {
   ScriptCommand script;
 };
 /// ENABLE or DISABLE TRIGGER ALL, or USER: to PostgreSQL foreign keys are triggers, too.
-struct Relief {
+struct DisableTriggers {
   bool of_keys = false;
   bool of_triggers = false;
 };
 /// ALTER TABLE, one change after the other.
 struct AlterCommand {
   struct Action {
-    std::string sql;                    // empty: it changes nothing here
-    std::string column;                 // with IF EXISTS or IF NOT EXISTS: which, or which constraint
-    bool wanted = true;                 // whether it has to be there
-    std::string constraint = {};        // to be dropped; a UNIQUE one is an index
-    std::string dropped = {};           // a column
-    std::string new_name = {};          // of the constraint, which stays then
-    std::optional<Relief> relief = {};  // instead of all that
-    std::string index = {};             // that `sql` makes, from its ON on; a number behind its name if that is taken
+    std::string sql;                             // empty: it changes nothing here
+    std::string column;                          // with IF EXISTS or IF NOT EXISTS: which, or which constraint
+    bool wanted = true;                          // whether it has to be there
+    std::string constraint = {};                 // to be dropped; a UNIQUE one is an index
+    std::string dropped = {};                    // a column
+    std::string new_name = {};                   // of the constraint, which stays then
+    std::optional<DisableTriggers> relief = {};  // instead of all that
+    std::string index = {};                      // that `sql` makes, from its ON on; a number behind its name if that is taken
   };
   std::string table;
   bool if_exists = false;

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/access/judge.hpp"
+#include "sql/access/authorizer.hpp"
 
 namespace ddb::sql {
 

@@ -7,8 +7,8 @@
 
 #include "codec/archive.hpp"
 #include "codec/selection.hpp"
-#include "sql/catalog/flights.hpp"
 #include "sql/catalog/missing_writes.hpp"
+#include "sql/catalog/pipelined_commits.hpp"
 #include "sql/catalog/small_txns.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
@@ -102,12 +102,12 @@ class RowFiller {
     int attempts = 0;
     for (Rest rest = *rows; rest;) {
       auto next = send(*rest);
-      if (!next && !flights_.failed() && asking_.repeats(next.error()) && ++attempts < attempts_max) continue;
+      if (!next && !pipeline_.failed() && asking_.repeats(next.error()) && ++attempts < attempts_max) continue;
       if (!next) return std::unexpected(next.error());
       attempts = 0;
       rest = *std::move(next);
     }
-    return flights_.land_all();
+    return pipeline_.land_all();
   }
 
  private:
@@ -135,7 +135,7 @@ class RowFiller {
     if (auto may = asking_.guard(); !may) return std::unexpected(may.error());
     pace_.passed();
     auto sent =
-        flights_.add(std::move(txn), std::move(writes), [this, seen, rows = page.rows.size()](const Result<Timestamp>& outcome) {
+        pipeline_.add(std::move(txn), std::move(writes), [this, seen, rows = page.rows.size()](const Result<Timestamp>& outcome) {
           const auto done = without_exists(outcome);
           if (done) return asking_.went_on(rows);
           return asking_.repeats(done.error()) ? with_care(seen) : done;
@@ -213,7 +213,7 @@ class RowFiller {
   Asking asking_;
   const WantedRows& wanted_;
   Bytes end_;  // of what is gone through
-  Flights flights_;
+  PipelinedCommits pipeline_;
 };
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "sql/catalog/backfill.hpp"
-#include "sql/catalog/flights.hpp"
 #include "sql/catalog/missing_writes.hpp"
+#include "sql/catalog/pipelined_commits.hpp"
 #include "sql/catalog/small_txns.hpp"
 #include "sql/row/entry_maker.hpp"
 #include "sql/row/index_entries.hpp"
@@ -67,7 +67,7 @@ class IndexFiller {
     for (;;) {
       auto batch = next_batch();
       if (!batch) return std::unexpected(batch.error());
-      if (batch->empty()) return flights_.land_all();
+      if (batch->empty()) return pipeline_.land_all();
       if (auto done = write(std::make_shared<const std::vector<env::KeyValue>>(*std::move(batch)), (*snapshot)->read_ts()); !done)
         return done;
     }
@@ -120,8 +120,8 @@ class IndexFiller {
     auto missing = missing_as_of(**txn, *batch);
     if (!missing) return landed(std::unexpected(missing.error()));
     if (auto may = asking_.guard(); !may) return may;
-    return flights_.add(*std::move(txn), *std::move(missing),
-                        [landed](const Result<Timestamp>& outcome) { return landed(without_exists(outcome)); });
+    return pipeline_.add(*std::move(txn), *std::move(missing),
+                         [landed](const Result<Timestamp>& outcome) { return landed(without_exists(outcome)); });
   }
 
   Result<void> write_by_rows(Entries batch) {
@@ -188,7 +188,7 @@ class IndexFiller {
   const uint32_t rows_per_txn_;
   Asking asking_;
   Sorter sorted_;
-  Flights flights_;
+  PipelinedCommits pipeline_;
 };
 
 }  // namespace

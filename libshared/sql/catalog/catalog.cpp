@@ -98,8 +98,10 @@ void SchemaPin::release() {
   schema_.reset();
 }
 
-std::shared_ptr<const Doubt> SchemaPin::doubt() const { return catalog_ == nullptr ? nullptr : catalog_->impl_->drafts.doubt(); }
-Result<bool> SchemaPin::came(const Doubt& doubt, Timestamp at) const { return catalog_->impl_->drafts.came(doubt, at); }
+std::shared_ptr<const InDoubtSchema> SchemaPin::doubt() const {
+  return catalog_ == nullptr ? nullptr : catalog_->impl_->drafts.doubt();
+}
+Result<bool> SchemaPin::came(const InDoubtSchema& doubt, Timestamp at) const { return catalog_->impl_->drafts.came(doubt, at); }
 bool SchemaPin::is_behind_rows(uint64_t version) const {
   return catalog_ != nullptr && catalog_->impl_->gateway.is_behind_rows(version);
 }

@@ -85,7 +85,7 @@ struct CatalogOptions {
 
 class Catalog;
 class DatabaseNumbers;
-class Doubt;
+class InDoubtSchema;
 class Draft;
 enum class Side : uint8_t;
 struct MigrationOrder;
@@ -120,9 +120,9 @@ class SchemaPin final : public env::Lease {
   // SC12:
 
   /// A transaction with definitions that may have committed before this one's read timestamp; nullptr: there is none.
-  std::shared_ptr<const Doubt> doubt() const;
+  std::shared_ptr<const InDoubtSchema> doubt() const;
   /// Whether it has. If so, the gateway has the newest schema afterwards.
-  Result<bool> came(const Doubt& doubt, Timestamp at) const;
+  Result<bool> came(const InDoubtSchema& doubt, Timestamp at) const;
   /// A version after this one was committed together with rows.
   bool is_behind_rows(uint64_t version) const;
 

@@ -245,7 +245,7 @@ Result<void> Drafts::finish(const DraftTicket& ticket, bool committed) {
   return {};
 }
 
-std::shared_ptr<const Doubt> Drafts::doubt() {
+std::shared_ptr<const InDoubtSchema> Drafts::doubt() {
   const Bytes draft = gateway_.committing();
   if (draft.empty()) return nullptr;
   {
@@ -253,15 +253,16 @@ std::shared_ptr<const Doubt> Drafts::doubt() {
     if (doubt_ && doubt_->draft() == draft) return doubt_;
   }
   const auto found = meta_.range(draft, {});
-  if (!found || found->entries.empty()) return std::make_shared<const Doubt>(draft);  // not kept: the next look may find it
+  if (!found || found->entries.empty())
+    return std::make_shared<const InDoubtSchema>(draft);  // not kept: the next look may find it
   const auto record = codec::decode<DraftRecord>(found->entries.front().value);
-  if (!record) return std::make_shared<const Doubt>(draft);
-  auto doubt = std::make_shared<const Doubt>(draft, record->changes, *gateway_.schema());
+  if (!record) return std::make_shared<const InDoubtSchema>(draft);
+  auto doubt = std::make_shared<const InDoubtSchema>(draft, record->changes, *gateway_.schema());
   const std::lock_guard lock{mutex_};
   return doubt_ = std::move(doubt);
 }
 
-Result<bool> Drafts::came(const Doubt& doubt, Timestamp at) {
+Result<bool> Drafts::came(const InDoubtSchema& doubt, Timestamp at) {
   const auto lookup = find_outcome(kv_, DraftTicket::name_of(doubt.draft()), at);
   if (!lookup) return std::unexpected(lookup.error());
   const auto now = gateway_.newest();

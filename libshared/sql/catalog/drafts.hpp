@@ -14,7 +14,7 @@
 //      rows' transaction has read its marker before it is announced: who was given up meanwhile, be he ever so late, finds that what he
 //      has read has changed. Else his rows would come when the definitions are dropped, and the marker is forgotten.
 // SC12. No reader sees half of a transaction. It is announced as a schema version of its own, and its rows commit once every living gateway
-//      has that. Until a gateway knows the outcome, a statement that the definitions may concern (doubt.hpp) looks for the marker as of its
+//      has that. Until a gateway knows the outcome, a statement that the definitions may concern (in_doubt_schema.hpp) looks for the marker as of its
 //      read timestamp, and uses them if it is there. Otherwise a client that has seen a row would be told that its table does not exist.
 //      A transaction without such rows is announced, too, if it takes tables away from those who write them (frozen_tables.hpp).
 #pragma once
@@ -30,8 +30,8 @@
 #include "base/result.hpp"
 #include "env/kv.hpp"
 #include "env/meta.hpp"
-#include "sql/catalog/doubt.hpp"
 #include "sql/catalog/gateway_schema.hpp"
+#include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/catalog/schema_merge.hpp"
 #include "sql/catalog/shadows.hpp"
 
@@ -107,9 +107,9 @@ class Drafts {
   // SC12:
 
   /// The announced transaction whose outcome this gateway does not know; nullptr: there is none.
-  std::shared_ptr<const Doubt> doubt();
+  std::shared_ptr<const InDoubtSchema> doubt();
   /// Whether it may have committed at or before `at`; zero: before now. If so, this gateway has the newest schema afterwards.
-  Result<bool> came(const Doubt& doubt, Timestamp at);
+  Result<bool> came(const InDoubtSchema& doubt, Timestamp at);
   /// Until this gateway knows the outcome of the transaction that is announced now. One that takes long is settled (SC4).
   Result<void> await_outcome();
 
@@ -128,7 +128,7 @@ class Drafts {
   std::function<void(Duration)> sleep_;
   Shadows shadows_;
   std::mutex mutex_;
-  std::shared_ptr<const Doubt> doubt_;  // the last one
+  std::shared_ptr<const InDoubtSchema> doubt_;  // the last one
 };
 
 }  // namespace ddb::sql

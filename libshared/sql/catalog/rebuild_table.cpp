@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/catalog/doubt.hpp"
+#include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -199,7 +199,7 @@ bool meets_new_type(std::string_view statement, const Schema& before, const Sche
     };
     if (is != nullptr && std::ranges::any_of(was.columns, is_retyped)) retyped.gone.push_back(id);
   }
-  return !retyped.gone.empty() && Doubt{{}, retyped, before}.concerns(statement);
+  return !retyped.gone.empty() && InDoubtSchema{{}, retyped, before}.concerns(statement);
 }
 
 std::vector<Successor> successors(const Schema& before, const Schema& after) {

@@ -8,7 +8,7 @@
 
 #include "codec/row.hpp"
 #include "env/limits.hpp"
-#include "sql/row/other_side.hpp"
+#include "sql/row/dual_write.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/token_entries.hpp"
@@ -99,7 +99,7 @@ struct RowWriter::Impl {
   const Table& table;
   std::unique_ptr<RowExpressions> expressions;  // of all indexes with entries, in order; null: there are none
   std::unique_ptr<RowWriter> second;            // of Table::second; null: there is none
-  std::unique_ptr<OtherSide> other;             // of Table::other; the same
+  std::unique_ptr<DualWrite> other;             // of Table::other; the same
   Bytes prefix = row_prefix(table);
   std::map<uint64_t, std::unique_ptr<TokenMaker>> token_makers{};  // by index id
   bool has_freed = false;
@@ -198,7 +198,7 @@ Result<RowWriter> RowWriter::open(const Table& table, const Numbering& number) {
     impl->second = std::make_unique<RowWriter>(std::move(*opened));
   }
   if (!table.other.empty()) {
-    auto opened = OtherSide::open(table, number);
+    auto opened = DualWrite::open(table, number);
     if (!opened) return std::unexpected(opened.error());
     impl->other = *std::move(opened);
   }

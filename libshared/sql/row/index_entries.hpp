@@ -53,7 +53,7 @@ bool is_entry_key(const Schema& schema, BytesView key);
 /// As row_value(). too_long: it is above the limit of a row.
 Result<Bytes> value_that_fits(const Table& table, const RowView& row, BytesView previous);
 
-class OtherSide;
+class DualWrite;
 
 /// What is stored of a row that changes. Empty: not known, or not there.
 struct StoredRow {

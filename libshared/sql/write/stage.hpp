@@ -213,7 +213,7 @@ class Stages {
   NotedRows noted_;
   UsedRowids used_rowids_{row_ids_};
   std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
-  std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (OtherSide)
+  std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (DualWrite)
   std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one
   std::set<Bytes, std::less<>> looked_up_;             // claimed keys that need no second look in this run
   std::set<Bytes, std::less<>> absent_;                // those of the statement that the snapshot does not hold

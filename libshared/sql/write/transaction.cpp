@@ -4,8 +4,8 @@
 #include <array>
 
 #include "sql/catalog/definition_locks.hpp"
-#include "sql/catalog/doubt.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/row/index_entries.hpp"
 

@@ -113,7 +113,7 @@ class Transaction {
   /// It may commit only while the gateway has this lease; zero: any.
   void only_under(LeaseId lease) { under_ = lease; }
   /// SC12: `minds` tells whether a transaction whose outcome is unknown may concern this one.
-  void mind(std::function<bool(const Doubt&)> minds) { minds_ = std::move(minds); }
+  void mind(std::function<bool(const InDoubtSchema&)> minds) { minds_ = std::move(minds); }
   /// Asked once it has read at another time than before, and when it goes on under another version: the gateway may have stood still
   /// meanwhile. An error is that of the request under way.
   void ask_before_going_on(std::function<Result<void>()> may) { may_go_on_ = std::move(may); }
@@ -226,7 +226,7 @@ class Transaction {
 
   SchemaPin pin_;
   std::function<Result<void>()> may_go_on_;
-  std::function<bool(const Doubt&)> minds_;
+  std::function<bool(const InDoubtSchema&)> minds_;
   LeaseId under_{};
   bool defines_ = false;
   Timestamp whole_at_{};  // SC12: schema_ has all definitions that had committed by then

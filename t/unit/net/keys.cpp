@@ -150,7 +150,7 @@ TEST_CASE("SE1: with keys a client speaks TLS, or not at all; a server speaks to
   const Attempt secured{loop, both.open("node"), both.open("ada")};
   REQUIRE(*secured.dialed);
   CHECK((**secured.dialed)->encrypted());
-  CHECK((**secured.dialed)->party() == proto::Party{proto::Rank::member, "node"});
+  CHECK((**secured.dialed)->party() == proto::PeerIdentity{proto::PeerRole::member, "node"});
   CHECK(check_gateway(***secured.dialed));
 
   std::vector<ConnectionPtr> accepted;

@@ -34,7 +34,7 @@ struct Talk {
         .secret = 9,
         .locks = {&memory.meta, [this] { return memory.catalog->gateway_name(); },
                   [this](Duration time) { memory.meta.advance(time); }},
-        .listen = [](const LockRoom&) { return Result<void>{}; },
+        .listen = [](const LockContext&) { return Result<void>{}; },
         .access = [this] { return memory.catalog->schema()->access; },
     });
     if (started) ask(startup());

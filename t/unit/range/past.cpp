@@ -307,7 +307,7 @@ TEST_CASE("F11: two elect another leader, unheard by the old one's store, which 
 }
 
 TEST_CASE("F12: woken, written to, and read on one that still rests, while others of its part are closed") {
-  constexpr RangeId same_part{left.value + replica::RestRounds::parts};
+  constexpr RangeId same_part{left.value + replica::ClosedTsSideTransport::parts};
   SplitGroup group;
   group.heartbeats = true;
   group.put(left, "a", "old");

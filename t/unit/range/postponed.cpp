@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "proto/changes.hpp"
-#include "range/clear_way.hpp"
+#include "range/unblocked_span.hpp"
 #include "unit/range/data_group.hpp"
 
 using namespace ddb;

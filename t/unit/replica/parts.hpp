@@ -117,7 +117,7 @@ class Parts : public ReplicaContext {
   Outbox outbox{{1, self, NodeId{1}, Incarnation{1}}, BatchNumber{1}};
   OracleCalls questions;
   TimestampQueue timestamps{questions};
-  RestRounds rounds{outbox, timestamps};
+  ClosedTsSideTransport rounds{outbox, timestamps};
   Quiescence quiescence{turn, replicas, outbox, rounds, {}};
   Clearings clearings{rows};
   std::vector<RangeId> forgotten;

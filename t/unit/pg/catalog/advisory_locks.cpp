@@ -21,7 +21,7 @@ struct Rooms {
     REQUIRE(meta.txn({}, {{.key = "gateway/" + name, .value = "1", .end = {}, .lease = *lease}}));
     return *lease;
   }
-  LockRoom at(std::string gateway) {
+  LockContext at(std::string gateway) {
     return {&meta, [gateway] { return gateway; },
             [this](Duration time) {
               meta.advance(time);

@@ -23,7 +23,7 @@ struct LockRooms {
       REQUIRE(meta.txn({}, {{.key = "gateway/" + name, .value = "1", .end = {}, .lease = leases.back()}}));
     }
   }
-  LockRoom at(std::string gateway) {
+  LockContext at(std::string gateway) {
     return {&meta, [gateway] { return gateway; },
             [this](Duration time) {
               waited += time;

@@ -1,0 +1,36 @@
+// Adds the range and its replicas to the error of a request that has timed out.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/brief.hpp"
+#include "base/result.hpp"
+#include "client/router.hpp"
+#include "txn/range_map.hpp"
+
+namespace ddb::client {
+
+/// Adds the range that holds `key`, its nodes and the remedy to an error that is unavailable or unknown_outcome; others stay as
+/// they are. `detail` becomes the key, by which SQL names the table. Recovery discards data, so it is only named if no quorum is in reach.
+inline void name_range(Error& error, Router& router, const Bytes& key) {
+  const auto* route =
+      error.code == Code::unavailable || error.code == Code::unknown_outcome ? router.cache().map().find(key) : nullptr;
+  if (route == nullptr) return;
+  std::vector<NodeId> nodes;
+  for (const auto& replica : route->descriptor.replicas)
+    if (replica.role != proto::ReplicaRole::learner && replica.role != proto::ReplicaRole::removed) nodes.push_back(replica.node);
+  const std::string range = "range " + std::to_string(route->descriptor.id.value) + " has no leader that answers";
+  error.message = error.code == Code::unavailable ? range + " (" + error.message + ")" : error.message + "; " + range;
+  const auto unreachable =
+      static_cast<size_t>(std::ranges::count_if(nodes, [&](NodeId node) { return router.cannot_reach(node); }));
+  const std::string who = nodes.size() == 1 ? "node " + brief_list(nodes) : "most of nodes " + brief_list(nodes, ", ", 9);
+  error.hint += error.hint.empty() ? "" : "; ";
+  error.hint += 2 * unreachable >= nodes.size()
+                    ? who + " must run: see ddb-status, and for nodes that are lost for good ddb-split recover-quorum"
+                    : who + " can be reached: try again, and see ddb-status if it lasts";
+  error.detail = key;
+}
+
+}  // namespace ddb::client

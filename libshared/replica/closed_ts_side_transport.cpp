@@ -1,0 +1,163 @@
+#include "replica/closed_ts_side_transport.hpp"
+
+#include <algorithm>
+
+#include "base/rule.hpp"
+
+namespace ddb::replica {
+
+namespace {
+
+constexpr size_t rounds_kept = 8;  // an answer may take that many intervals
+
+size_t part_of(RangeId range) { return range.value % ClosedTsSideTransport::parts; }
+
+/// One term of a sum. Chance alone makes two sums equal that are not over the same.
+uint64_t term_of(RangeId range, ReplicaId replica, Term term, const proto::Base& last) {
+  uint64_t mixed = 0;
+  for (const uint64_t value : {range.value, replica.value, term.value, last.index.value, last.term.value})
+    mixed = Random{mixed ^ value}.next();
+  return mixed;
+}
+
+using Sums = std::array<uint64_t, ClosedTsSideTransport::parts>;
+
+Sums of_store(const std::map<StoreId, Sums>& sums, StoreId store) {
+  const auto found = sums.find(store);
+  return found == sums.end() ? Sums{} : found->second;
+}
+
+std::vector<uint64_t> listed(const Sums& sums) { return {sums.begin(), sums.end()}; }
+
+/// A bit for each part where both have the same at rest, and anything.
+uint64_t equal_parts(const Sums& own, const std::vector<uint64_t>& told) {
+  uint64_t equal = 0;
+  for (size_t part = 0; part < std::min(own.size(), told.size()); ++part) {
+    if (own[part] != 0 && own[part] == told[part]) equal |= uint64_t{1} << part;
+  }
+  return equal;
+}
+
+}  // namespace
+
+// Who rests.
+
+void ClosedTsSideTransport::rests(const Replica& replica, const std::vector<ReplicaId>& without) {
+  forget(replica.range());
+  if (replica.frozen() != nullptr || !replica.leader()) return;  // F8; after a restart nobody knows a leader
+  const auto& raft = replica.raft();
+  const StoreId self = outbox_.self().store;
+  Resting resting{replica.leads() ? self : replica.store_of(replica.leader()), ++turn_, {}};
+  for (const auto& member : replica.descriptor().replicas) {
+    const bool counts = replica.leads() ? member.id != replica.id() : member.id == replica.id();
+    if (counts && std::ranges::find(without, member.id) == without.end())
+      resting.terms.emplace_back(member.store, term_of(replica.range(), member.id, raft.term(), raft.last()));
+  }
+  change(resting, replica.range(), true);
+  resting_[replica.range()] = std::move(resting);
+}
+
+void ClosedTsSideTransport::change(const Resting& resting, RangeId range, bool more) {
+  const bool led = resting.under == outbox_.self().store;
+  for (const auto& [store, term] : resting.terms) {
+    uint64_t& sum = (led ? led_[store] : followed_[resting.under])[part_of(range)];
+    sum += more ? term : -term;
+  }
+}
+
+void ClosedTsSideTransport::forget(RangeId range) {
+  if (const auto found = resting_.extract(range)) change(found.mapped(), range, false);
+}
+
+void ClosedTsSideTransport::wakes(Replica& replica) {
+  replica.know_closed(closed(replica));
+  forget(replica.range());
+  const auto told = taken_.find(outbox_.self().store);
+  if (replica.leads() && told != taken_.end() && DDB_KEEPS("F12.floor"))
+    replica.raise_floor(told->second[part_of(replica.range())].ts);
+}
+
+Timestamp ClosedTsSideTransport::closed(const Replica& replica) const {
+  const auto resting = resting_.find(replica.range());
+  if (resting == resting_.end()) return {};
+  const auto taken = taken_.find(resting->second.under);
+  if (taken == taken_.end()) return {};
+  const Taken& last = taken->second[part_of(replica.range())];
+  return last.turn > resting->second.since ? last.ts : Timestamp{};
+}
+
+// Rounds.
+
+void ClosedTsSideTransport::tick(Instant now) {
+  std::erase_if(led_, [](const auto& store) { return std::ranges::all_of(store.second, [](uint64_t sum) { return sum == 0; }); });
+  if (led_.empty() || now < next_) return;
+  next_ = now + interval;
+  close();
+  rounds_.push_back({++last_round_, heard_, led_, {}});
+  if (rounds_.size() > rounds_kept) rounds_.pop_front();
+  for (const auto& [store, sums] : led_) {
+    proto::RestRound& round = outbox_.rest_round(store);
+    round.number = last_round_;
+    round.sums = listed(sums);
+    round.closed = closed_;
+    round.closed_parts = closed_parts_;
+  }
+  if (std::exchange(asking_, true)) return;
+  timestamps_.want([this](Timestamp fresh) {
+    asking_ = false;
+    heard_ = std::max(heard_, fresh);
+  });
+}
+
+/// F11: of the newest round that all have answered. Who is silent wakes those that rely on him (Q2), and is then asked nothing.
+void ClosedTsSideTransport::close() {
+  closed_parts_ = 0;
+  const auto round = std::find_if(rounds_.rbegin(), rounds_.rend(), [](const Round& one) {
+    return one.heard && (one.agreed.size() == one.sums.size() || !DDB_KEEPS("F11"));
+  });
+  if (round == rounds_.rend()) return;
+  closed_ = round->heard;
+  closed_parts_ = agreed_parts(*round);
+  take(outbox_.self().store, closed_parts_, closed_);
+}
+
+/// Those in which all other members' stores had the same at rest, and nobody has woken or gone to rest since.
+uint64_t ClosedTsSideTransport::agreed_parts(const Round& round) const {
+  uint64_t agreed = ~uint64_t{0};
+  for (const auto& [store, sums] : led_) {
+    const Sums asked = of_store(round.sums, store);
+    const auto answer = round.agreed.find(store);
+    const uint64_t equal = answer == round.agreed.end() ? 0 : answer->second;
+    for (size_t part = 0; part < parts; ++part) {
+      const bool same = sums[part] == 0 || (equal >> part & 1) != 0 || !DDB_KEEPS("F11");
+      if (sums[part] != asked[part] || !same) agreed &= ~(uint64_t{1} << part);
+    }
+  }
+  for (const auto& [store, sums] : round.sums) {
+    if (!led_.contains(store)) return 0;
+  }
+  return agreed;
+}
+
+void ClosedTsSideTransport::take(StoreId leader, uint64_t of_parts, Timestamp ts) {
+  if (of_parts == 0) return;
+  ++turn_;
+  auto& taken = taken_[leader];
+  for (size_t part = 0; part < parts; ++part) {
+    if ((of_parts >> part & 1) != 0 && ts > taken[part].ts) taken[part] = {ts, turn_};
+  }
+}
+
+void ClosedTsSideTransport::hear(StoreId from, const proto::RestRound& round) {
+  const auto asked = std::ranges::find(rounds_, round.answered, &Round::number);
+  if (asked != rounds_.end()) asked->agreed[from] = equal_parts(of_store(asked->sums, from), round.own);
+  if (round.number == 0) return;
+  // F12: its word is taken where both mean the same.
+  const Sums own = of_store(followed_, from);
+  take(from, round.closed_parts & (DDB_KEEPS("F12") ? equal_parts(own, round.sums) : ~uint64_t{0}), round.closed);
+  proto::RestRound& reply = outbox_.rest_round(from);
+  reply.answered = round.number;
+  reply.own = listed(own);
+}
+
+}  // namespace ddb::replica

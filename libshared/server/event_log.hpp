@@ -1,0 +1,97 @@
+// Logs the events of a store, which ddb-oncall(7) lists. It finds them by comparing the core's state with that of the last poll, so
+// requests pay nothing for it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "replica/store.hpp"
+
+namespace ddb::server {
+
+/// Loop's thread only. What happens to many ranges at once is one line. What is over before the next look is not told.
+class EventLog {
+ public:
+  /// `trouble`: a warning; else information. `line`: "event=NAME key=value ...".
+  using Tell = std::function<void(bool trouble, const std::string& line)>;
+
+  /// `of_node`: else the store is an oracle's.
+  EventLog(Tell tell, bool of_node) : tell_{std::move(tell)}, of_node_{of_node} {}
+
+  /// Often: it looks four times a second, or more seldom if there are thousands of replicas.
+  void look(const replica::Store& core, Instant now);
+  /// Tells what it has gathered, before the store stops.
+  void finish(const replica::Store& core, Instant now);
+
+  /// A write of the log, from its start to the end of its sync.
+  void began_write(Instant now) { writing_since_ = now; }
+  void wrote(Instant now);
+  /// A7. `room`: in bytes. `waits`: a write does, for room.
+  void space(replica::Space left, uint64_t room, bool waits, Instant now);
+  /// A timer ran out so much later than it should have.
+  void woke(Duration late);
+
+ private:
+  /// The number of a node, or of a member of the oracle; zero: nobody.
+  using Who = uint64_t;
+
+  struct Range {
+    Who leader = 0;      // the last one known
+    bool leads = false;  // that is this store
+    bool whole = false;  // it has its rows
+    std::optional<Instant> leaderless_since{};
+    bool told_leaderless = false;
+    uint64_t look = 0;  // that found it last
+  };
+  struct Peer {
+    Who who = 0;
+    Incarnation incarnation{};
+    bool heard = false;  // since it has ranges in common with this store
+    std::optional<Instant> silent_since{};
+    bool told_silent = false;
+    bool full = false;
+    uint64_t look = 0;
+  };
+  struct SlowWrites {
+    Instant since;
+    Instant last;
+    uint64_t count = 0;
+    Duration slowest{};
+  };
+  /// In the order in which they are told.
+  enum class Kind : uint8_t { split, building, built, dropped, deposed, elected, leaderless, led_again };
+  using Change = std::pair<Kind, Who>;
+
+  void compare(const replica::Store& core, Instant now);
+  void compare_rows(const replica::Replica& replica, Range& range, bool is_new, Instant now);
+  void compare_leader(const replica::Replica& replica, Range& range, Instant now);
+  void compare_peer(const replica::PeerWatch& watch, StoreId store, Peer& peer, Instant now);
+  void compare_lease(bool held, Instant now);
+  void compare_disk(Instant now);
+  void slow_write(Duration took, Instant now);
+  void gather(Change change, RangeId range, Instant now);
+  void tell(bool trouble, const std::string& line);
+  void tell_gathered();
+  Who who_is(const proto::ReplicaInfo& member) const { return of_node_ ? member.node.value : member.id.value; }
+
+  const Tell tell_;
+  const bool of_node_;
+  uint64_t looks_ = 0;
+  Instant next_look_{};
+  std::map<RangeId, Range> ranges_;
+  std::map<StoreId, Peer> peers_;
+  std::map<Change, std::set<RangeId>> gathered_;
+  Instant gathered_since_{};
+  bool had_lease_ = false;
+  std::optional<Instant> lease_lost_;
+  std::optional<Instant> writing_since_;
+  std::optional<SlowWrites> slow_;
+  replica::Space space_ = replica::Space::ample;
+  Instant short_since_{};  // of space
+};
+
+}  // namespace ddb::server

@@ -1,0 +1,515 @@
+#include "sql/access/authorizer.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "sql/access/policies.hpp"
+#include "sql/access/read_columns.hpp"
+#include "sql/access/statement.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/row_security.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/text_definition.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+constexpr int nesting_max = 32;                 // of views and triggers that use each other
+constexpr int helpings_max = 64;                // functions and the like that one statement lacks
+constexpr std::string_view every_column = "*";  // no column's name: it takes the right to the whole table
+
+constexpr std::string_view restricted_words =
+    ": row-level security applies to this role, and its policies cannot be evaluated here";
+
+void nothing(sqlite3_context*, int, sqlite3_value**) {}
+void nothing_yet(sqlite3_context*) {}
+
+/// 'x' of "no such function: x"; empty: the message is another.
+std::string named_by(std::string_view message, std::string_view begin) {
+  return message.starts_with(begin) ? std::string{message.substr(begin.size())} : std::string{};
+}
+
+bool says_replace(std::string_view sql) {
+  const ParsedStatement s = parse_statement(to_lower(sql).contains("replace") ? sql : std::string_view{});
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is(i, "REPLACE") && !s.symbol(i + 1, "(")) return true;
+  return false;
+}
+
+/// Behind AS of a CREATE VIEW.
+std::string query_of(const View& view) {
+  const ParsedStatement s = parse_statement(view.sql);
+  const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
+  return as + 1 < s.tokens.size() ? in_main(s.cut({as + 1, s.tokens.size()})) : std::string{};
+}
+
+/// What a full-text table reads of the table or view that has its content; empty: it is no such table.
+std::string content_query_of(const Table* table, const Schema& schema) {
+  if (table == nullptr || !table->text || table->text->content != Content::external) return {};
+  const std::string& from = table->text->content_table;
+  if (schema.find_table(from) == nullptr && schema.find_view(from) == nullptr) return {};
+  std::string query = "SELECT content." + quote_name(table->text->content_rowid);
+  for (const Column& column : table->columns) query += ", content." + quote_name(column.name);
+  return query + " FROM main." + quote_name(from) + " AS content";
+}
+
+/// What makes the trigger fire, and touches nothing but its table.
+std::string event_of(const ParsedStatement& trigger, const std::string& table, const std::string& column) {
+  for (size_t i = 0; i < trigger.tokens.size() && !trigger.is(i, "ON"); ++i) {
+    if (trigger.is(i, "INSERT")) return "INSERT INTO main." + quote_name(table) + " DEFAULT VALUES";
+    if (trigger.is(i, "DELETE")) return "DELETE FROM main." + quote_name(table);
+    if (trigger.is(i, "UPDATE"))
+      return "UPDATE main." + quote_name(table) + " SET " + quote_name(trigger.is(i + 1, "OF") ? trigger.name(i + 2) : column) +
+             " = NULL";
+  }
+  return {};
+}
+
+Right fired_by(const ParsedStatement& trigger) {
+  for (size_t i = 0; i < trigger.tokens.size() && !trigger.is(i, "ON"); ++i) {
+    if (trigger.is(i, "INSERT")) return Right::insert;
+    if (trigger.is(i, "DELETE")) return Right::erase;
+  }
+  return Right::update;
+}
+
+}  // namespace
+
+struct Authorizer::Impl final : Examiner {
+  Impl(std::function<Result<void>(sqlite3*)> all, std::function<void(sqlite3*, std::string_view)> for_one,
+       std::function<std::vector<std::string>()> own)
+      : extend{std::move(all)}, extend_for{std::move(for_one)}, temporary{std::move(own)} {}
+
+  std::function<Result<void>(sqlite3*)> extend;
+  std::function<void(sqlite3*, std::string_view)> extend_for;
+  std::function<std::vector<std::string>()> temporary;
+  std::unique_ptr<PrivateDb> db;
+  std::unique_ptr<ReadColumns> reads;  // made for the first statement that needs it
+  std::shared_ptr<const Schema> schema;
+  std::vector<ForeignKey> keys;          // of the schema, if it has triggers
+  std::vector<std::string> own_objects;  // CREATE of the session's temporary ones
+  std::set<Touch> touched;
+  bool of_trigger_alone = false;  // what a trigger does counts, and nothing else
+  // Of the statement being judged.
+  std::shared_ptr<const Access> grants;
+  const Access* all_roles = nullptr;
+  const Rights* self = nullptr;
+  std::set<std::pair<Right, uint64_t>> entered;  // objects whose views and triggers have been looked at, or are
+  bool replaces = false;                         // a text has said REPLACE, which deletes rows
+  std::set<std::string> stand_ins;
+
+  static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
+    static_cast<Impl*>(self)->note(action, a == nullptr ? "" : a, b == nullptr ? "" : b, database == nullptr ? "" : database,
+                                   context != nullptr);
+    return SQLITE_OK;
+  }
+
+  void note(int action, std::string object, std::string column, std::string_view database, bool nested) {
+    if (database == "temp" || (of_trigger_alone && !nested)) return;
+    switch (action) {
+      case SQLITE_READ: touched.insert({Right::select, std::move(object), std::move(column)}); break;
+      case SQLITE_INSERT: touched.insert({Right::insert, std::move(object), {}}); break;
+      case SQLITE_UPDATE: touched.insert({Right::update, std::move(object), std::move(column)}); break;
+      case SQLITE_DELETE: touched.insert({Right::erase, std::move(object), {}}); break;
+      default: break;
+    }
+  }
+
+  /// Whatever the session's own connection has and this one lacks: that it is there is enough. False: it is not that.
+  static bool help(sqlite3* db, const Error& error) {
+    const std::string_view said = error.message;
+    if (const std::string name = named_by(said, "no such function: "); !name.empty())
+      return sqlite3_create_function_v2(db, name.c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr, nullptr, nullptr) ==
+             SQLITE_OK;
+    if (const std::string name = named_by(said, "no such collation sequence: "); !name.empty())
+      return sqlite3_create_collation_v2(
+                 db, name.c_str(), SQLITE_UTF8, nullptr, [](void*, int, const void*, int, const void*) { return 0; }, nullptr) ==
+             SQLITE_OK;
+    for (const char* words : {"wrong number of arguments to function ", "unknown function: "}) {  // the second: in a DEFAULT
+      if (const std::string name = named_by(said, words); name.size() > 2)
+        return sqlite3_create_function_v2(db, name.substr(0, name.size() - 2).c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr,
+                                          nullptr, nullptr) == SQLITE_OK;
+    }
+    if (const size_t end = said.find("() may not be used as a window function"); end != said.npos)
+      return sqlite3_create_window_function(db, std::string{said.substr(0, end)}.c_str(), -1, SQLITE_UTF8, nullptr, nothing,
+                                            nothing_yet, nothing_yet, nothing, nullptr) == SQLITE_OK;
+    return false;
+  }
+
+  Result<Query> prepare(sqlite3* on, const std::string& sql) {
+    if (extend_for) extend_for(on, sql);
+    replaces = replaces || says_replace(sql);
+    for (int helped = 0;; ++helped) {
+      touched.clear();
+      auto query = Query::prepare(on, sql);
+      if (query || helped == helpings_max || !help(on, query.error())) return query;
+    }
+  }
+
+  Result<std::set<Touch>> touched_by(const std::string& sql) override {
+    const auto query = prepare(db->get(), sql);
+    if (!query) return std::unexpected(query.error());
+    std::set<Touch> all = std::exchange(touched, {});
+    const ParsedStatement s = parse_statement(sql);
+    if (joins_by_names(s)) add_joined(s, all);
+    return all;
+  }
+
+  static bool joins_by_names(const ParsedStatement& s) {
+    for (size_t i = 0; i < s.tokens.size(); ++i)
+      if (s.is(i, "USING") || s.is(i, "NATURAL")) return true;
+    return false;
+  }
+
+  /// What the authorizer does not tell of. Where SQLite cannot plan the statement over tables without rows, as one that changes some, all
+  /// columns of what it reads count.
+  void add_joined(const ParsedStatement& s, std::set<Touch>& all) {
+    if (reads == nullptr) reads = make_columns();
+    const auto planned =
+        reads == nullptr ? std::unexpected(Error{}) : prepare(reads->connection(), std::string{s.cut({0, s.tokens.size()})});
+    if (planned) {
+      for (const auto& [object, used] : reads->take()) {
+        if (used.empty()) all.insert({Right::select, object, {}});
+        for (const std::string& column : used) all.insert({Right::select, object, column});
+      }
+      return;
+    }
+    for (const SourceName& source : sources_of(s)) all.insert({Right::select, s.name(source.name), std::string{every_column}});
+  }
+
+  std::unique_ptr<ReadColumns> make_columns() {
+    ReadColumns::Columns all;
+    const auto add = [&](const std::string& name) {
+      const auto query = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(name));
+      for (int i = 0; query && i < query->columns(); ++i) all[name].push_back(sqlite3_column_name(query->get(), i));
+    };
+    for (const auto& [id, table] : schema->tables) add(table.name);
+    for (const auto& [id, view] : schema->views) add(view.name);
+    auto made = std::make_unique<ReadColumns>(std::move(all));
+    if (extend && !extend(made->connection())) return nullptr;
+    for (const std::string& create : own_objects)
+      if (!Query::prepare(made->connection(), create) ||
+          sqlite3_exec(made->connection(), create.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
+        return nullptr;
+    return made;
+  }
+
+  Result<void> use(const std::shared_ptr<const Schema>& next) {
+    const std::vector<std::string> own = temporary ? temporary() : std::vector<std::string>{};
+    if (schema == next && own == own_objects) return {};
+    schema.reset();
+    reads.reset();
+    db = std::make_unique<PrivateDb>();
+    sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 1, nullptr);
+    if (auto extended = extend ? extend(db->get()) : Result<void>{}; !extended) return extended;
+    for (const SchemaRow& row : schema_rows(*next)) {
+      if (!row.sql || row.type == "trigger") continue;
+      if (auto made = row.type == "view" ? make_table_of(row) : db->run(*row.sql); !made) return made;
+    }
+    for (const std::string& create : own)
+      if (auto made = db->run(create); !made) return made;
+    sqlite3_set_authorizer(db->get(), authorize, this);
+    keys = next->triggers.empty() ? std::vector<ForeignKey>{} : foreign_keys(*next);
+    schema = next;
+    own_objects = own;
+    return {};
+  }
+
+  Result<void> make_table_of(const SchemaRow& view) {
+    if (auto made = db->run(*view.sql); !made) return made;
+    const auto query = prepare(db->get(), "SELECT * FROM " + quote_name(view.name));
+    std::string columns;
+    for (int i = 0; query && i < query->columns(); ++i)
+      columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
+    if (auto dropped = db->run("DROP VIEW " + quote_name(view.name)); !dropped) return dropped;
+    return db->run("CREATE TABLE " + quote_name(view.name) + "(" + (columns.empty() ? "\"\"" : columns) +
+                   ")");  // a view that is out of order
+  }
+
+  static std::unexpected<SqlError> deny(std::string_view kind, const std::string& name, Right right) {
+    return std::unexpected(SqlError{denied(kind, name, right), "42501", std::nullopt});
+  }
+
+  static bool may(const Touch& touch, const Table* table, uint64_t id, const Rights& rights) {
+    const Column* const column = table == nullptr ? nullptr : table->find_column(touch.column);
+    if (column != nullptr) return rights.may(touch.right, id, column->id);
+    return touch.column.empty() && touch.right == Right::select ? rights.may_some(touch.right, id) : rights.may(touch.right, id);
+  }
+
+  SqlResult<void> allowed(const std::set<Touch>& all, const Access& roles, const Rights& rights, int depth) {
+    if (depth > nesting_max)
+      return std::unexpected(to_sql_error({Code::failed, "views and triggers use each other too deeply", {}, {}}));
+    std::set<std::pair<Right, std::string>> seen;
+    for (const Touch& touch : all) {
+      const Table* const table = schema->find_table(touch.object);
+      const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
+      if (table == nullptr && view == nullptr) continue;  // a catalog's, or the session's own
+      const uint64_t id = table != nullptr ? table->id : view->id;
+      const std::string& name = table != nullptr ? table->name : view->name;
+      if (!may(touch, table, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
+      if (!seen.emplace(touch.right, name).second) continue;
+      if (auto done = on_behalf(touch.right, id, name, view, roles, depth + 1); !done) return done;
+      if (auto done = followers_allowed(touch, roles, depth + 1); !done) return done;
+    }
+    return {};
+  }
+
+  /// The change itself, and those that foreign keys and REPLACE make of it. They need no rights, but fire triggers.
+  std::vector<std::pair<Right, const Table*>> changes_by(const Touch& touch) const {
+    std::vector<std::pair<Right, const Table*>> out;
+    const auto add = [&](Right right, const Table* table) {
+      if (table != nullptr && std::ranges::count(out, std::pair{right, table}) == 0) out.emplace_back(right, table);
+    };
+    if (touch.right != Right::select) add(touch.right, schema->find_table(touch.object));
+    for (size_t i = 0; i < out.size() && !keys.empty(); ++i) {
+      const auto [right, table] = out[i];
+      if (replaces || says_replace(table->sql)) add(Right::erase, table);
+      for (const ForeignKey& key : keys) {
+        const KeyAction action = right == Right::erase ? key.on_delete : key.on_update;
+        if (key.parent == table && right != Right::insert && action != KeyAction::no_action && action != KeyAction::restrict_)
+          add(right == Right::erase && action == KeyAction::cascade ? Right::erase : Right::update, key.child);
+      }
+    }
+    return out;
+  }
+
+  SqlResult<void> followers_allowed(const Touch& touch, const Access& roles, int depth) {
+    for (const auto& [right, table] : changes_by(touch))
+      if (auto done = on_behalf(right, table->id, table->name, nullptr, roles, depth); !done) return done;
+    return {};
+  }
+
+  /// What the object does when it is touched so, with its owner's rights. One that belongs to nobody was made by somebody who may do
+  /// everything.
+  SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
+    if (!entered.emplace(right, id).second) return {};
+    const bool new_one = self->has_made(id);  // nobody else knows of it yet
+    const uint64_t owner = new_one ? self->role() : grants->owner_of(id);
+    const std::string query =
+        view != nullptr ? (right == Right::select ? query_of(*view) : "") : content_query_of(schema->find_table(name), *schema);
+    if (owner == everybody || (right == Right::select && query.empty())) return {};
+    const auto rights = new_one ? std::optional{*self} : Rights::of(roles, grants, owner);
+    if (rights && rights->everything()) return {};
+    if (!rights && view == nullptr && query.empty() && schema->triggers_of(name).empty()) return {};
+    if (!rights)
+      return std::unexpected(SqlError{{Code::refused,
+                                       "permission denied for " + name + ": the role that owned it does not exist any more",
+                                       "a superuser can give it another owner: ALTER TABLE, or VIEW, " + name + " OWNER TO",
+                                       {}},
+                                      "42501",
+                                      std::nullopt});
+    if (!query.empty()) {
+      const auto inside = touched_by(query);
+      return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
+    }
+    for (const Trigger* trigger : schema->triggers_of(name)) {
+      const ParsedStatement s = parse_statement(trigger->sql);
+      if (fired_by(s) != right || SecurityNote::of(*trigger)) continue;
+      const auto inside = touched_by_trigger(s, *trigger, name);
+      if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      if (auto done = allowed(*inside, roles, *rights, depth); !done) return done;
+    }
+    return {};
+  }
+
+  using Visits = std::set<std::tuple<uint64_t, Right, std::string>>;  // by role
+
+  /// SE13. As in PostgreSQL, policies are those of a view's owner within the view, and the caller's within a trigger.
+  SqlResult<void> free_of_policies(const std::set<Touch>& all, const Access& roles, const Rights& rights, Visits& visits) {
+    for (const Touch& touch : all) {
+      if (!visits.emplace(rights.role(), touch.right, to_lower(touch.object)).second) continue;
+      const Table* const table = schema->find_table(touch.object);
+      const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
+      if (table == nullptr && view == nullptr) continue;
+      if (table != nullptr && !rights.bypasses_policies() &&
+          RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
+        return std::unexpected(
+            SqlError{{Code::refused,
+                      "permission denied for table " + table->name + std::string{restricted_words},
+                      "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views",
+                      {}},
+                     "42501",
+                     std::nullopt});
+      auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
+                   : view != nullptr            ? query_free_of_policies(query_of(*view), view->id, roles, visits)
+                                     : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
+      if (!inner) return inner;
+    }
+    return {};
+  }
+
+  SqlResult<void> query_free_of_policies(const std::string& query, uint64_t object, const Access& roles, Visits& visits) {
+    const auto owner = rights_of_owner(object);
+    if (query.empty() || !owner) return {};  // allowed() has refused an owner that was dropped
+    const ParsedStatement s = parse_statement(query);
+    const auto is_view = [&](const SourceName& source) { return schema->find_view(s.name(source.name)) != nullptr; };
+    if (owner->everything() && std::ranges::none_of(sources_of(s), is_view)) return {};
+    const auto inside = touched_by(query);
+    return inside ? free_of_policies(*inside, roles, *owner, visits) : std::unexpected(to_sql_error(inside.error()));
+  }
+
+  SqlResult<void> triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
+    const auto changes = changes_by(touch);
+    if (changes.empty()) return own_triggers_free_of_policies(touch, roles, rights, visits);  // of a view
+    for (const auto& [right, table] : changes)
+      if (auto done = own_triggers_free_of_policies({right, table->name, {}}, roles, rights, visits); !done) return done;
+    return {};
+  }
+
+  SqlResult<void> own_triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
+    for (const Trigger* trigger : schema->triggers_of(touch.object)) {
+      const ParsedStatement s = parse_statement(trigger->sql);
+      if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
+      // NEW and OLD count as reads of its table. The rows that a view gives them have met no policy.
+      const Table* const table = schema->find_table(trigger->table);
+      const std::string on = table == nullptr ? trigger->table : stage_name(table->name);
+      const auto added = table == nullptr ? Result<std::string>{} : add_stand_in(on, table->name);
+      const auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
+      if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      if (auto done = free_of_policies(*inside, roles, rights, visits); !done) return done;
+    }
+    return {};
+  }
+
+  SqlResult<void> check_rights(const std::set<Touch>& all, const Rights& rights) override {
+    return allowed(all, *all_roles, rights, 0);
+  }
+  SqlResult<void> check_unrestricted(const std::set<Touch>& all, const Rights& rights) override {
+    Visits visits;
+    return free_of_policies(all, *all_roles, rights, visits);
+  }
+  SqlResult<void> check_triggers(const Touch& change, const Rights& rights) override {
+    Visits visits;
+    return triggers_free_of_policies(change, *all_roles, rights, visits);
+  }
+  std::optional<Rights> rights_of_owner(uint64_t object) override {
+    if (self->has_made(object)) return *self;
+    const uint64_t owner = grants->owner_of(object);
+    return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
+  }
+  Result<std::string> add_stand_in(const std::string& name, const std::string& object) override {
+    const auto query = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(object));
+    if (!query) return std::unexpected(query.error());
+    std::string columns;
+    for (int i = 0; i < query->columns(); ++i) columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
+    const auto made =
+        stand_ins.contains(name) ? Result<void>{} : db->run("CREATE TABLE main." + quote_name(name) + "(" + columns + ")");
+    if (!made) return std::unexpected(made.error());
+    stand_ins.insert(name);
+    return columns;
+  }
+
+  /// Their names mean something else to the session, so no statement is judged beside them.
+  template <class Verdict>
+  Verdict without_stand_ins(Verdict verdict) {
+    for (const std::string& name : std::exchange(stand_ins, {}))
+      if (!db->run("DROP TABLE main." + quote_name(name))) schema.reset();
+    return verdict;
+  }
+
+  /// As if it were one of `table`.
+  Result<std::set<Touch>> touched_by_trigger(const ParsedStatement& s, const Trigger& trigger, const std::string& table) {
+    Edits edits{s.text};
+    const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+    for (size_t i = 0; i < on; ++i)
+      if (s.is(i, "INSTEAD") && s.is(i + 1, "OF")) edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), "BEFORE");
+    edits.replace(s.tokens[on].end(), s.tokens[on + (s.symbol(on + 2, ".") ? 3 : 1)].end(), " main." + quote_name(table));
+    const std::string create = edits.apply(s.tokens.front().offset, s.tokens.back().end());
+    const auto first = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(table));
+    const std::string column = first && first->columns() > 0 ? sqlite3_column_name(first->get(), 0) : "";
+    replaces = replaces || says_replace(create);
+    if (auto made = db->run(create); !made) return std::unexpected(made.error());
+    of_trigger_alone = true;
+    auto inside = touched_by(event_of(s, table, column));
+    of_trigger_alone = false;
+    if (inside && joins_by_names(s))
+      for (const SourceName& source : sources_of(s))
+        inside->insert({Right::select, s.name(source.name), std::string{every_column}});
+    if (auto dropped = db->run("DROP TRIGGER main." + quote_name(trigger.name)); !dropped)
+      return std::unexpected(dropped.error());
+    return inside;
+  }
+
+  /// SQLite tells neither which columns an INSERT names, nor that REPLACE takes rows away.
+  static void complete(const ParsedStatement& s, const Schema& schema, std::set<Touch>& all) {
+    const DmlHead& head = s.head.dml;
+    if (s.head.kind != StatementKind::insert) return;
+    const Table* const table = schema.find_table(head.table);
+    if (table == nullptr) return;
+    if (head.on_conflict == OnConflict::replace || is_text_command(head, *table)) all.insert({Right::erase, table->name, {}});
+    if (!head.has_columns) return;
+    all.erase({Right::insert, table->name, {}});
+    for (const std::string& column : head.column_names) all.insert({Right::insert, table->name, column});
+  }
+};
+
+Authorizer::Authorizer(std::function<Result<void>(sqlite3*)> extend, std::function<void(sqlite3*, std::string_view)> extend_for,
+                       std::function<std::vector<std::string>()> temporary)
+    : impl_{std::make_unique<Impl>(std::move(extend), std::move(extend_for), std::move(temporary))} {}
+Authorizer::~Authorizer() = default;
+
+std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
+                                          const std::vector<uint64_t>& of) {
+  std::vector<std::string> found;
+  if (!impl_->use(schema)) return found;
+  std::vector<std::string> texts{std::string{s.cut({0, s.tokens.size()})}};
+  std::set<std::string> seen;
+  while (!texts.empty()) {
+    const auto touched = impl_->touched_by(texts.back());
+    texts.pop_back();
+    for (const Touch& touch : touched.value_or(std::set<Touch>{})) {
+      const Table* const table = schema->find_table(touch.object);
+      const View* const view = schema->find_view(touch.object);
+      if ((table == nullptr && view == nullptr) || !seen.insert(touch.object).second) continue;
+      if (std::ranges::find(of, table != nullptr ? table->id : view->id) != of.end())
+        found.push_back(table != nullptr ? table->name : view->name);
+      if (view != nullptr) texts.push_back(query_of(*view));
+    }
+  }
+  return found;
+}
+
+SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
+                                    const std::shared_ptr<const Access>& grants, const Rights& rights) {
+  if (rights.everything()) return {};
+  impl_->grants = grants;
+  impl_->all_roles = &roles;
+  impl_->self = &rights;
+  impl_->entered.clear();
+  impl_->replaces = false;
+  if (auto used = impl_->use(schema); !used) return std::unexpected(to_sql_error(used.error()));
+  if (s.is(0, "TRUNCATE")) {  // which has a right of its own, and no policies
+    const Touch emptied{Right::erase, s.name(1), {}};
+    if (auto may = impl_->followers_allowed(emptied, roles, 0); !may || !has_security_notes(*schema)) return may;
+    return impl_->without_stand_ins(impl_->check_triggers(emptied, rights));
+  }
+  auto touched = impl_->touched_by(std::string{s.cut({0, s.tokens.size()})});
+  if (!touched) return std::unexpected(to_sql_error(touched.error()));
+  Impl::complete(s, *schema, *touched);
+  if (auto may = impl_->allowed(*touched, roles, rights, 0); !may || !has_security_notes(*schema)) return may;
+  return impl_->without_stand_ins(impl_->check_unrestricted(*touched, rights));
+}
+
+SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& reader) {
+  const auto schema = impl_->schema;
+  if (schema == nullptr)
+    return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
+  return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->self, *impl_, reader));
+}
+
+bool lacks_policies(const SqlError& error) {
+  return error.sqlstate == "42501" && error.error.message.ends_with(restricted_words);
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,332 @@
+#include "sqlite/attached_databases.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/read/virtual_table.hpp"
+#include "sql/row/query.hpp"
+#include "sqlite/calls.hpp"
+#include "sqlite/connection.hpp"
+
+namespace ddb::sqlite {
+
+namespace {
+
+std::set<std::string> attached_to(sqlite3* outer) {
+  std::set<std::string> names;
+  for (int i = 2;; ++i) {  // behind main and temp
+    const char* const name = sqlite3_db_name(outer, i);
+    if (name == nullptr) return names;
+    names.insert(sql::to_lower(name));
+  }
+}
+
+/// The names in front of a point that begin a chain, and whether one of them is in the set.
+bool names_one_of(const sql::ParsedStatement& s, const std::set<std::string>& databases) {
+  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
+    const bool begins = s.is_name(i) && s.symbol(i + 1, ".") && (i == 0 || !s.symbol(i - 1, "."));
+    if (begins && databases.contains(sql::to_lower(s.name(i)))) return true;
+  }
+  return false;
+}
+
+/// The cluster has a table, view, index or trigger of this name.
+bool is_in(const sql::Schema& schema, const std::string& name) {
+  const auto has_index = [&](const auto& table) {
+    return std::ranges::any_of(table.second.indexes, [&](const sql::Index& index) { return sql::same_name(index.name, name); });
+  };
+  const auto is_trigger = [&](const auto& trigger) { return sql::same_name(trigger.second.name, name); };
+  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+         std::ranges::any_of(schema.tables, has_index) || std::ranges::any_of(schema.triggers, is_trigger);
+}
+
+/// The existing tables and the like that a statement names without their database.
+std::vector<std::string> objects_of(const sql::ParsedStatement& s) {
+  std::vector<std::string> names;
+  for (const sql::SourceName& source : sql::sources_of(s))
+    if (source.schema == source.name) names.push_back(s.name(source.name));
+  if (changes_rows(s.head.kind) && s.head.dml.schema.empty()) names.push_back(s.head.dml.table);
+  if (s.head.kind == sql::StatementKind::drop && s.head.object.size() == 1) names.push_back(s.head.object.front());
+  if (s.head.kind == sql::StatementKind::alter && !s.symbol(3, ".")) names.push_back(s.name(2));
+  const sql::PragmaHead& pragma = s.head.pragma;
+  if (s.head.kind == sql::StatementKind::pragma && pragma.assigns && pragma.schema.empty()) names.push_back(pragma.value);
+  return names;
+}
+
+bool has_object(sqlite3* outer, const std::string& database, const std::string& name) {
+  const ReentrancyGuard inside;
+  const auto query =
+      sql::Query::prepare(outer, "SELECT 1 FROM " + sql::quote_name(database) + ".sqlite_schema WHERE name = ? COLLATE NOCASE");
+  if (query) query->bind(1, std::string_view{name});
+  return query && query->step() == SQLITE_ROW;
+}
+
+bool creates_temporary_virtual(const sql::ParsedStatement& s) {
+  return s.is(0, "CREATE") && s.is(1, "VIRTUAL") && s.head.object.size() == 2 && sql::same_name(s.head.object.front(), "temp");
+}
+
+/// Temporary virtual tables are SQLite's, because their modules call it on the program's connection while a statement runs.
+std::set<std::string> virtual_tables(sqlite3* outer) {
+  const ReentrancyGuard inside;
+  std::set<std::string> names;
+  const auto tables =
+      sql::Query::prepare(outer, "SELECT lower(name) FROM sqlite_temp_schema WHERE sql NOT LIKE '%USING ddb!_shown' ESCAPE '!'");
+  while (tables && tables->step() == SQLITE_ROW) names.insert(tables->text(0));
+  return names;
+}
+
+/// The statement creates, changes or drops one of those.
+bool aims_at_virtual(sqlite3* outer, const sql::ParsedStatement& s) {
+  const bool drops = s.head.kind == sql::StatementKind::drop && !s.head.object.empty();
+  const std::string database = drops ? (s.head.object.size() == 2 ? s.head.object.front() : "") : s.head.dml.schema;
+  const bool may_be = database.empty() || sql::same_name(database, "temp");
+  return creates_temporary_virtual(s) ||
+         (may_be && virtual_tables(outer).contains(sql::to_lower(drops ? s.head.object.back() : s.head.dml.table)));
+}
+
+/// The shown tables that stand for SQLite's own tables have this before their names, because SQLite reserves those.
+constexpr std::string_view own_table_mark = "$";
+
+/// Shows each table or view of the session that the statement may mean.
+Result<void> show_tables(Connection& connection, ShownTables& tables, const sql::Schema& schema,
+                         const sql::ParsedStatement& statement) {
+  std::set<std::string> seen;
+  for (size_t i = 0; i < statement.tokens.size(); ++i) {
+    if (!statement.is_name(i) || !seen.insert(sql::to_lower(statement.name(i))).second) continue;
+    const std::string name = statement.name(i);
+    const auto show = [&](const std::string& database, const std::string& source) {
+      return tables.show(connection, database, name, source);
+    };
+    Result<void> shown;
+    if (name.starts_with(std::string{own_table_mark} + "sqlite_"))
+      shown = show("main", sql::quote_name(name.substr(own_table_mark.size())));
+    if (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr)
+      shown = show("main", "main." + sql::quote_name(name));
+    if (shown && connection.is_temporary(name)) shown = show("temp", "temp." + sql::quote_name(name));
+    if (!shown) return shown;
+  }
+  return {};
+}
+
+/// Hears what SQLite would do to run a statement. Its own main and temp databases are not the program's, so it must not change them, nor
+/// show their schema.
+struct Warden {
+  const Modules& modules;
+  int calls;  // of modules, when the statement came: one may run others while SQLite plans
+  Authorizer authorizer;
+  bool defines = false;
+  bool is_virtual = false;  // what it is about
+  bool strays = false;
+  static int ask(void* warden, int action, const char* a, const char* b, const char* database, const char* view) {
+    auto& self = *static_cast<Warden*>(warden);
+    if (self.modules.calls() != self.calls) return is_forbidden(action, b, database) ? SQLITE_DENY : SQLITE_OK;
+    const bool ours = database != nullptr && !is_attached(database);
+    const bool writes = action == SQLITE_INSERT || action == SQLITE_UPDATE || action == SQLITE_DELETE;
+    const bool of_schema = action == SQLITE_READ && std::string_view{a}.starts_with("sqlite_");
+    // ALTER TABLE looks for temporary triggers and views to rewrite.
+    const bool looks = self.defines && ours && ::sqlite3_stricmp(database, "temp") == 0 && action != SQLITE_INSERT;
+    self.strays = self.strays || (ours && (writes || of_schema) && !looks && !self.is_virtual);
+    if (self.authorizer.authorize == nullptr) return SQLITE_OK;
+    const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, database, view);
+    return said == SQLITE_IGNORE ? SQLITE_DENY : said;
+  }
+};
+
+/// nullopt: SQLite can run the text by itself. `on_duty`: the Warden of a statement that is being checked already, or nullptr.
+std::optional<Trouble> check(Connection& connection, std::string_view text, bool defines, bool is_virtual, void*& on_duty) {
+  const ReentrancyGuard inside;
+  sqlite3* const outer = connection.outer();
+  Warden warden{connection.modules, connection.modules.calls(), connection.hooks.authorizer, defines, is_virtual};
+  void* const before = std::exchange(on_duty, &warden);
+  own.sqlite3_set_authorizer(outer, Warden::ask, &warden);
+  const bool prepared = sql::Query::prepare(outer, text).has_value();
+  const Trouble trouble = trouble_at(outer);
+  on_duty = before;
+  if (before != nullptr) own.sqlite3_set_authorizer(outer, Warden::ask, before);
+  else forbid_tables(outer);
+  if (warden.strays)
+    return Trouble{SQLITE_ERROR,
+                   "a statement about an attached database cannot change the schema of the adopted one: use two statements"};
+  return prepared ? std::nullopt : std::optional{trouble};
+}
+
+std::string numbered(const sql::ParsedStatement& statement, sql::TokenSpan span) {
+  sql::Edits edits{statement.text};
+  sql::number_parameters(statement, edits);
+  return edits.apply(statement.tokens[span.first].offset, statement.tokens[span.last - 1].end());
+}
+
+/// nullopt: the statement has no form that copies rows.
+std::optional<Transfer> transfer_of(const sql::ParsedStatement& s) {
+  const auto before = [&](size_t token) { return std::string{s.text.substr(0, s.tokens[token].offset)}; };
+  if (const sql::CreateAsHead& head = s.head.create_as; !head.select.empty())
+    return Transfer{numbered(s, head.select), "INSERT INTO " + std::string{s.cut(head.name)}, before(head.name.last)};
+  const sql::DmlHead& dml = s.head.dml;
+  const bool plain = s.head.kind == sql::StatementKind::insert && !dml.source.empty() && dml.upsert.empty() &&
+                     dml.returning.empty() && dml.with.empty();
+  if (!plain) return std::nullopt;
+  return Transfer{numbered(s, dml.source), before(dml.source.first), ""};
+}
+
+/// The statement changes a table of the cluster, or creates one there from a query.
+bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, const sql::Schema& schema) {
+  if (const sql::CreateAsHead& head = s.head.create_as; !head.select.empty())
+    return head.name.last - head.name.first == 1 || !is_attached(s.name(head.name.first).c_str());
+  const sql::DmlHead& dml = s.head.dml;
+  return changes_rows(s.head.kind) &&
+         (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
+}
+
+/// SQLite's own connection has the setting only for this step, because shown tables are made there.
+int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
+  (void)run_outer(outer, "PRAGMA query_only = ON");
+  const int code = own.sqlite3_step(stmt);
+  const Trouble trouble = trouble_at(outer);
+  (void)run_outer(outer, "PRAGMA query_only = OFF");
+  if (code != SQLITE_ROW && code != SQLITE_DONE) set_error(outer, trouble);
+  return code;
+}
+
+}  // namespace
+
+bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema) {
+  const sql::DmlHead& dml = statement.head.dml;
+  return changes_rows(statement.head.kind) && sql::find_module_table(schema, dml.table) &&
+         (dml.schema.empty() ? !connection.is_temporary(dml.table) : is_main(dml.schema.c_str()));
+}
+
+std::string with_shown_schema(const sql::ParsedStatement& statement) {
+  sql::Edits edits{statement.text};
+  for (const sql::SourceName& source : sql::sources_of(statement)) {
+    std::string name = sql::to_lower(statement.name(source.name));
+    const std::string database = source.schema == source.name ? "main" : statement.name(source.schema);
+    const bool is_schema = name.starts_with("sqlite_") && (name.ends_with("_master") || name.ends_with("_schema"));
+    if (!is_schema || is_attached(database.c_str())) continue;
+    if (!is_main(database.c_str())) name = "sqlite_temp_schema";
+    edits.replace(statement.tokens[source.schema].offset, statement.tokens[source.name].end(),
+                  sql::quote_name(std::string{own_table_mark} + name));
+  }
+  return edits.apply();
+}
+
+/// Not under a module, whose own table might go.
+void AttachedDatabases::keep_up(Connection& connection) {
+  if (connection.modules.calls() > 0) return;
+  const auto schema = connection.schema();
+  if (schema && std::exchange(schema_, *schema) != *schema) shown_.refresh(connection);
+}
+
+bool AttachedDatabases::takes(const sql::ParsedStatement& statement) {
+  const bool attaches = statement.is(0, "ATTACH"), detaches = statement.is(0, "DETACH");
+  used_ = used_ || attaches;
+  const bool of_tokenizers = statement.is(0, "SELECT") && statement.is(1, "fts3_tokenizer") && sql::sources_of(statement).empty();
+  return attaches || detaches || of_tokenizers;
+}
+
+bool AttachedDatabases::is_named(Connection& connection, const sql::ParsedStatement& statement) {
+  if (creates_temporary_virtual(statement)) return used_ = has_virtual_ = true;
+  if (!used_) return false;
+  if (has_virtual_) {
+    const auto tables = virtual_tables(connection.outer());
+    const auto is_virtual = [&](const sql::SourceName& source) {
+      return tables.contains(sql::to_lower(statement.name(source.name)));
+    };
+    if (aims_at_virtual(connection.outer(), statement) || std::ranges::any_of(sql::sources_of(statement), is_virtual) ||
+        tables.contains(sql::to_lower(statement.head.pragma.value)))
+      return true;
+  }
+  const auto databases = attached_to(connection.outer());
+  if (databases.empty()) return false;
+  if (names_one_of(statement, databases)) return true;
+  if (statement.is(0, "VACUUM") && databases.contains(sql::to_lower(statement.name(1)))) return true;
+  const auto schema = connection.schema();
+  return schema && std::ranges::any_of(objects_of(statement), [&](const std::string& name) {
+           const auto has_it = [&](const std::string& database) { return has_object(connection.outer(), database, name); };
+           return !is_in(**schema, name) && !name.starts_with("sqlite_") && !connection.is_temporary(name) &&
+                  std::ranges::any_of(databases, has_it);
+         });
+}
+
+std::expected<std::optional<Transfer>, Trouble> AttachedDatabases::plan(Connection& connection,
+                                                                        const sql::ParsedStatement& statement) {
+  const auto schema = connection.schema();
+  if (!schema) return std::unexpected(trouble_of(schema.error()));
+  keep_up(connection);
+  const bool defines = may_write(statement.head.kind) && !changes_rows(statement.head.kind);
+  // Definitions in a file can only be about its own tables.
+  if (!defines || !statement.head.create_as.select.empty()) {
+    if (auto shown = show_tables(connection, shown_, **schema, statement); !shown)
+      return std::unexpected(trouble_of(shown.error()));
+  }
+  std::optional<Transfer> transfer;
+  const bool is_virtual = aims_at_virtual(connection.outer(), statement) || aims_at_module_table(connection, statement, **schema);
+  if (!is_virtual && aims_at_cluster(connection, statement, **schema)) {
+    transfer = transfer_of(statement);
+    if (!transfer)
+      return std::unexpected(Trouble{SQLITE_ERROR,
+                                     "only INSERT and CREATE TABLE AS can change the adopted database by an attached or virtual "
+                                     "table: copy its rows into a table first"});
+  }
+  if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual, warden_))
+    return std::unexpected(*std::move(wrong));
+  return transfer;
+}
+
+sql::SqlResult<void> AttachedDatabases::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  if (!used_ || connection.modules.are_at_work()) return {};
+  auto followed = follow_transaction(connection, sql, kind);
+  const bool failed_to_end = kind == empty && !connection.in_transaction();
+  if (failed_to_end || kind == rollback || kind == rollback_to || (may_write(kind) && !changes_rows(kind)))
+    shown_.refresh(connection);
+  return followed;
+}
+
+sql::SqlResult<void> AttachedDatabases::follow_transaction(Connection& connection, std::string_view sql,
+                                                           sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  sqlite3* const outer = connection.outer();
+  const bool open = own.sqlite3_get_autocommit(outer) == 0;
+  if (connection.in_transaction()) {
+    if (!open) (void)run_outer(outer, "BEGIN");
+    if (kind == savepoint || kind == release) (void)run_outer(outer, std::string{sql});
+    // SQLite lacks a savepoint that is older than the first ATTACH, and all its changes came after that one.
+    if (kind == rollback_to && !run_outer(outer, std::string{sql})) (void)run_outer(outer, "ROLLBACK; BEGIN");
+    return {};
+  }
+  if (!open) return {};
+  const bool commits = kind == commit || kind == release;
+  const auto ended = run_outer(outer, commits ? "COMMIT" : "ROLLBACK");
+  if (ended || !commits) return {};
+  (void)run_outer(outer, "ROLLBACK");
+  const std::string message = "the adopted database has committed, but the attached ones have not: " + ended.error().message;
+  return std::unexpected(sql::SqlError{{Code::io, message, {}, {}}, "08006", std::nullopt});
+}
+
+void AttachedDatabases::join(const Connection& connection) const {
+  sqlite3* const outer = connection.outer();
+  if (!used_ || connection.modules.are_at_work()) return;
+  if (connection.in_transaction() && own.sqlite3_get_autocommit(outer) != 0) (void)run_outer(outer, "BEGIN");
+}
+
+int AttachedDatabases::step(Connection& connection, sqlite3_stmt* stmt) {
+  sqlite3* const outer = connection.outer();
+  const Guard guard{outer};
+  const bool writes = own.sqlite3_stmt_readonly(stmt) == 0;
+  join(connection);
+  if (!shown_.empty() && ::sqlite3_stmt_busy(stmt) == 0) keep_up(connection);
+  const int64_t before = own.sqlite3_total_changes64(outer);
+  own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());
+  const bool refuses = writes && connection.query_only && ::sqlite3_stmt_busy(stmt) == 0;
+  const int code = refuses ? step_query_only(outer, stmt) : own.sqlite3_step(stmt);
+  connection.set_last_insert_rowid(own.sqlite3_last_insert_rowid(outer));
+  const int64_t total = own.sqlite3_total_changes64(outer) - before;
+  if (total > 0 || (code == SQLITE_DONE && changes_rows(sql::parse_statement(own.sqlite3_sql(stmt)).head.kind)))
+    connection.count_attached(own.sqlite3_changes64(outer), total);
+  if (writes && code == SQLITE_INTERRUPT) connection.open_changes.roll_back();
+  return code;
+}
+
+}  // namespace ddb::sqlite

@@ -1,0 +1,22 @@
+// Marks calls that SQLite makes to its own API, such as to read its schema: the linker routes them through this library again.
+#pragma once
+
+#include <utility>
+
+namespace ddb::sqlite {
+
+/// Until the end of a scope this thread's calls of SQLite mean SQLite alone, also for an adopted file; or, with false, no more: a function
+/// of the program is called.
+class ReentrancyGuard {
+ public:
+  explicit ReentrancyGuard(bool inside = true) : before_{std::exchange(now, inside)} {}
+  ~ReentrancyGuard() { now = before_; }
+  ReentrancyGuard(const ReentrancyGuard&) = delete;
+  ReentrancyGuard& operator=(const ReentrancyGuard&) = delete;
+  static inline thread_local bool now = false;
+
+ private:
+  const bool before_;
+};
+
+}  // namespace ddb::sqlite

@@ -1,0 +1,85 @@
+// The threads of a gateway beyond the first (--threads), each with a loop of its own.
+#pragma once
+
+#include <functional>
+#include <latch>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "net/loop.hpp"
+
+namespace ddb::route {
+
+/// A `Member` belongs to its thread, and other threads reach it only through this class. Used on the first thread.
+template <class Member>
+class GatewayThreads {
+ public:
+  explicit GatewayThreads(net::Loop& first) : first_{first} {}
+  GatewayThreads(const GatewayThreads&) = delete;
+  GatewayThreads& operator=(const GatewayThreads&) = delete;
+  /// Waits for each `body` to return.
+  ~GatewayThreads() {
+    for (const auto& hand : admin_client_) hand->loop.post([&is_free = hand->is_free] { is_free = true; });
+    for (const auto& hand : admin_client_)
+      if (hand->thread.joinable()) hand->thread.join();
+  }
+
+  /// Once. `make` runs on this thread, and `body` on the member's.
+  void start(size_t count, const std::function<std::unique_ptr<Member>(net::Loop&)>& make, std::function<void(Member&)> body) {
+    while (admin_client_.size() < count) {
+      Hand& hand = *admin_client_.emplace_back(std::make_unique<Hand>());
+      hand.member = make(hand.loop);
+    }
+    for (const auto& hand : admin_client_) {
+      hand->thread = std::thread{[this, &self = *hand, body] {
+        body(*self.member);
+        first_.post([ended = ended_] { ++*ended; });
+        self.loop.run_until([&] { return self.is_free; });  // visit() may still come
+      }};
+    }
+  }
+
+  size_t size() const { return admin_client_.size(); }
+  /// Each `body` has returned, and the first loop has heard of it.
+  bool has_ended() const { return *ended_ == admin_client_.size(); }
+
+  /// Soon, on each member's thread.
+  void tell(const std::function<void(Member&)>& what) const {
+    for (const auto& hand : admin_client_) hand->loop.post([&member = *hand->member, what] { what(member); });
+  }
+
+  /// `each` runs on each member's thread, for one at a time. Then `all` runs here, while they stand still.
+  void visit(const std::function<void(Member&)>& each, const std::function<void()>& all = {}) const {
+    struct Meeting {
+      std::latch arrived;
+      std::latch over{1};
+      std::mutex mutex{};
+    };
+    const std::shared_ptr<Meeting> meeting{new Meeting{std::latch{static_cast<std::ptrdiff_t>(admin_client_.size())}}};
+    tell([meeting, &each, waits = all != nullptr](Member& member) {
+      if (const std::lock_guard lock{meeting->mutex}; each) each(member);
+      meeting->arrived.count_down();
+      if (waits) meeting->over.wait();
+    });
+    meeting->arrived.wait();
+    if (all) all();
+    meeting->over.count_down();
+  }
+
+ private:
+  struct Hand {
+    net::Loop loop;
+    std::unique_ptr<Member> member;
+    bool is_free = false;
+    std::thread thread;
+  };
+
+  net::Loop& first_;
+  std::vector<std::unique_ptr<Hand>> admin_client_;
+  const std::shared_ptr<size_t> ended_ = std::make_shared<size_t>(0);  // the first loop may outlive this
+};
+
+}  // namespace ddb::route

@@ -1,0 +1,23 @@
+// Finds when the certificates that a cluster's servers present expire. A renewed file counts once it is in use.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "keeper/health.hpp"
+
+namespace ddb::status {
+
+struct Server {
+  std::string name;
+  std::string address;
+};
+
+/// Of this program's own key, the authority's, and those of the servers that complete a handshake within two seconds. Empty if
+/// this program has no keys.
+std::vector<keeper::KeyEnd> key_ends(const std::vector<Server>& servers);
+
+/// This program has the key of a member, or none.
+bool has_all_rights();
+
+}  // namespace ddb::status
