@@ -8,33 +8,19 @@ V       ?= 0
 CXX      ?= g++
 CXXFLAGS ?= -O2
 # g++ 12 warns of overflows in std::string that are none (GCC bugs 105329, 105651), and of values of std::expected not set.
-WARNINGS := -Wall -Wextra -Wshadow -Werror -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread \
+WARNINGS := -Wall -Wextra -Wshadow -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread \
   -Wno-maybe-uninitialized
+# scripts/check sets this to -Werror. The warnings of a newer compiler must not stop a user.
+WERROR ?=
 # The same objects make programs and a shared library; with these options they are no slower for it.
 SHAREABLE := -fPIC -fno-semantic-interposition -fvisibility=hidden
-ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(WARNINGS) $(CXXFLAGS)
+ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(WARNINGS) $(WERROR) $(CXXFLAGS)
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
 ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
-# gcc takes less time without passes that gain this code next to nothing, and if it collects garbage only once a compiler has used its share
-# of a quarter of the memory.
-ifeq ($(findstring clang,$(CXX)),)
-COMPILE := $(CXX) -fno-schedule-insns2 -fno-gcse -fno-tree-pre -fno-code-hoisting -fno-ipa-cp -fno-ipa-icf \
-  --param=ggc-min-heapsize=$(shell awk -v cores="$$(nproc)" '/^MemTotal/ { printf "%d", $$2 / cores / 4 }' /proc/meminfo)
-else
-COMPILE := $(CXX)
-endif
-# The last option changes no object.
-ifneq ($(shell command -v ccache 2>/dev/null),)
-COMPILE := CCACHE_IGNOREOPTIONS=--param=ggc-min-heapsize=* ccache $(COMPILE)
-endif
-# With huge pages, a compiler has fewer page faults.
-COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(COMPILE)
+COMPILE := $(shell command -v ccache) $(CXX)
 # So many files of a folder are compiled as one (scripts/compile-units). UNIT=1 compiles each by itself, which shows a missing
 # #include.
 UNIT ?= 48
-# Code that runs once for a definition, a command or a decision, not for each statement or row: -O1 compiles it in two thirds of the time.
-COLD := $(addprefix libshared/,policy keeper sql/catalog sql/access migrate cli shell pg/translate pg/define pg/catalog) \
-  $(filter-out tools/ddb-bench,$(wildcard tools/ddb-*))
 # A tenth more transactions than with the allocator of glibc. Sanitizers bring their own.
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
@@ -89,7 +75,7 @@ needs_backup := $(needs_shell) $(needs_range) $(needs_lmdb) oracle server backup
 needs_sqlite := $(needs_shell) sqlite
 needs_pg     := $(needs_gateway) pg
 
-UNITS   := $(shell scripts/compile-units $(BUILD) $(UNIT) $(COLD))
+UNITS   := $(shell scripts/compile-units $(BUILD) $(UNIT))
 objects  = $(filter $(patsubst %,$(BUILD)/%.%,$(1)),$(UNITS))
 layers   = $(call objects,$(addprefix libshared/,$(sort $(foreach layer,$(1),$(firstword $(subst /, ,$(layer)))))))
 
@@ -125,8 +111,6 @@ lint:
 # What is in an included file looks to gcc as if it were in a header.
 $(BUILD)/%.o: $(BUILD)/%.cpp
 	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) -Wno-subobject-linkage -I. -c -o $@ $<
-
-$(BUILD)/%-cold.o: ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
 
 $(BUILD)/%.o: %.cpp
 	@mkdir -p $(@D)

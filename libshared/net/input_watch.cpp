@@ -48,7 +48,7 @@ class InputWatch::Ends final : public asio::execution_context::service {
   }
 
   void wait() {
-    epoll_.async_wait(asio::posix::descriptor::wait_read, [this](const boost::system::error_code& error) {
+    epoll_.async_wait(asio::posix::descriptor_base::wait_read, [this](const boost::system::error_code& error) {
       if (error) return;
       for (epoll_event event{}; ::epoll_wait(epoll_.native_handle(), &event, 1, 0) == 1;) report(event.data.fd);
       wait();

@@ -1,6 +1,7 @@
 // unnest() in FROM: arrays as rows, whose columns the statement names.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
