@@ -67,7 +67,7 @@ SchemaLevel level_of(const Schema& schema) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
   const auto opens_level_9 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_9); };
-  if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.2.0"};
+  if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.3.0"};
   const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };
   if (any(takes_level_8) || std::ranges::any_of(schema.open, opens_level_8) ||
       std::ranges::any_of(schema.views, [](const auto& entry) { return is_twin(entry.second.name); }))
