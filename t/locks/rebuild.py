@@ -1,4 +1,5 @@
 """rebuild.py DSN DSN: rebuilds a table while clients of two gateways write it, and checks that it has all they have committed."""
+
 import itertools
 import sys
 import threading
@@ -44,8 +45,11 @@ class Writer(threading.Thread):
         for row in itertools.count(1_000_000 * self.number):
             if self.stops:
                 break
-            if commits(self.cursor, f"BEGIN ISOLATION LEVEL {LEVELS[self.number % 3]}; INSERT INTO busy (id) VALUES ({row});"
-                                    f"UPDATE busy SET n = n + 1 WHERE id = {self.number}; COMMIT"):
+            if commits(
+                self.cursor,
+                f"BEGIN ISOLATION LEVEL {LEVELS[self.number % 3]}; INSERT INTO busy (id) VALUES ({row});"
+                f"UPDATE busy SET n = n + 1 WHERE id = {self.number}; COMMIT",
+            ):
                 self.ids.append(row)
             time.sleep(0.02)
         self.ended = True

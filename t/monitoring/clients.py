@@ -1,8 +1,8 @@
 """clients.py COUNT PORT,PORT: clients that write until the file "stop" exists, while servers are restarted.
 
-A client whose connection ends at the beginning of a transaction connects again, to any of the gateways, and sends the same again. Every
-other error fails the run; a statement that had run all the same shows as a duplicate key. Each client makes the file "rounds/N" at its
-first commit after that file was removed. At the end this prints how many rows were acknowledged, and how often a client connected again.
+A client whose connection ends at the beginning of a transaction reconnects to any gateway and repeats the statement. Any other
+error fails the run; a statement that ran twice shows as a duplicate key. Each client creates the file "rounds/N" at its first
+commit after that file was removed. At the end this prints the numbers of acknowledged rows and of reconnections.
 """
 
 import os

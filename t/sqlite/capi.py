@@ -1,4 +1,5 @@
 """The part of SQLite's C interface that Python's module does not offer."""
+
 import ctypes as c
 
 c.CDLL("libsqlite3.so.0", c.RTLD_GLOBAL)

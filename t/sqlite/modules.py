@@ -1,4 +1,8 @@
-"""Virtual tables of rtree, fts4 and a program's module. It must pass on a file and on an adopted file: modules.py FILE tally.so [TEST ...]"""
+"""Virtual tables of rtree, fts4 and a program's module. It must pass on a file and on an adopted file.
+
+usage: modules.py FILE tally.so [TEST ...]
+"""
+
 import concurrent.futures
 import ctypes
 import multiprocessing
@@ -38,10 +42,13 @@ class Modules(unittest.TestCase):
         return self.db.execute(sql, values).fetchall()
 
     def names(self, stem):
-        return sorted(name for name, in self.rows("SELECT name FROM sqlite_schema WHERE type = 'table' AND name GLOB ?", stem + "*"))
+        return sorted(
+            name for name, in self.rows("SELECT name FROM sqlite_schema WHERE type = 'table' AND name GLOB ?", stem + "*")
+        )
 
     def same_as_in_memory(self, create, statements):
         """Compares rows, counts and errors."""
+
         def outcome(db, sql, values):
             try:
                 cursor = db.execute(sql, values)
@@ -62,37 +69,58 @@ class Modules(unittest.TestCase):
         def choose(seeds):
             key, x = seeds.randrange(400), seeds.randrange(1000)
             many = "WITH n(i) AS (VALUES (0) UNION ALL SELECT i + 1 FROM n WHERE i < 15) "
-            return seeds.choice([
-                (many + "INSERT OR REPLACE INTO box SELECT ?1 + i, ?2 + i, ?2 + 30, i, 99, 'many' FROM n", key, x),
-                (f"INSERT OR {seeds.choice(['ABORT', 'IGNORE', 'FAIL', 'ROLLBACK'])} INTO box VALUES (?1 + 400, 1, 2, 1, 2, ''), (?1, ?2, 900, 0, 1, '')", key, x),
-                ("UPDATE box SET high = high + 5, label = ? WHERE id = ?", str(x), key),
-                ("DELETE FROM box WHERE low >= ?1 AND high <= ?1 + 35", x),
-                ("SELECT * FROM box WHERE low <= ?1 + 50 AND high >= ?1 ORDER BY id", x),
-            ])
+            return seeds.choice(
+                [
+                    (many + "INSERT OR REPLACE INTO box SELECT ?1 + i, ?2 + i, ?2 + 30, i, 99, 'many' FROM n", key, x),
+                    (
+                        f"INSERT OR {seeds.choice(['ABORT', 'IGNORE', 'FAIL', 'ROLLBACK'])} INTO box "
+                        "VALUES (?1 + 400, 1, 2, 1, 2, ''), (?1, ?2, 900, 0, 1, '')",
+                        key,
+                        x,
+                    ),
+                    ("UPDATE box SET high = high + 5, label = ? WHERE id = ?", str(x), key),
+                    ("DELETE FROM box WHERE low >= ?1 AND high <= ?1 + 35", x),
+                    ("SELECT * FROM box WHERE low <= ?1 + 50 AND high >= ?1 ORDER BY id", x),
+                ]
+            )
 
-        self.same_as_in_memory("CREATE VIRTUAL TABLE box USING rtree(id, low, high, bottom, top, +label)", self.seeded(250, choose))
+        self.same_as_in_memory(
+            "CREATE VIRTUAL TABLE box USING rtree(id, low, high, bottom, top, +label)", self.seeded(250, choose)
+        )
         self.assertGreater(self.rows("SELECT count(*) FROM box_node")[0][0], 3)
 
     def test_fts4_answers_as_in_memory(self):
         def choose(seeds):
             key, text, word = seeds.randrange(60), " ".join(seeds.choices(WORDS, k=5)), seeds.choice(WORDS)
-            return seeds.choice([
-                ("INSERT INTO page (docid, body) VALUES (?1 + 100, ?2), (?1, ?2)", key, text),
-                ("REPLACE INTO page (docid, body) VALUES (?, ?)", key, text),
-                ("UPDATE page SET body = ? WHERE docid = ?", text, key),
-                ("DELETE FROM page WHERE page MATCH ?", '"' + text[:text.index(" ", 10)] + '"'),
-                ("SELECT docid, snippet(page), offsets(page), matchinfo(page, 'pcxnal') FROM page WHERE body MATCH ? ORDER BY docid", word),
-            ])
+            return seeds.choice(
+                [
+                    ("INSERT INTO page (docid, body) VALUES (?1 + 100, ?2), (?1, ?2)", key, text),
+                    ("REPLACE INTO page (docid, body) VALUES (?, ?)", key, text),
+                    ("UPDATE page SET body = ? WHERE docid = ?", text, key),
+                    ("DELETE FROM page WHERE page MATCH ?", '"' + text[: text.index(" ", 10)] + '"'),
+                    (
+                        "SELECT docid, snippet(page), offsets(page), matchinfo(page, 'pcxnal') "
+                        "FROM page WHERE body MATCH ? ORDER BY docid",
+                        word,
+                    ),
+                ]
+            )
 
-        commands = [(f"INSERT INTO page (page) VALUES ('{command}')",) for command in ("integrity-check", "optimize", "rebuild", "none")]
+        commands = [
+            (f"INSERT INTO page (page) VALUES ('{command}')",) for command in ("integrity-check", "optimize", "rebuild", "none")
+        ]
         self.same_as_in_memory("CREATE VIRTUAL TABLE page USING fts4(body)", self.seeded(250, choose) + commands)
 
     def test_definitions_are_parts_of_transactions(self):
-        self.db.executescript("BEGIN; CREATE VIRTUAL TABLE spot USING rtree(id, a, b); INSERT INTO spot VALUES (1, 2, 3); ROLLBACK")
+        self.db.executescript(
+            "BEGIN; CREATE VIRTUAL TABLE spot USING rtree(id, a, b); INSERT INTO spot VALUES (1, 2, 3); ROLLBACK"
+        )
         self.assertEqual(self.names("spot"), [])
         for _ in range(2):
             self.db.execute("CREATE VIRTUAL TABLE IF NOT EXISTS main.spot USING rtree(id, a, b)")
-        self.assertEqual(self.rows("SELECT sql FROM sqlite_schema WHERE name = 'spot'"), [("CREATE VIRTUAL TABLE spot USING rtree(id, a, b)",)])
+        self.assertEqual(
+            self.rows("SELECT sql FROM sqlite_schema WHERE name = 'spot'"), [("CREATE VIRTUAL TABLE spot USING rtree(id, a, b)",)]
+        )
         self.assertEqual([row[1] for row in self.rows("PRAGMA table_info(spot)")], ["id", "a", "b"])
         self.assertEqual(self.db.execute("INSERT INTO spot VALUES (7, 2, 3)").lastrowid, 7)
         self.db.executescript("BEGIN; DROP TABLE spot; ROLLBACK; BEGIN; ALTER TABLE spot RENAME TO spotless; ROLLBACK")
@@ -106,39 +134,52 @@ class Modules(unittest.TestCase):
     def test_wrong_definitions_leave_nothing(self):
         self.db.executescript("CREATE TABLE wrong_parent (a); CREATE VIRTUAL TABLE wrong_words USING fts3(a)")
         before = self.names("wrong")
-        for sql, message in (("CREATE VIRTUAL TABLE wrong USING nothing_known", "no such module: nothing_known"),
-                             ("CREATE VIRTUAL TABLE wrong USING rtree(id)", "Too few columns"),
-                             ("CREATE VIRTUAL TABLE wrong USING rtree(id, a, b)", "wrong_parent.* already exists"),
-                             ("CREATE VIRTUAL TABLE wrong USING rtree(id", "incomplete input"),
-                             ("CREATE VIRTUAL TABLE wrong_parent USING fts4(a)", "table wrong_parent already exists"),
-                             ("ALTER TABLE wrong_words ADD b", "virtual tables may not be altered"),
-                             ("ALTER TABLE wrong_words RENAME TO wrong_parent", "there is already another table"),
-                             ("DROP VIEW wrong_words", "use DROP TABLE")):
+        for sql, message in (
+            ("CREATE VIRTUAL TABLE wrong USING nothing_known", "no such module: nothing_known"),
+            ("CREATE VIRTUAL TABLE wrong USING rtree(id)", "Too few columns"),
+            ("CREATE VIRTUAL TABLE wrong USING rtree(id, a, b)", "wrong_parent.* already exists"),
+            ("CREATE VIRTUAL TABLE wrong USING rtree(id", "incomplete input"),
+            ("CREATE VIRTUAL TABLE wrong_parent USING fts4(a)", "table wrong_parent already exists"),
+            ("ALTER TABLE wrong_words ADD b", "virtual tables may not be altered"),
+            ("ALTER TABLE wrong_words RENAME TO wrong_parent", "there is already another table"),
+            ("DROP VIEW wrong_words", "use DROP TABLE"),
+        ):
             self.assertRaisesRegex(sqlite3.OperationalError, message, self.db.execute, sql)
             self.assertEqual(self.names("wrong"), before)
 
     def test_another_connection_replaces_the_table(self):
         self.db.executescript("CREATE VIRTUAL TABLE swap USING rtree(id, a, b); INSERT INTO swap VALUES (1, 2, 3)")
-        for create, rows in (("CREATE VIRTUAL TABLE swap USING fts4(a); INSERT INTO swap VALUES ('x')", [("x",)]),
-                             ("CREATE TABLE swap AS SELECT 5 AS a", [(5,)])):
+        for create, rows in (
+            ("CREATE VIRTUAL TABLE swap USING fts4(a); INSERT INTO swap VALUES ('x')", [("x",)]),
+            ("CREATE TABLE swap AS SELECT 5 AS a", [(5,)]),
+        ):
             self.rows("SELECT a FROM swap")
             connect().executescript("DROP TABLE swap; " + create)
             self.assertEqual(self.rows("SELECT a FROM swap"), rows)
 
     def test_joins_with_tables_and_copies_of_rows(self):
-        self.db.executescript("""CREATE TABLE item (id INTEGER PRIMARY KEY, code TEXT UNIQUE, name TEXT COLLATE NOCASE UNIQUE);
+        self.db.executescript(
+            """CREATE TABLE item (id INTEGER PRIMARY KEY, code TEXT UNIQUE, name TEXT COLLATE NOCASE UNIQUE);
             INSERT INTO item VALUES (1, '1.0', 'Lamp'), (2, 'b', 'Desk');
             CREATE VIRTUAL TABLE found USING fts4(content=item, name); INSERT INTO found (found) VALUES ('rebuild');
             CREATE VIRTUAL TABLE at USING rtree_i32(id, a, b); INSERT INTO at SELECT id, id, id FROM item;
-            CREATE TABLE hit AS SELECT docid FROM found WHERE found MATCH 'desk'; INSERT INTO hit SELECT id FROM at WHERE a = 1""")
+            CREATE TABLE hit AS SELECT docid FROM found WHERE found MATCH 'desk'; INSERT INTO hit SELECT id FROM at WHERE a = 1"""
+        )
         self.assertEqual(self.rows("SELECT * FROM hit ORDER BY 1"), [(1,), (2,)])
         self.assertEqual(self.rows("SELECT code FROM item JOIN found ON id = docid WHERE found MATCH 'desk'"), [("b",)])
         self.assertEqual(self.rows("SELECT code FROM item WHERE id IN (SELECT id FROM at) ORDER BY 1"), [("1.0",), ("b",)])
         self.assertEqual(self.rows("SELECT code FROM at CROSS JOIN item ON item.code = at.a"), [("1.0",)])
-        self.assertEqual(self.rows("SELECT id FROM found CROSS JOIN item ON item.name = upper(found.name) ORDER BY 1"), [(1,), (2,)])
-        self.assertIn(" at ", self.rows("EXPLAIN QUERY PLAN SELECT code FROM item JOIN at USING (id) WHERE a > 1 AND a < 3")[0][3] + " ")
-        self.db.executescript("""ATTACH ':memory:' AS aux; CREATE TABLE aux.far (id);
-            BEGIN; INSERT INTO far SELECT id FROM at; ROLLBACK; INSERT INTO far SELECT id + 5 FROM at; INSERT INTO at SELECT id, 0, 0 FROM far""")
+        self.assertEqual(
+            self.rows("SELECT id FROM found CROSS JOIN item ON item.name = upper(found.name) ORDER BY 1"), [(1,), (2,)]
+        )
+        self.assertIn(
+            " at ", self.rows("EXPLAIN QUERY PLAN SELECT code FROM item JOIN at USING (id) WHERE a > 1 AND a < 3")[0][3] + " "
+        )
+        self.db.executescript(
+            """ATTACH ':memory:' AS aux; CREATE TABLE aux.far (id);
+            BEGIN; INSERT INTO far SELECT id FROM at; ROLLBACK; INSERT INTO far SELECT id + 5 FROM at;
+            INSERT INTO at SELECT id, 0, 0 FROM far"""
+        )
         self.assertEqual(self.rows("SELECT id FROM at WHERE a = 0 ORDER BY 1"), [(6,), (7,)])
 
     def test_functions_and_collations_of_the_program(self):
@@ -160,8 +201,13 @@ class Modules(unittest.TestCase):
     def test_a_module_of_the_program_and_of_an_extension(self):
         program = capi.Database(PATH)
         program.call("create_module", b"tally", ctypes.CDLL(TALLY).tally_module, None)
-        self.assertEqual(program.execute("""CREATE VIRTUAL TABLE sum USING tally; INSERT INTO sum VALUES (1), (2);
-            BEGIN; INSERT INTO sum VALUES (40); ROLLBACK; BEGIN; INSERT INTO sum VALUES (4); COMMIT; SELECT * FROM sum"""), (0, [[b"7"]]))
+        self.assertEqual(
+            program.execute(
+                """CREATE VIRTUAL TABLE sum USING tally; INSERT INTO sum VALUES (1), (2);
+            BEGIN; INSERT INTO sum VALUES (40); ROLLBACK; BEGIN; INSERT INTO sum VALUES (4); COMMIT; SELECT * FROM sum"""
+            ),
+            (0, [[b"7"]]),
+        )
         self.assertEqual(program.call("close"), 0)
         self.assertRaisesRegex(sqlite3.OperationalError, "no such module: tally", self.db.execute, "SELECT * FROM sum")
         self.db.enable_load_extension(True)
@@ -169,8 +215,10 @@ class Modules(unittest.TestCase):
         self.assertEqual(self.rows("SELECT * FROM sum"), [(7,)])
 
     def test_writers_of_several_processes_wait_for_each_other(self):
-        self.db.executescript("""CREATE TABLE shared_log (id); CREATE VIRTUAL TABLE shared_words USING fts4(body);
-            CREATE VIRTUAL TABLE shared_boxes USING rtree(id, a, b)""")
+        self.db.executescript(
+            """CREATE TABLE shared_log (id); CREATE VIRTUAL TABLE shared_words USING fts4(body);
+            CREATE VIRTUAL TABLE shared_boxes USING rtree(id, a, b)"""
+        )
         with concurrent.futures.ProcessPoolExecutor(4, multiprocessing.get_context("spawn")) as pool:
             list(pool.map(write_beside_others, range(4)))
         self.db.execute("INSERT INTO shared_words (shared_words) VALUES ('integrity-check')")

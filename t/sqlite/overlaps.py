@@ -1,4 +1,5 @@
 """Writers that overlap, and other cases that a file does not have: overlaps.py ADOPTED-FILE"""
+
 import sqlite3
 import subprocess
 import sys
@@ -51,10 +52,12 @@ class Overlaps(unittest.TestCase):
         self.assertEqual(self.one.execute("SELECT count(*) FROM line").fetchall(), [(3,)])
 
     def test_a_refused_commit_is_not_repeated(self):
-        self.one.executescript("""PRAGMA foreign_keys = ON; CREATE TABLE parent (id INTEGER PRIMARY KEY);
+        self.one.executescript(
+            """PRAGMA foreign_keys = ON; CREATE TABLE parent (id INTEGER PRIMARY KEY);
             CREATE TABLE child (up REFERENCES parent DEFERRABLE INITIALLY DEFERRED); CREATE TABLE seen (a);
             INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1);
-            BEGIN; SELECT * FROM seen WHERE a + 1 = 0; DELETE FROM parent""")
+            BEGIN; SELECT * FROM seen WHERE a + 1 = 0; DELETE FROM parent"""
+        )
         self.assertRaises(sqlite3.IntegrityError, self.one.execute, "COMMIT")
         self.one.execute("INSERT INTO parent VALUES (1)")
         self.other.executescript("DELETE FROM child; INSERT INTO seen VALUES (1)")
@@ -75,16 +78,23 @@ class Overlaps(unittest.TestCase):
 
     def test_no_view_or_trigger_uses_a_virtual_table(self):
         self.one.executescript("CREATE TABLE plain (id); CREATE VIRTUAL TABLE boxes USING rtree(id, a, b)")
-        for sql in ("CREATE VIEW all_boxes AS SELECT * FROM boxes", "DELETE FROM plain WHERE id IN (SELECT id FROM boxes)",
-                    "CREATE TRIGGER grows AFTER INSERT ON plain BEGIN UPDATE OR IGNORE boxes SET a = 0; END"):
+        for sql in (
+            "CREATE VIEW all_boxes AS SELECT * FROM boxes",
+            "DELETE FROM plain WHERE id IN (SELECT id FROM boxes)",
+            "CREATE TRIGGER grows AFTER INSERT ON plain BEGIN UPDATE OR IGNORE boxes SET a = 0; END",
+        ):
             self.assertRaisesRegex(sqlite3.OperationalError, "virtual table", self.one.execute, sql)
-        self.one.executescript("CREATE TRIGGER early AFTER INSERT ON plain BEGIN DELETE FROM late; END; CREATE VIRTUAL TABLE late USING fts4")
+        self.one.executescript(
+            "CREATE TRIGGER early AFTER INSERT ON plain BEGIN DELETE FROM late; END; CREATE VIRTUAL TABLE late USING fts4"
+        )
         self.assertRaises(sqlite3.OperationalError, self.one.execute, "INSERT INTO plain VALUES (1)")
         self.one.execute("DROP TRIGGER early")
 
     def test_a_module_writes_after_its_snapshot_is_outdated(self):
-        self.one.executescript("""CREATE TABLE aside (a); CREATE VIRTUAL TABLE words USING fts4(a);
-            BEGIN; INSERT INTO aside VALUES (1); SELECT * FROM aside""")
+        self.one.executescript(
+            """CREATE TABLE aside (a); CREATE VIRTUAL TABLE words USING fts4(a);
+            BEGIN; INSERT INTO aside VALUES (1); SELECT * FROM aside"""
+        )
         self.other.execute("INSERT INTO words VALUES ('all other')")
         self.one.execute("INSERT INTO words VALUES ('all one')")
         self.one.execute("COMMIT")
@@ -101,8 +111,10 @@ class Overlaps(unittest.TestCase):
         self.assertEqual(self.one.execute("SELECT id FROM free").fetchall(), [(1,)])
 
     def test_who_waits_for_a_virtual_table_gives_up_its_rows(self):
-        self.one.executescript("""CREATE TABLE counter (id INTEGER PRIMARY KEY, n); INSERT INTO counter VALUES (1, 0);
-            CREATE VIRTUAL TABLE crossed USING rtree(id, a, b); BEGIN; UPDATE counter SET n = n + 1""")
+        self.one.executescript(
+            """CREATE TABLE counter (id INTEGER PRIMARY KEY, n); INSERT INTO counter VALUES (1, 0);
+            CREATE VIRTUAL TABLE crossed USING rtree(id, a, b); BEGIN; UPDATE counter SET n = n + 1"""
+        )
         locked = threading.Event()
 
         def in_the_other_order():

@@ -1,4 +1,8 @@
-"""What SQLite promises to a program. Run on a file and on an adopted file, it must pass both times: promises.py FILE [TEST ...]"""
+"""What SQLite promises to a program. Run on a file and on an adopted file, it must pass both times.
+
+usage: promises.py FILE [TEST ...]
+"""
+
 import os
 import resource
 import sqlite3
@@ -110,7 +114,9 @@ class Transactions(Case):
         self.assertEqual(self.value("SELECT n FROM stale"), 5)
 
     def test_rowids_stay_when_others_disturb_a_transaction(self):
-        self.db.executescript("CREATE TABLE post (id INTEGER PRIMARY KEY, mark); CREATE TABLE tally (n); INSERT INTO tally VALUES (0)")
+        self.db.executescript(
+            "CREATE TABLE post (id INTEGER PRIMARY KEY, mark); CREATE TABLE tally (n); INSERT INTO tally VALUES (0)"
+        )
 
         def post(db):
             for _ in range(5):
@@ -138,7 +144,10 @@ class Transactions(Case):
             for _ in range(8):
                 try:
                     db.execute(begin)
-                    version, steps = db.execute("PRAGMA user_version").fetchone()[0], db.execute("SELECT count(*) FROM step").fetchone()[0]
+                    version, steps = (
+                        db.execute("PRAGMA user_version").fetchone()[0],
+                        db.execute("SELECT count(*) FROM step").fetchone()[0],
+                    )
                     self.assertEqual(version, steps)
                     db.execute("INSERT INTO step VALUES (?)", (version,))
                     db.execute(f"PRAGMA user_version = {version + 1}")
@@ -149,7 +158,9 @@ class Transactions(Case):
 
         for begin in "BEGIN IMMEDIATE", "BEGIN":
             self.assertEqual(in_threads(3, lambda db: migrate(db, begin)), [])
-        self.assertEqual(self.rows("SELECT count(*), count(DISTINCT version) FROM step"), [(self.value("PRAGMA user_version"),) * 2])
+        self.assertEqual(
+            self.rows("SELECT count(*), count(DISTINCT version) FROM step"), [(self.value("PRAGMA user_version"),) * 2]
+        )
 
     def test_a_commit_hook_can_refuse_a_number(self):
         db = self.c_database()
@@ -206,7 +217,9 @@ class Statements(Case):
         self.assertEqual(self.rows("SELECT " + ",".join("?" * 1998), *range(1998)), [tuple(range(1998))])
 
     def test_a_sequence_is_set_back(self):
-        self.db.executescript("CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO counted VALUES (9); DELETE FROM counted")
+        self.db.executescript(
+            "CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO counted VALUES (9); DELETE FROM counted"
+        )
         self.db.execute("UPDATE sqlite_sequence SET seq = :seq WHERE name = :name", {"seq": 4, "name": "counted"})
         self.assertEqual(self.db.execute("INSERT INTO counted DEFAULT VALUES").lastrowid, 5)
 
@@ -219,8 +232,10 @@ class Statements(Case):
         self.assertEqual(db.execute('SELECT "text"')[0], sqlite3.SQLITE_ERROR)
 
     def test_extended_codes(self):
-        self.db.executescript("""CREATE TABLE coded (id INTEGER PRIMARY KEY, u UNIQUE); INSERT INTO coded VALUES (1, 1);
-            CREATE TRIGGER keep BEFORE DELETE ON coded BEGIN SELECT RAISE(ABORT, 'no'); END""")
+        self.db.executescript(
+            """CREATE TABLE coded (id INTEGER PRIMARY KEY, u UNIQUE); INSERT INTO coded VALUES (1, 1);
+            CREATE TRIGGER keep BEFORE DELETE ON coded BEGIN SELECT RAISE(ABORT, 'no'); END"""
+        )
         self.assertEqual(self.code_of("INSERT INTO coded VALUES (1, 2)"), "SQLITE_CONSTRAINT_PRIMARYKEY")
         self.assertEqual(self.code_of("INSERT INTO coded VALUES (2, 1)"), "SQLITE_CONSTRAINT_UNIQUE")
         self.assertEqual(self.code_of("DELETE FROM coded"), "SQLITE_CONSTRAINT_TRIGGER")
@@ -230,8 +245,12 @@ class Statements(Case):
             self.assertEqual(self.c_database().call("prepare_v2", sql, -1, capi.c.byref(capi.P()), None), 1)
 
     def test_a_function_queries_its_own_connection(self):
-        self.db.executescript("CREATE TABLE tree (id INTEGER PRIMARY KEY, up); BEGIN; INSERT INTO tree VALUES (1, NULL), (2, 1), (3, 2)")
-        self.db.create_function("depth", 1, lambda id: 0 if id is None else self.value("SELECT depth(up) + 1 FROM tree WHERE id = ?", id))
+        self.db.executescript(
+            "CREATE TABLE tree (id INTEGER PRIMARY KEY, up); BEGIN; INSERT INTO tree VALUES (1, NULL), (2, 1), (3, 2)"
+        )
+        self.db.create_function(
+            "depth", 1, lambda id: 0 if id is None else self.value("SELECT depth(up) + 1 FROM tree WHERE id = ?", id)
+        )
         self.assertEqual(self.rows("SELECT depth(id) FROM tree"), [(1,), (2,), (3,)])
         self.db.execute("COMMIT")
         self.assertEqual(self.value("SELECT count(*) FROM tree WHERE up = depth(2)"), 1)
@@ -258,7 +277,9 @@ class Statements(Case):
 
     def test_a_finalized_statement_is_gone(self):
         db = capi.Database(PATH)
-        self.assertEqual([db.execute(sql)[0] for sql in ("COMMIT", "BEGIN", "COMMIT", "COMMIT", "BEGIN", "BEGIN")], [1, 0, 0, 1, 0, 1])
+        self.assertEqual(
+            [db.execute(sql)[0] for sql in ("COMMIT", "BEGIN", "COMMIT", "COMMIT", "BEGIN", "BEGIN")], [1, 0, 0, 1, 0, 1]
+        )
         self.assertEqual(db.call("next_stmt", None), 0)
         self.assertEqual(db.call("close"), 0)
 
@@ -266,31 +287,60 @@ class Statements(Case):
 class Hooks(Case):
     def test_update_and_preupdate_hooks(self):
         db, updates, preupdates = self.c_database(), [], []
-        db.execute("""CREATE TABLE hooked (id INTEGER PRIMARY KEY, u UNIQUE); CREATE TABLE gone (u); CREATE TEMP TABLE own (a);
-            CREATE TRIGGER note AFTER DELETE ON hooked BEGIN INSERT INTO gone (rowid, u) VALUES (1, OLD.u); END""")
+        db.execute(
+            """CREATE TABLE hooked (id INTEGER PRIMARY KEY, u UNIQUE); CREATE TABLE gone (u); CREATE TEMP TABLE own (a);
+            CREATE TRIGGER note AFTER DELETE ON hooked BEGIN INSERT INTO gone (rowid, u) VALUES (1, OLD.u); END"""
+        )
 
         def preupdate(_, handle, operation, schema, table, old, new):
-            preupdates.append((operation, table, db.preupdate_values("old"), db.preupdate_values("new"), db.call("preupdate_depth")))
+            preupdates.append(
+                (operation, table, db.preupdate_values("old"), db.preupdate_values("new"), db.call("preupdate_depth"))
+            )
 
         db.call("update_hook", capi.UPDATE_HOOK(lambda _, *change: updates.append(change)), None)
         db.call("preupdate_hook", capi.PREUPDATE_HOOK(preupdate), None)
-        db.execute("""INSERT INTO hooked VALUES (7, 'a'); UPDATE hooked SET u = 'b'; REPLACE INTO hooked VALUES (8, 'b');
-            DELETE FROM hooked WHERE id = 8; INSERT INTO own VALUES (5)""")
+        db.execute(
+            """INSERT INTO hooked VALUES (7, 'a'); UPDATE hooked SET u = 'b'; REPLACE INTO hooked VALUES (8, 'b');
+            DELETE FROM hooked WHERE id = 8; INSERT INTO own VALUES (5)"""
+        )
         insert, update, delete = sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE, sqlite3.SQLITE_DELETE
-        self.assertEqual(updates, [(insert, b"main", b"hooked", 7), (update, b"main", b"hooked", 7), (insert, b"main", b"hooked", 8),
-                                   (delete, b"main", b"hooked", 8), (insert, b"main", b"gone", 1), (insert, b"temp", b"own", 1)])
-        self.assertEqual(preupdates, [(insert, b"hooked", [], [b"7", b"a"], 0), (update, b"hooked", [b"7", b"a"], [b"7", b"b"], 0),
-                                      (delete, b"hooked", [b"7", b"b"], [], 0), (insert, b"hooked", [], [b"8", b"b"], 0),
-                                      (delete, b"hooked", [b"8", b"b"], [], 0), (insert, b"gone", [], [b"b"], 1),
-                                      (insert, b"own", [], [b"5"], 0)])
+        self.assertEqual(
+            updates,
+            [
+                (insert, b"main", b"hooked", 7),
+                (update, b"main", b"hooked", 7),
+                (insert, b"main", b"hooked", 8),
+                (delete, b"main", b"hooked", 8),
+                (insert, b"main", b"gone", 1),
+                (insert, b"temp", b"own", 1),
+            ],
+        )
+        self.assertEqual(
+            preupdates,
+            [
+                (insert, b"hooked", [], [b"7", b"a"], 0),
+                (update, b"hooked", [b"7", b"a"], [b"7", b"b"], 0),
+                (delete, b"hooked", [b"7", b"b"], [], 0),
+                (insert, b"hooked", [], [b"8", b"b"], 0),
+                (delete, b"hooked", [b"8", b"b"], [], 0),
+                (insert, b"gone", [], [b"b"], 1),
+                (insert, b"own", [], [b"5"], 0),
+            ],
+        )
 
     def test_commit_and_rollback_hooks(self):
         db, events, answers = self.c_database(), [], [1, 0]
         db.execute("CREATE TABLE asked (a)")
         db.call("commit_hook", capi.COMMIT_HOOK(lambda _: events.append("commit") or answers.pop(0)), None)
         db.call("rollback_hook", capi.ROLLBACK_HOOK(lambda _: events.append("rollback")), None)
-        codes = [db.execute(sql)[0] for sql in ("INSERT INTO asked VALUES (1)", "BEGIN; SELECT * FROM asked; COMMIT",
-                                                "BEGIN; INSERT INTO asked VALUES (2); COMMIT")]
+        codes = [
+            db.execute(sql)[0]
+            for sql in (
+                "INSERT INTO asked VALUES (1)",
+                "BEGIN; SELECT * FROM asked; COMMIT",
+                "BEGIN; INSERT INTO asked VALUES (2); COMMIT",
+            )
+        ]
         self.assertEqual((codes, events), ([sqlite3.SQLITE_CONSTRAINT, 0, 0], ["commit", "rollback", "commit"]))
         self.assertEqual(self.rows("SELECT a FROM asked"), [(2,)])
 
@@ -330,7 +380,9 @@ class Interrupts(Case):
                 statement = self.begun(sql + " RETURNING n")
                 self.c.call("interrupt")
                 self.assertEqual(capi.lib.sqlite3_step(statement), sqlite3.SQLITE_INTERRUPT)
-                self.assertEqual((self.c.call("errcode"), self.c.call("get_autocommit"), self.total()), (sqlite3.SQLITE_INTERRUPT, 1, 6))
+                self.assertEqual(
+                    (self.c.call("errcode"), self.c.call("get_autocommit"), self.total()), (sqlite3.SQLITE_INTERRUPT, 1, 6)
+                )
 
     def test_a_change_commits_when_it_is_reset(self):
         statement = self.begun("UPDATE cut SET n = n + 10 RETURNING n")
@@ -338,7 +390,9 @@ class Interrupts(Case):
         self.c.call("interrupt")
         self.assertEqual((capi.lib.sqlite3_reset(statement), self.total()), (0, 36))
         statement = self.c.prepare("INSERT INTO cut VALUES (4) RETURNING n")
-        self.assertEqual((capi.lib.sqlite3_step(statement), capi.lib.sqlite3_finalize(statement), self.total()), (sqlite3.SQLITE_ROW, 0, 40))
+        self.assertEqual(
+            (capi.lib.sqlite3_step(statement), capi.lib.sqlite3_finalize(statement), self.total()), (sqlite3.SQLITE_ROW, 0, 40)
+        )
 
     def test_other_statements_run_between_its_rows(self):
         for (n,) in self.db.execute("DELETE FROM cut WHERE n > 0 RETURNING n"):
@@ -356,15 +410,26 @@ class Interrupts(Case):
     def test_a_change_takes_its_transaction_along_and_a_query_does_not(self):
         self.db.create_function("stop", 1, lambda n: self.db.interrupt() or n)
         self.db.executescript("ATTACH ':memory:' AS near; CREATE TABLE near.few (n); INSERT INTO few VALUES (7), (8), (9)")
-        for sql, lasts in ("SELECT sum(stop(n)) FROM cut", True), ("UPDATE cut SET n = -stop(n)", False), ("UPDATE few SET n = stop(n)", False):
+        for sql, lasts in (
+            ("SELECT sum(stop(n)) FROM cut", True),
+            ("UPDATE cut SET n = -stop(n)", False),
+            ("UPDATE few SET n = stop(n)", False),
+        ):
             self.db.executescript("BEGIN; INSERT INTO cut VALUES (4); INSERT INTO few VALUES (1)")
             self.assertEqual((self.code_of(sql), self.db.in_transaction), ("SQLITE_INTERRUPT", lasts))
-            self.assertEqual(self.rows("SELECT total(n) FROM cut") + self.rows("SELECT total(n) FROM few"), [(10,), (25,)] if lasts else [(6,), (24,)])
+            self.assertEqual(
+                self.rows("SELECT total(n) FROM cut") + self.rows("SELECT total(n) FROM few"),
+                [(10,), (25,)] if lasts else [(6,), (24,)],
+            )
             self.db.rollback()
 
     def count_successes(self, times):
         """Each statement, or transaction, that reports success has added a row, and no other."""
-        scripts = ("INSERT INTO cut VALUES (NULL)", "INSERT INTO cut VALUES (NULL) RETURNING n", "BEGIN; INSERT INTO cut SELECT NULL; COMMIT")
+        scripts = (
+            "INSERT INTO cut VALUES (NULL)",
+            "INSERT INTO cut VALUES (NULL) RETURNING n",
+            "BEGIN; INSERT INTO cut SELECT NULL; COMMIT",
+        )
         done = 0
         for i in range(times):
             done += self.c.execute(scripts[i % len(scripts)])[0] == 0
@@ -398,13 +463,22 @@ class Interrupts(Case):
 class ReadOnly(Case):
     def setUp(self):
         super().setUp()
-        self.db.executescript("DROP TABLE IF EXISTS kept; CREATE TABLE kept (id INTEGER PRIMARY KEY AUTOINCREMENT, b); "
-                              "INSERT INTO kept VALUES (1, x'00'); PRAGMA wal_checkpoint")
+        self.db.executescript(
+            "DROP TABLE IF EXISTS kept; CREATE TABLE kept (id INTEGER PRIMARY KEY AUTOINCREMENT, b); "
+            "INSERT INTO kept VALUES (1, x'00'); PRAGMA wal_checkpoint"
+        )
 
     def assert_refuses(self, db, schema="main"):
-        for sql in "DELETE FROM {}.kept", "CREATE TABLE {}.more (a)", "PRAGMA {}.user_version = 99", "DELETE FROM {}.sqlite_sequence":
+        for sql in (
+            "DELETE FROM {}.kept",
+            "CREATE TABLE {}.more (a)",
+            "PRAGMA {}.user_version = 99",
+            "DELETE FROM {}.sqlite_sequence",
+        ):
             self.assertEqual(db.execute(sql.format(schema))[0], sqlite3.SQLITE_READONLY, sql)
-        self.assertEqual(db.call("blob_open", schema.encode(), b"kept", b"b", capi.L(1), 1, capi.c.byref(capi.P())), sqlite3.SQLITE_READONLY)
+        self.assertEqual(
+            db.call("blob_open", schema.encode(), b"kept", b"b", capi.L(1), 1, capi.c.byref(capi.P())), sqlite3.SQLITE_READONLY
+        )
         self.assertEqual(db.execute(f"SELECT count(*) FROM {schema}.kept"), (0, [[b"1"]]))
 
     def open(self, query, flags=0x46):
@@ -414,9 +488,13 @@ class ReadOnly(Case):
 
     def test_only_temporary_tables_change(self):
         for db in self.open("mode=ro"), self.open("immutable=1"), self.open("", 0x41):
-            self.assertEqual((db.call("db_readonly", b"main"), db.execute("PRAGMA query_only = OFF; PRAGMA query_only")[1]), (1, [[b"0"]]))
+            self.assertEqual(
+                (db.call("db_readonly", b"main"), db.execute("PRAGMA query_only = OFF; PRAGMA query_only")[1]), (1, [[b"0"]])
+            )
             self.assert_refuses(db)
-            self.assertEqual(db.execute("CREATE TEMP TABLE e AS SELECT * FROM kept; UPDATE e SET id = 5; SELECT id FROM e"), (0, [[b"5"]]))
+            self.assertEqual(
+                db.execute("CREATE TEMP TABLE e AS SELECT * FROM kept; UPDATE e SET id = 5; SELECT id FROM e"), (0, [[b"5"]])
+            )
 
     def test_attached_files_do_not_change_either(self):
         with tempfile.TemporaryDirectory() as directory:
@@ -438,7 +516,9 @@ class Attached(Case):
         super().setUp()
         self.file = self.scratch("aux.db")
         self.db.execute("ATTACH ? AS aux", (self.file,))
-        self.db.executescript("CREATE TABLE aux.far (id INTEGER PRIMARY KEY, a TEXT); INSERT INTO aux.far VALUES (5, 'x'), (6, 'y')")
+        self.db.executescript(
+            "CREATE TABLE aux.far (id INTEGER PRIMARY KEY, a TEXT); INSERT INTO aux.far VALUES (5, 'x'), (6, 'y')"
+        )
 
     def test_copies_arrive_in_the_main_database(self):
         self.db.executescript("CREATE TABLE near AS SELECT * FROM aux.far; INSERT INTO near SELECT id + 2, a FROM far")
@@ -448,26 +528,41 @@ class Attached(Case):
 
     def test_a_query_sees_all_schemas(self):
         self.db.executescript("CREATE TABLE listed (a); CREATE TEMP TABLE passing AS SELECT id FROM far")
-        self.assertEqual(self.rows("""SELECT name FROM sqlite_master WHERE name = 'listed' UNION ALL SELECT name FROM sqlite_temp_master
-            UNION ALL SELECT name FROM aux.sqlite_master"""), [("listed",), ("passing",), ("far",)])
+        self.assertEqual(
+            self.rows(
+                """SELECT name FROM sqlite_master WHERE name = 'listed' UNION ALL SELECT name FROM sqlite_temp_master
+            UNION ALL SELECT name FROM aux.sqlite_master"""
+            ),
+            [("listed",), ("passing",), ("far",)],
+        )
         self.assertEqual(self.value("SELECT count(*) FROM passing JOIN aux.far USING (id)"), 2)
         self.assertEqual([row[1] for row in self.rows("PRAGMA database_list")], ["main", "temp", "aux"])
 
     def test_a_full_text_table_in_a_file(self):
-        self.db.executescript("CREATE VIRTUAL TABLE aux.words USING fts5(body); INSERT INTO words VALUES ('red lamp'), ('blue desk')")
+        self.db.executescript(
+            "CREATE VIRTUAL TABLE aux.words USING fts5(body); INSERT INTO words VALUES ('red lamp'), ('blue desk')"
+        )
         self.assertEqual(self.rows("SELECT body FROM words WHERE words MATCH 'lamp'"), [("red lamp",)])
 
     def test_a_temporary_virtual_table(self):
         db = connect()
-        db.executescript("""CREATE TABLE note (body); INSERT INTO note VALUES ('red lamp'), ('blue desk');
-            CREATE VIRTUAL TABLE temp.found USING fts5(body); INSERT INTO found SELECT body FROM note""")
-        self.assertEqual(db.execute("SELECT body FROM found JOIN note USING (body) WHERE found MATCH 'desk'").fetchall(), [("blue desk",)])
+        db.executescript(
+            """CREATE TABLE note (body); INSERT INTO note VALUES ('red lamp'), ('blue desk');
+            CREATE VIRTUAL TABLE temp.found USING fts5(body); INSERT INTO found SELECT body FROM note"""
+        )
+        self.assertEqual(
+            db.execute("SELECT body FROM found JOIN note USING (body) WHERE found MATCH 'desk'").fetchall(), [("blue desk",)]
+        )
         db.execute("DROP TABLE found")
         self.assertEqual(self.code_of("SELECT * FROM found", db), "SQLITE_ERROR")
 
     def test_a_join_knows_affinities_collations_and_rowids(self):
-        self.db.executescript("CREATE TABLE typed (n INT, a TEXT COLLATE NOCASE); INSERT INTO typed (rowid, n, a) VALUES (30, 5, 'X')")
-        self.assertEqual(self.rows("SELECT typed.rowid, id FROM typed JOIN aux.far ON typed.a = far.a WHERE n = ?", "5"), [(30, 5)])
+        self.db.executescript(
+            "CREATE TABLE typed (n INT, a TEXT COLLATE NOCASE); INSERT INTO typed (rowid, n, a) VALUES (30, 5, 'X')"
+        )
+        self.assertEqual(
+            self.rows("SELECT typed.rowid, id FROM typed JOIN aux.far ON typed.a = far.a WHERE n = ?", "5"), [(30, 5)]
+        )
 
     def test_a_cached_join_outlives_a_rollback_and_sees_no_wrong_column(self):
         self.db.executescript("CREATE TABLE moved (gone, kept); INSERT INTO moved VALUES (1, 2); BEGIN")
@@ -482,9 +577,11 @@ class Attached(Case):
         self.assertEqual(self.db.execute("UPDATE aux.far SET a = 1 WHERE id > 7").rowcount, 0)
 
     def test_they_share_the_transaction(self):
-        self.db.executescript("""CREATE TABLE once (a UNIQUE ON CONFLICT ROLLBACK); INSERT INTO once VALUES (1);
+        self.db.executescript(
+            """CREATE TABLE once (a UNIQUE ON CONFLICT ROLLBACK); INSERT INTO once VALUES (1);
             SAVEPOINT outer; DELETE FROM far WHERE id = 5; SAVEPOINT s; DELETE FROM far; ROLLBACK TO s; RELEASE outer;
-            BEGIN; DELETE FROM far""")
+            BEGIN; DELETE FROM far"""
+        )
         self.assertEqual(self.code_of("INSERT INTO once VALUES (1)"), "SQLITE_CONSTRAINT_UNIQUE")
         self.db.execute("INSERT INTO far VALUES (9, 'kept')")
         self.assertEqual(sqlite3.connect(self.file).execute("SELECT id FROM far").fetchall(), [(6,), (9,)])

@@ -1,7 +1,10 @@
-"""Measures a SQLite file and an adopted one in turns, for ddb-bench(1): ddb-sqlite run -- python3 speed.py DIRECTORY [SECONDS [ROUNDS]]
+"""Measures a SQLite file and an adopted one in turns, for ddb-performance(7).
+
+usage: ddb-sqlite run -- python3 speed.py DIRECTORY [SECONDS [ROUNDS]]
 
 DDB_ORACLE names the cluster. Prints the median, lowest and highest number of transactions per second.
 """
+
 import multiprocessing
 import os
 import random
@@ -67,7 +70,10 @@ def rate(path, transaction, processes, seconds):
 
 def create(path):
     db = sqlite3.connect(path)
-    db.executescript("PRAGMA journal_mode = WAL; CREATE TABLE item (id INTEGER PRIMARY KEY, body); CREATE TABLE log (id INTEGER PRIMARY KEY, body)")
+    db.executescript(
+        "PRAGMA journal_mode = WAL; CREATE TABLE item (id INTEGER PRIMARY KEY, body);"
+        "CREATE TABLE log (id INTEGER PRIMARY KEY, body)"
+    )
     with db:
         db.executemany("INSERT INTO item VALUES (?, ?)", ((i, TEXT) for i in range(ROWS)))
     db.close()

@@ -9,6 +9,10 @@ from models import Base
 
 url = "postgresql+psycopg2://%(PGUSER)s@%(PGHOST)s:%(PGPORT)s/%(PGDATABASE)s" % os.environ
 with create_engine(url).connect() as connection:
-    options = {"compare_type": True, "compare_server_default": True, "include_name": lambda name, kind, parents: kind != "table" or name.startswith("al_")}
+    options = {
+        "compare_type": True,
+        "compare_server_default": True,
+        "include_name": lambda name, kind, parents: kind != "table" or name.startswith("al_"),
+    }
     for difference in compare_metadata(MigrationContext.configure(connection, opts=options), Base.metadata):
         print(difference)

@@ -6,8 +6,13 @@ from sqlalchemy import create_engine
 from models import Base
 
 url = "postgresql+psycopg2://%(PGUSER)s@%(PGHOST)s:%(PGPORT)s/%(PGDATABASE)s" % os.environ
-options = {"target_metadata": Base.metadata, "compare_type": True, "compare_server_default": True, "transaction_per_migration": True,
-           "include_name": lambda name, kind, parents: kind != "table" or name.startswith("al_")}
+options = {
+    "target_metadata": Base.metadata,
+    "compare_type": True,
+    "compare_server_default": True,
+    "transaction_per_migration": True,
+    "include_name": lambda name, kind, parents: kind != "table" or name.startswith("al_"),
+}
 if context.is_offline_mode():
     context.configure(url=url, literal_binds=True, **options)
     with context.begin_transaction():

@@ -1,6 +1,7 @@
 import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql as pg
 from sqlalchemy.orm import declarative_base
+
 Base = declarative_base()
 
 
@@ -20,13 +21,17 @@ class Customer(Base):
 class Purchase(Base):
     __tablename__ = "al_purchase"
     id = sa.Column(sa.BigInteger, primary_key=True)
-    customer_id = sa.Column(sa.Integer, sa.ForeignKey("al_customer.id", name="purchase_customer", ondelete="CASCADE"), nullable=False)
+    customer_id = sa.Column(
+        sa.Integer, sa.ForeignKey("al_customer.id", name="purchase_customer", ondelete="CASCADE"), nullable=False
+    )
     at = sa.Column(sa.DateTime(timezone=True), server_default=sa.func.now())
     total = sa.Column(sa.Float)
     done = sa.Column(sa.Boolean, nullable=False, server_default=sa.false())
     code = sa.Column(sa.String(30))
-    __table_args__ = (sa.UniqueConstraint("customer_id", "code", name="one_code"),
-                      sa.Index("open_purchases", "customer_id", postgresql_where=sa.text("NOT done")))
+    __table_args__ = (
+        sa.UniqueConstraint("customer_id", "code", name="one_code"),
+        sa.Index("open_purchases", "customer_id", postgresql_where=sa.text("NOT done")),
+    )
 
 
 sa.Index("purchase_at", Purchase.at.desc())

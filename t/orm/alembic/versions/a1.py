@@ -1,5 +1,6 @@
 from alembic import op
 import sqlalchemy as sa
+
 revision, down_revision = "a1", None
 
 
@@ -22,7 +23,13 @@ def upgrade():
         sa.Column("total", sa.Float),
         sa.Column("code", sa.String(30)),
     )
-    op.bulk_insert(customer, [{"name": "name %d" % i, "mail": "m%d@example.org" % i, "balance": i if i % 2 else None, "old": "x"} for i in range(1, 31)])
+    op.bulk_insert(
+        customer,
+        [
+            {"name": "name %d" % i, "mail": "m%d@example.org" % i, "balance": i if i % 2 else None, "old": "x"}
+            for i in range(1, 31)
+        ],
+    )
     op.execute("INSERT INTO al_purchase (client_id, total, code) SELECT id, id * 1.5, 'c' || id FROM al_client")
 
 

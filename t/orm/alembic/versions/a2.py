@@ -1,6 +1,7 @@
 from alembic import op
 import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql as pg
+
 revision, down_revision = "a2", "a1"
 
 

@@ -1,5 +1,6 @@
 from alembic import op
 import sqlalchemy as sa
+
 revision, down_revision = "a3", "a2"
 
 
@@ -17,7 +18,9 @@ def upgrade():
         sa.Column("what", sa.String(50), nullable=False),
     )
     op.create_primary_key("al_line_pkey", "al_line", ["purchase_id", "number"])
-    op.create_table("al_scrap", sa.Column("id", sa.Integer, primary_key=True), sa.Column("v", sa.Text, comment="why"), comment="a table")
+    op.create_table(
+        "al_scrap", sa.Column("id", sa.Integer, primary_key=True), sa.Column("v", sa.Text, comment="why"), comment="a table"
+    )
     op.create_table_comment("al_scrap", "another", existing_comment="a table")
     op.drop_table("al_scrap")
     with op.batch_alter_table("al_line") as batch:

@@ -1,5 +1,5 @@
 from alembic import op
-import sqlalchemy as sa
+
 revision, down_revision = "a4", "a3"
 
 

@@ -34,12 +34,16 @@ class Item(models.Model):
 
     class Meta:
         unique_together = [("title", "maker")]
-        indexes = [models.Index(fields=["-price", "title"], name="item_price_title"),
-                   models.Index(fields=["stock"], name="item_low", condition=Q(stock__lt=10))]
-        constraints = [models.CheckConstraint(check=Q(price__gte=0), name="price_not_negative"),
-                       models.UniqueConstraint(fields=["title"], condition=Q(active=True), name="one_active_title"),
-                       models.UniqueConstraint(fields=["code", "price"], name="code_price"),
-                       models.CheckConstraint(check=Q(stock__lte=F("long")) | Q(long=0), name="stock_long")]
+        indexes = [
+            models.Index(fields=["-price", "title"], name="item_price_title"),
+            models.Index(fields=["stock"], name="item_low", condition=Q(stock__lt=10)),
+        ]
+        constraints = [
+            models.CheckConstraint(check=Q(price__gte=0), name="price_not_negative"),
+            models.UniqueConstraint(fields=["title"], condition=Q(active=True), name="one_active_title"),
+            models.UniqueConstraint(fields=["code", "price"], name="code_price"),
+            models.CheckConstraint(check=Q(stock__lte=F("long")) | Q(long=0), name="stock_long"),
+        ]
 
 
 class Label(models.Model):

@@ -6,7 +6,9 @@ def fill(apps, schema_editor):
     makers = [Producer.objects.create(name="maker %d" % i) for i in range(5)]
     tags = Tag.objects.bulk_create([Tag(word="tag-%d" % i) for i in range(4)])
     for i in range(40):
-        article = Article.objects.create(name="article %d" % i, price="%d.50" % i, stock=i if i % 3 else None, producer=makers[i % 5])
+        article = Article.objects.create(
+            name="article %d" % i, price="%d.50" % i, stock=i if i % 3 else None, producer=makers[i % 5]
+        )
         article.tags.set([tags[i % 4], tags[(i + 1) % 4]])
     Scrap.objects.create(v="x")
 

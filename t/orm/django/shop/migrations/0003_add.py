@@ -1,5 +1,7 @@
+import uuid
+
+import django.utils.timezone
 from django.db import migrations, models
-import django.utils.timezone, uuid
 
 
 class Migration(migrations.Migration):
@@ -8,7 +10,9 @@ class Migration(migrations.Migration):
         migrations.AddField("article", "active", models.BooleanField(default=True)),
         migrations.AddField("article", "weight", models.FloatField(null=True)),
         migrations.AddField("article", "noted", models.TextField(blank=True, default="")),
-        migrations.AddField("article", "made", models.DateTimeField(auto_now_add=True, default=django.utils.timezone.now), preserve_default=False),
+        migrations.AddField(
+            "article", "made", models.DateTimeField(auto_now_add=True, default=django.utils.timezone.now), preserve_default=False
+        ),
         migrations.AddField("article", "long", models.IntegerField(default=0)),
         migrations.AddField("article", "extra", models.JSONField(default=dict)),
         migrations.AddField("article", "code", models.CharField(max_length=20, null=True)),

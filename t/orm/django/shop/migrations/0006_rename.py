@@ -11,5 +11,9 @@ class Migration(migrations.Migration):
         migrations.RenameField("item", "producer", "maker"),
         migrations.AlterModelTable("maker", "makers"),
         migrations.AlterField("item", "title", models.CharField(max_length=300, db_index=True)),
-        migrations.AlterField("item", "maker", models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, null=True, related_name="items", to="shop.maker")),
+        migrations.AlterField(
+            "item",
+            "maker",
+            models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, null=True, related_name="items", to="shop.maker"),
+        ),
     ]

@@ -11,7 +11,9 @@ class Migration(migrations.Migration):
         migrations.RemoveIndex("item", "item_gone"),
         migrations.AddConstraint("item", models.CheckConstraint(check=Q(price__gte=0), name="price_not_negative")),
         migrations.AddConstraint("item", models.CheckConstraint(check=Q(price__lt=1000), name="price_low")),
-        migrations.AddConstraint("item", models.UniqueConstraint(fields=["title"], condition=Q(active=True), name="one_active_title")),
+        migrations.AddConstraint(
+            "item", models.UniqueConstraint(fields=["title"], condition=Q(active=True), name="one_active_title")
+        ),
         migrations.AddConstraint("item", models.UniqueConstraint(fields=["code", "price"], name="code_price")),
         migrations.AddConstraint("item", models.UniqueConstraint(fields=["title", "weight"], name="title_weight")),
         migrations.AddConstraint("item", models.CheckConstraint(check=Q(stock__lte=F("long")) | Q(long=0), name="stock_long")),
