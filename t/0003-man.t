@@ -9,6 +9,12 @@ for page in "$top"/man/*.[1-8]; do
 	'
 done
 
+# The pages that describe the options of a program.
+pages_of() {
+	echo "$1.1"
+	[ "$1" != ddb-route ] || echo ddb-gateway.7 ddb-import.7
+}
+
 for main in "$top"/tools/*/main.cpp; do
 	tool=$(basename "$(dirname "$main")")
 	test_expect_success "$tool has a page with the sections every program has" '
@@ -19,7 +25,7 @@ for main in "$top"/tools/*/main.cpp; do
 	'
 
 	test_expect_success "$tool: its page has every option that its help has" '
-		mandoc -T ascii "$top/man/$tool.1" | sed "s/.$(printf "\b")//g" >page &&
+		(cd "$top/man" && mandoc -T ascii $(pages_of "$tool")) | sed "s/.$(printf "\b")//g" >page &&
 		"$tool" --help >help &&
 		sed -n "/^Subcommands:/,\$s/^  \([a-z][a-z-]*\) .*/\1/p" help >commands &&
 		while read -r command; do
@@ -39,6 +45,15 @@ done
 test_expect_success 'pages refer to pages that exist here or are the system'\''s' '
 	sed -n "s/^[.]Xr \(ddb[a-z-]*\) \([1-8]\).*/\1.\2/p" "$top"/man/*.[1-8] | sort -u | while read -r page; do
 		test -e "$top/man/$page" || echo "$page"
+	done >missing &&
+	test_cmp /dev/null missing
+'
+
+test_expect_success 'a reference to a section finds it on the same page' '
+	for page in "$top"/man/*.[1-8]; do
+		sed -n "s/ [.,;:]\$//; s/^[.]Sx //p" "$page" | while read -r section; do
+			grep -qx "[.]S[hs] $section" "$page" || echo "$page: $section"
+		done
 	done >missing &&
 	test_cmp /dev/null missing
 '
