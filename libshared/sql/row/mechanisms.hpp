@@ -1,0 +1,48 @@
+// Optimizations that a session can switch off. None of them changes an answer, which tests check by comparing both settings.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace ddb::sql {
+
+enum class Mechanism : uint8_t {
+  statistics,       // estimates come from samples of the tables
+  limits,           // an ordered read is priced by the rows that LIMIT needs
+  null_order,       // indexes serve NULLS FIRST and NULLS LAST
+  extremes,         // min() and max() read one end of an index
+  expressions,      // indexes on expressions serve conditions and orders
+  conditions,       // conditions are simplified by their constant parts, and extended by what they imply
+  semi_joins,       // the smaller side of EXISTS drives the join
+  batch_lookups,    // look-ups for many outer rows share a request
+  batch_checks,     // the checks of a statement's constraints leave together
+  cache_in_memory,  // a loaded table stays in memory while it fits
+};
+
+/// In the order of the enumerators, as PRAGMA disabled_mechanisms takes them.
+inline constexpr auto mechanism_names =
+    std::to_array<std::string_view>({"statistics", "limits", "null_order", "extremes", "expressions", "conditions", "semi_joins",
+                                     "batch_lookups", "batch_checks", "cache_in_memory"});
+
+inline std::optional<Mechanism> find_mechanism(std::string_view name) {
+  const auto* const found = std::ranges::find(mechanism_names, name);
+  if (found == mechanism_names.end()) return std::nullopt;
+  return static_cast<Mechanism>(found - mechanism_names.begin());
+}
+
+/// The set of those that are on: by default all.
+class Mechanisms {
+ public:
+  bool has(Mechanism mechanism) const { return (disabled_ & bit(mechanism)) == 0; }
+  void disable(Mechanism mechanism) { disabled_ |= bit(mechanism); }
+
+ private:
+  static uint32_t bit(Mechanism mechanism) { return uint32_t{1} << static_cast<int>(mechanism); }
+
+  uint32_t disabled_ = 0;
+};
+
+}  // namespace ddb::sql
