@@ -12,7 +12,8 @@ export TMPDIR
 
 test_expect_success 'bad arguments are refused in one line' '
 	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions" \
-		"--backup --alone" "--sliced --alone" "--sliced --bulk"; do
+		"--backup --alone" "--sliced --alone" "--sliced --bulk" "--scale 0.5" "--tpch --scale 0.0" "--queries --scale 1e" \
+		"--sqlite" "--tpch --release HEAD"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
@@ -33,11 +34,36 @@ test_expect_success 'ratios say how many times as fast ddb is, with their spread
 	test_cmp expected table
 '
 
-PATH=/usr/lib/postgresql/15/bin:$PATH
-command -v initdb >/dev/null || {
-	test_skip 'a short run' 'no pgbench: install postgresql-15'
+test_expect_success 'the help needs no server' '"$speed" --help >help && grep -e --tpch help'
+
+test_expect_success 'the comparison of queries notices other answers, and ends a query at its limit' '
+	PYTHONPATH=$top/scripts/speed.d/queries /usr/bin/python3 -B - <<-\END
+	from compare import SqliteEngine, Statement, measure
+	sides = {"ddb": SqliteEngine(":memory:"), "sqlite": SqliteEngine(":memory:")}
+	sides["ddb"].counts = lambda query, limit: {}
+	sides["ddb"].cursor.execute("CREATE TABLE t AS SELECT 1 AS a")
+	sides["sqlite"].cursor.execute("CREATE TABLE t AS SELECT 1.001 AS a")
+	def cells(sql, limit=60): return measure(sides, Statement("q", sql, (), True), 1, limit).cells
+	assert cells("SELECT round(a) FROM t")["answer"] == "equal"
+	assert cells("SELECT a FROM t")["answer"] == "differs"
+	assert cells("DELETE FROM t")["answer"] == "equal"
+	assert cells("SELECT 1 FROM t WHERE a > 1")["answer"] == "differs"
+	endless = cells("WITH r AS (SELECT 1 UNION ALL SELECT 1 FROM r) SELECT count(*) FROM r", 0.5)
+	assert (endless["answer"], endless["ddb_ms"]) == ("none", "timeout")
+	END
+'
+
+command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || {
+	test_skip 'a short run' 'no pgbench: install postgresql'
 	test_done
 }
+
+test_expect_success 'every query has the answer of PostgreSQL and SQLite, and nothing is left' '
+	"$speed" --queries --scale 0.01 --rounds 1 >table &&
+	test "$(grep -cw equal table)" = "$(grep -c "^-- name" "$top/scripts/speed.d/queries/helpdesk-queries.sql")" &&
+	"$speed" --tpch --scale 0.001 >>table && "$speed" --tpch --sqlite --scale 0.001 --only "^q[37]" >>table &&
+	test "$(grep -c "^q[0-9]*.equal" table)" = 24 && ! grep -w error table && test -z "$(ls "$TMPDIR")"
+'
 
 test_expect_success 'a short run against ddb alone measures every workload, and leaves nothing' '
 	"$speed" --alone --seconds 1 --rounds 1 --scale 1 --tsv >table &&
