@@ -2,12 +2,20 @@
 # Scripts: POSIX sh, clean.
 . t/lib/tap.sh
 
-for script in "$top"/scripts/* "$top"/.ci/run; do
+for script in "$top"/scripts/* "$top"/scripts/container/* "$top"/.ci/run; do
 	[ -f "$script" ] || continue
 	case $(head -n 1 "$script") in '#!/bin/sh') ;; *) continue ;; esac
 	name=${script#"$top/"}
 	test_expect_success "$name is clean POSIX sh, executable, and stops at errors" '
 		shellcheck --shell=sh "$script" && test -x "$script" && grep -qx "set -eu" "$script"
+	'
+done
+
+# Those under debian/ are called by dpkg, with arguments of its own. A copy runs, so that one that ignores --help cannot start a build.
+mkdir help && cp -R "$top/scripts" help
+for script in $(cd help && find scripts -type f -perm -u+x ! -path "scripts/debian/*" | sort); do
+	test_expect_success "$script --help describes it, and exits with 0" '
+		(cd help && timeout 20 "$script" --help) >out 2>err && grep -F "${script##*/}" out && test_cmp /dev/null err
 	'
 done
 
@@ -47,8 +55,8 @@ test_expect_success 'the completion knows commands, options and formats' '
 '
 
 test_expect_success 'the list of packages has each once, by name' '
-	grep -vE "^(#.*|[a-z0-9][a-z0-9.+-]*)\$" "$top/scripts/packages" >bad
-	grep -v "^#" "$top/scripts/packages" | sort | uniq -d >>bad
+	grep -vE "^(|#.*|[[][a-z]+]|[a-z0-9][a-z0-9.+-]*( +[^ ]+)?)\$" "$top/scripts/packages" >bad
+	grep -o "^[a-z][^ ]*" "$top/scripts/packages" | sort | uniq -d >>bad
 	test_cmp /dev/null bad
 '
 
