@@ -45,6 +45,12 @@ test_expect_success 'systemd knows all that the units say' '
 	done
 '
 
+test_expect_success 'servers have a directory for sockets, which outlives each of them' '
+	for unit in root/lib/systemd/system/ddb-*@.service; do
+		grep -x RuntimeDirectory=ddb "$unit" && grep -x RuntimeDirectoryPreserve=yes "$unit" || return
+	done
+'
+
 test_expect_success 'an oracle, a node and a gateway of these units serve, and say so' '
 	base=$(cluster_free_base) && printf "DDB_ORACLE=127.0.0.1:%s\n" $((base + 1)) >root/etc/ddb/client &&
 	echo "OPTIONS=\"--listen 127.0.0.1:$((base + 1)) --replicas 1\"" >root/etc/ddb/oracle && echo "OPTIONS=\"--listen 127.0.0.1:$((base + 21))\"" >root/etc/ddb/node-1 &&
