@@ -241,7 +241,7 @@ void translate(const Call& call) {
 void parse_identifier(const Call& call) {
   const std::string text = call.text(0);
   const auto refused = [&] { call.fail("string is not a valid identifier: \"" + text + "\""); };
-  const auto starts = [](char c) { return c < 0 || c == '_' || ((c | 32) >= 'a' && (c | 32) <= 'z'); };
+  const auto starts = [](char c) { return (c & 0x80) != 0 || c == '_' || ((c | 32) >= 'a' && (c | 32) <= 'z'); };
   const auto next = [&](size_t at) { return at < text.size() ? text[at] : '\0'; };
   const auto behind_space = [&](size_t at) { return std::min(text.find_first_not_of(" \t\n\r\f", at), text.size()); };
   Array out;

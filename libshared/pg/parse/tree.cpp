@@ -13,19 +13,22 @@
 #include <string>
 #include <vector>
 
+#include "pg/parse/newer_grammar.hpp"
 #include "pg/parse/scan.hpp"
 
-static_assert(PG_VERSION_NUM / 10000 == 15, "readers of the tree know the nodes of PostgreSQL 15");
+static_assert(PG_VERSION_NUM >= 150000 && PG_VERSION_NUM < 180000,
+              "ddb reads the trees of libpg_query 15 to 17: install one of these");
 
 namespace ddb::pg {
 
 namespace {
 
 constexpr Node absent_node;
+constexpr bool has_newer_grammar = PG_VERSION_NUM >= 160000;
 
 /// Members that every node of a type has, whatever the statement says, and that mean nothing here.
-constexpr std::array<std::string_view, 7> idle_members{"location", "funcformat", "row_format", "relpersistence",
-                                                       "typemod",  "inh",        "typmod"};
+constexpr std::array<std::string_view, 8> idle_members{"location", "funcformat", "row_format", "relpersistence",
+                                                       "typemod",  "inh",        "typmod",     "isall"};
 
 constexpr size_t name_max = 63;  // bytes: the grammar cuts longer names, which ddb keeps whole
 constexpr char long_name_mark = '\x01';
@@ -35,7 +38,8 @@ std::vector<std::string> take_long_names(std::string& text) {
   std::vector<std::string> names;
   size_t run = 0, quoted = 0;  // bytes of a word, and those behind an open quote
   const auto is_long = [&](char c) {
-    run = c < 0 || c == '_' || c == '$' || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') ? run + 1 : 0;
+    run = (c & 0x80) != 0 || c == '_' || c == '$' || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') ? run + 1
+                                                                                                                        : 0;
     quoted = c == '"' ? quoted == 0 : quoted + (quoted > 0);
     return run > name_max || quoted > name_max;
   };
@@ -55,7 +59,9 @@ std::vector<std::string> take_long_names(std::string& text) {
 
 /// An upper bound that needs no knowledge of quotes: a run of letters or digits, or any other visible character.
 size_t tokens_at_most(std::string_view text) {
-  const auto in_word = [](char c) { return c < 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z'); };
+  const auto in_word = [](char c) {
+    return (c & 0x80) != 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z');
+  };
   size_t count = 0;
   for (size_t i = 0; i < text.size(); ++i) count += text[i] != ' ' && !(i > 0 && in_word(text[i]) && in_word(text[i - 1]));
   return count;
@@ -140,6 +146,7 @@ class TreeReader {
       at_ += list ? 0 : 1;
       Node child = value();
       child.member_ = member;
+      if (has_newer_grammar && member == "strategy") child.text_ = partition_strategy(child.text_);
       if (list && child.type_.empty() && child.text_.empty() && child.children_.empty()) child.present_ = false;
       pending_.push_back(child);
       at_ += *at_ == ',' ? 1 : 0;
@@ -176,7 +183,7 @@ class TreeReader {
     if (said.member_ == "ival" && said.text_.empty()) said.text_ = not_positive(node.offset());
   }
 
-  /// The library's JSON leaves out integers below 1. Before the digits are only signs, parentheses and comments.
+  /// The JSON of libpg_query 15 leaves out integers below 1. Before the digits are only signs, parentheses and comments.
   std::string_view not_positive(size_t offset) {
     sql::Lexer lexer{statement_, std::min(offset, statement_.size())};
     sql::Token token = lexer.next();
@@ -276,8 +283,11 @@ SqlResult<Tree> Tree::of(std::string_view statement) {
     return too_complex("it has too many words and signs: send it in parts");
   Tree tree;
   tree.memory_->long_names = take_long_names(text);
+  const bool masked = has_newer_grammar && mask_newer_tokens(text);
   tree.memory_->parsed = parse_on_own_stack(text, std::min(tokens, 2 * tokens_max));
-  if (const PgQueryError* const error = tree.memory_->parsed.error) {
+  const PgQueryError* const error = tree.memory_->parsed.error;
+  if (masked) unmask(error != nullptr ? error->message : tree.memory_->parsed.parse_tree);
+  if (error != nullptr) {
     if (std::string_view{error->message}.starts_with("memory exhausted")) return too_complex("it is nested too deeply");
     auto refusal = refuse("42601", error->message);
     if (error->cursorpos > 0)

@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "pg/parse/newer_grammar.hpp"
+
 using namespace ddb;
 using namespace ddb::pg;
 
@@ -69,4 +71,37 @@ TEST_CASE("parse: a statement that is too deep or too long is refused, and a wid
   }
   CHECK(Tree::of(chain_of("SELECT true", " OR a = 1", 20'000)));
   CHECK(Tree::of(chain_of("SELECT '", "a,", 2'000'000) + "'"));
+}
+
+TEST_CASE("parse: keywords of later versions are names, with any libpg_query") {
+  const auto tree = Tree::of("SELECT JSON_array(1, NULL), 'json'::json, json_value(a), \"JSON\" FROM system_user");
+  REQUIRE(tree);
+  const Node& items = tree->root()["targetList"];
+  CHECK(items.at(0)["val"]["funcname"].at(0).text() == "json_array");
+  CHECK(items.at(1)["val"]["typeName"]["names"].at(0).text() == "json");
+  CHECK(items.at(1)["val"]["arg"]["sval"].text() == "json");
+  CHECK(items.at(2)["val"].offset() == 42);
+  CHECK(items.at(3)["val"]["fields"].at(0).text() == "JSON");
+  CHECK(tree->root()["fromClause"].at(0)["relname"].text() == "system_user");
+
+  const auto wrong = Tree::of("SELECT json a json");
+  REQUIRE(!wrong);
+  CHECK(wrong.error().error.message == "syntax error at or near \"json\"");
+  CHECK(wrong.error().position->offset == 14);
+}
+
+TEST_CASE("parse: masks cover newer keywords and numbers, and come off again") {
+  const std::string statement = "SELECT json, 0x1f, 1_000, 1e3, 'json é', jsonb -- json";
+  std::string text = statement;
+  CHECK(mask_newer_tokens(text));
+  CHECK(text == "SELECT \370son, 0\3731f, 1\376000, 1e3, 'json é', jsonb -- json");
+  unmask(text.data());
+  CHECK(text == statement);
+}
+
+TEST_CASE("parse: a long name of letters beyond ASCII stays whole") {
+  const std::string name = chain_of("", "é", 40);
+  const auto tree = Tree::of("TABLE " + name);
+  REQUIRE(tree);
+  CHECK(tree->root()["fromClause"].at(0)["relname"].text() == name);
 }
