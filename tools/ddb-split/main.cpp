@@ -37,14 +37,14 @@ int main(int argc, char** argv) {
 
   split::AtOptions at;
   verb("at", "split at these keys")
-      .option("table", at.table, "table; -: read lines with a table and a key from the standard input")
+      .option("table_name", at.table, "table; -: read lines with a table and a key from the standard input")
       .option("key", at.keys, "SQL literals, such as 17, \"'text'\" or \"(17, 'text')\"; -: read them from the standard input")
       .option("--key", at.hex, "stored key in hexadecimal, instead; can be repeated")
       .action(with_cluster([&](split::Session& session) { return split::at(session, at); }));
 
   split::EvenOptions even;
   verb("even", "split a table into ranges with about equal numbers of rows")
-      .option("table", even.table, "table").required()
+      .option("table_name", even.table, "table").required()
       .option("ranges", even.ranges, "number of ranges").required().between(1, 100'000)
       .action(with_cluster([&](split::Session& session) { return split::even(session, even); }));
 
@@ -55,7 +55,7 @@ int main(int argc, char** argv) {
 
   split::PlaceOptions place;
   verb("place", "set or print placement rules for a table, an index or rows")
-      .option("table", place.table, "table, or TABLE.INDEX; default: print all rules")
+      .option("table_name", place.table, "table, or TABLE.INDEX; default: print all rules")
       .option("key", place.key, "SQL literals: only rows whose keys begin with these")
       .option("--region", place.regions, "region of the leader; with --survive followed by others, the nearest first, such as eu,us,apac")
       .option("--by", place.by, "store each row in the region named by the first column of its key").one_of({"region"})
@@ -100,7 +100,7 @@ int main(int argc, char** argv) {
 
   split::WhereOptions where;
   verb("where", "print the range that contains a key")
-      .option("table", where.table, "table").required()
+      .option("table_name", where.table, "table").required()
       .option("key", where.key, "SQL literals").required()
       .action(with_cluster([&](split::Session& session) { return split::where(session, where); }));
 
