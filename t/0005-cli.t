@@ -9,8 +9,8 @@ for main in "$top"/tools/*/main.cpp; do
 		"$tool" --help >out 2>err && test -s out && test_cmp /dev/null err
 	'
 
-	test_expect_success "$tool --version: its name and number" '
-		"$tool" --version >out 2>err && grep -qxE "$tool [0-9]+[.][0-9]+[.][0-9]+" out && test_cmp /dev/null err
+	test_expect_success "$tool --version: its name and number, then the commit and SQLite" '
+		"$tool" --version >out 2>err && paste -sd , out | grep -qxE "$tool [0-9]+[.][0-9]+[.][0-9]+,commit ([0-9a-f]+(-dirty)?|unknown),SQLite 3[.0-9]+" && test_cmp /dev/null err
 	'
 
 	test_expect_success "$tool refuses an unknown option: one line on stderr, exit 64" '

@@ -44,7 +44,7 @@ test_expect_success 'a terminal gets one screen, a pipe the tables' '
 '
 
 test_expect_success 'the versions of all programs' '
-	version=$(ddb-status --version | cut -d " " -f 2) && ddb-status summary --disk 100 >screen && grep "^versions  *$version on all" screen &&
+	version=$(ddb-status --version | head -n 1 | cut -d " " -f 2) && ddb-status summary --disk 100 >screen && grep "^versions  *$version on all" screen &&
 	grep "^  *2  127.0.0.1:$(cluster_port node-2)  $version " screen && ddb-status versions --tsv --no-header >versions && cat versions &&
 	test "$(grep -c "	$version\$" versions)" -eq 7 && test "$(cut -f 1 versions | uniq | paste -s -d " ")" = "oracle node gateway"
 '

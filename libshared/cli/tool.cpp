@@ -15,6 +15,7 @@
 #include "base/assert.hpp"
 #include "cli/settings.hpp"
 #include "cli/text.hpp"
+#include "cli/version_text.hpp"
 #include "net/keys.hpp"
 #include "net/moved.hpp"
 
@@ -327,7 +328,7 @@ Command& Command::action(Action action) {
 Tool::Tool(std::string name, std::string purpose)
     : Command{*this, nullptr}, impl_{std::make_unique<Impl>(std::move(name), std::move(purpose))} {
   app_ = &impl_->app;
-  app_->set_version_flag("--version", fmt::format("{} {}", impl_->name, version), "print the version");
+  app_->set_version_flag("--version", [this] { return version_text(impl_->name); }, "print the version");
   app_->set_help_flag("-h,--help", "print this help");
 }
 
