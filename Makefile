@@ -14,10 +14,14 @@ WARNINGS := -Wall -Wextra -Wshadow -Wno-array-bounds -Wno-restrict -Wno-stringop
 WERROR ?=
 # The same objects make programs and a shared library; with these options they are no slower for it.
 SHAREABLE := -fPIC -fno-semantic-interposition -fvisibility=hidden
-ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(WARNINGS) $(WERROR) $(CXXFLAGS)
+# On arm64, char is unsigned and a * b + c is rounded once. All machines of a cluster must compute the same keys and values.
+PORTABLE := -fsigned-char -ffp-contract=off
+DROP_UNUSED := -ffunction-sections -Wl,--gc-sections
+ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(PORTABLE) $(DROP_UNUSED) $(WARNINGS) $(WERROR) $(CXXFLAGS)
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
 ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
-COMPILE := $(shell command -v ccache) $(CXX)
+# With huge pages, the compiler has fewer page faults.
+COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(shell command -v ccache) $(CXX)
 # So many files of a folder are compiled as one (scripts/compile-units). UNIT=1 compiles each by itself, which shows a missing
 # #include.
 UNIT ?= 48
@@ -28,14 +32,18 @@ SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
 SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd -lz -lzstd \
   $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
 LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
-# Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++.
-ifeq ($(findstring -fsanitize,$(CXXFLAGS)),)
+# Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++,
+# and other systems than Debian have few static libraries.
+STATIC ?= $(if $(findstring -fsanitize,$(CXXFLAGS)),,$(wildcard /etc/debian_version))
+ifneq ($(STATIC),)
 PROGRAM_LIBS := -Wl,--as-needed,-Bstatic $(ALLOCATOR:=_pic) $(SMALL_LIBS) -Wl,-Bdynamic $(SHARED_LIBS) -static-libstdc++ -static-libgcc
 # ICU brings a libstdc++ of its own, which must share no variables with this one.
 PROGRAM_LIBS += -Wl,--exclude-libs,libstdc++.a
 else
 PROGRAM_LIBS := $(LIBS)
 endif
+# Libraries beside the programs come before the system's: those of the archive, and the SQLite of `make sqlite`.
+PROGRAM_LIBS += -Wl,--enable-new-dtags,-rpath,'$$ORIGIN/../lib/ddb:$$ORIGIN/../build/lib'
 
 ifeq ($(V),0)
 Q := @
@@ -86,7 +94,7 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite
+.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite sqlite dist FORCE
 .SECONDARY:
 
 all: $(BINS)
@@ -96,7 +104,7 @@ CHECKERS := $(addprefix $(BUILD)/unit-,$(UNIT_DIRS)) $(BUILD)/sim $(BUILD)/sim-s
 # Forty programs: gold links them in half of the time.
 $(CHECKERS): LIBS += $(if $(shell command -v ld.gold 2>/dev/null),-fuse-ld=gold)
 
-tests: all $(CHECKERS)
+tests: all $(CHECKERS) $(BUILD)/multi-call
 
 check: tests mutants
 	$(Q)scripts/run-tests
@@ -122,8 +130,15 @@ $(BUILD)/libddbcore.a: $(call layers,$(CORE_DIRS))
 $(BUILD)/libddb.a: $(call layers,$(SHELL_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
 
+# For --version. The file changes only when the commit does.
+$(BUILD)/commit.cpp: FORCE
+	$(Q)echo "extern \"C\" const char* ddb_commit() { return \"$$(git --git-dir=.git describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)\"; }" >$@.new
+	$(Q)if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
+
+IN_PROGRAMS := $(call objects,tools/fmt) $(BUILD)/commit.o $(BUILD)/libddb.a $(BUILD)/libddbcore.a
+
 define tool_rule
-$(BIN)/$(1): $$(call objects,tools/$(1) tools/fmt) $$(BUILD)/libddb.a $$(BUILD)/libddbcore.a
+$(BIN)/$(1): $$(call objects,tools/$(1)) $$(IN_PROGRAMS)
 	@mkdir -p $$(@D)
 	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(PROGRAM_LIBS)
 endef
@@ -135,7 +150,7 @@ tuned: all $(BUILD)/tune/done
 
 $(BUILD)/tune/ddb-%: $(BIN)/ddb-%
 	@mkdir -p $(@D)
-	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -Wl,--emit-relocs -o $@ $(call objects,tools/$(@F) tools/fmt) $(BUILD)/libddb.a $(BUILD)/libddbcore.a $(PROGRAM_LIBS)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -Wl,--emit-relocs -o $@ $(call objects,tools/$(@F)) $(IN_PROGRAMS) $(PROGRAM_LIBS)
 
 $(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(TUNED)) scripts/tune | all
 	$(call say,TUNE,'$(TUNED)') scripts/tune $(@D) $(BIN) && touch $(addprefix $(@D)/,$(TUNED)) $@
@@ -155,6 +170,14 @@ $(BUILD)/lib/ddb-sqlite.so: $(call objects,tools/sqlite-preload)
 $(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine) $(call layers,$(needs_sqlite) pg) tools/sqlite-engine/exports
 	@mkdir -p $(@D)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -Wl,--version-script=$(lastword $^) -o $@ $(filter-out %/exports,$^) $(subst -lboost_context,-l:libboost_context.a,$(filter-out $(ALLOCATOR),$(LIBS)))
+
+# A current SQLite in place of the system's, for the programs and for `make install`. Nothing is compiled again.
+PINNED_SQLITE := build/sqlite/lib/libsqlite3.so.0
+$(PINNED_SQLITE): scripts/fetch-sqlite
+	$(call say,FETCH,$@) scripts/fetch-sqlite build/sqlite
+
+sqlite: all $(PINNED_SQLITE)
+	$(Q)install -m 644 $(PINNED_SQLITE) build/lib
 
 $(BUILD)/bin/ddb-%: scripts/ddb-%
 	@mkdir -p $(@D)
@@ -238,23 +261,42 @@ completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
 # bash-completion looks for a file with the command's name. GNU strip would break a tuned program.
-install: all $(filter tuned,$(MAKECMDGOALS))
+install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	install -d $(bindir) $(libdir) $(mandir)/man1 $(mandir)/man5 $(mandir)/man7 $(completionsdir)
 	set -e; for tool in $(addprefix bin/,$(TOOLS)); do \
 	  install $$(readelf -SW $$tool | grep -q bolt_info || echo -s) -m 755 $$tool $(bindir); done
 	install -m 755 scripts/ddb-* $(bindir)
-	install -s -m 644 build/lib/*.so $(libdir)
+	install -s -m 644 build/lib/*.so* $(libdir)
 	for s in 1 5 7; do install -m 644 man/*.$$s $(mandir)/man$$s; done
 	install -D -m 644 -t $(monitoringdir) scripts/monitoring/*
 	install -m 644 scripts/completion.bash $(completionsdir)/ddb
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
 
-# Packages for Debian 12, in build/: ddb has the programs, ddb-server what a machine needs to serve.
+# In the archive, these tools are one file (tools/multi-call).
+MULTI_CALL := backup changes dump migrate split sqlite status
+$(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
+	$(Q)objcopy --redefine-sym main=$(basename $*)_main $< $@
+
+$(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(IN_PROGRAMS)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)
+
+# One relocatable archive, in build/, with the libraries that the programs load.
+VERSION := $(shell sed -n 's/.*program_version = "\(.*\)";/\1/p' libshared/proto/version.hpp)
+ARCHIVE := $(BUILD)/ddb-$(VERSION)-linux-$(shell uname -m).tar.gz
+STAGED  := $(BUILD)/dist/ddb-$(VERSION)
+dist: $(PINNED_SQLITE) tuned build/multi-call
+	$(Q)rm -rf $(STAGED)
+	$(Q)$(MAKE) --silent -o all install DESTDIR= PREFIX=$(STAGED)
+	$(Q)install -m 644 $(PINNED_SQLITE) $(STAGED)/lib/ddb
+	$(Q)set -e; cp build/multi-call $(BUILD)/dist; for tool in $(MULTI_CALL); do ln -f $(BUILD)/dist/multi-call $(STAGED)/bin/ddb-$$tool; done
+	$(call say,DIST,$(ARCHIVE)) scripts/dist $(STAGED) $(ARCHIVE) && rm -r $(BUILD)/dist
+
+# Packages for the Debian release of this machine, in build/: ddb has the programs, ddb-server what a machine needs to serve.
 .PHONY: deb
-deb: all $(filter tuned,$(MAKECMDGOALS))
+deb: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	rm -rf $(BUILD)/deb && mkdir -p $(BUILD)/deb/ddb && cp -r scripts/debian $(BUILD)/deb/ddb
 	cd $(BUILD)/deb/ddb && printf 'ddb (%s) stable; urgency=low\n\n  * See the history of its source.\n\n -- ddb <root@localhost>  %s\n' \
-	  "$$($(CURDIR)/bin/ddb-node --version | cut -d ' ' -f 2)" "$$(date -R)" >debian/changelog && SOURCE=$(CURDIR) dpkg-buildpackage --build=binary --no-sign
+	  $(VERSION) "$$(date -R)" >debian/changelog && SOURCE=$(CURDIR) dpkg-buildpackage --build=binary --no-sign
 	mv $(BUILD)/deb/*.deb $(BUILD) && rm -r $(BUILD)/deb
 
 uninstall:

@@ -1,0 +1,71 @@
+#!/bin/sh
+# The archive of `make dist`, unpacked elsewhere, works by its own libraries. scripts/check-system names one in DDB_ARCHIVE, for a bare system.
+test_seconds=900
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+if [ -z "${DDB_ARCHIVE-}" ]; then
+	[ -e "$top/build/sqlite/lib/libsqlite3.so.0" ] || test_skip_all 'no pinned SQLite: scripts/check fetches it where micromamba is'
+	command -v patchelf >/dev/null || test_skip_all 'no patchelf'
+	test_expect_success 'the archive is made' 'make -s -C "$top" -o all -o tuned BUILD="$trash/build" dist'
+	DDB_ARCHIVE=$(echo "$trash"/build/ddb-*.tar.gz)
+fi
+ddb=$trash/unpacked
+PATH=$ddb/bin:/usr/bin:/bin
+
+test_expect_success 'it has at most 60 MB, with pages, completions and notices' '
+	test "$(wc -c <"$DDB_ARCHIVE")" -le 60000000 && mkdir "$ddb" && tar -xf "$DDB_ARCHIVE" --strip-components=1 -C "$ddb" &&
+	test -s "$ddb/share/man/man7/ddb.7" && test -s "$ddb/share/bash-completion/completions/ddb-route" &&
+	for name in lmdb jemalloc icu ssl boost pg-query; do ls "$ddb/share/doc/ddb/licenses" | grep "$name" || return; done
+'
+
+test_expect_success 'its programs load nothing but glibc from the system' '
+	for name in route node oracle bench sqlite; do ldd "$ddb/bin/ddb-$name" || return; done >loaded &&
+	! grep "=>" loaded | grep -vF "$ddb/" | grep -vE "lib(c|m|dl|rt|pthread|resolv)[.]so" &&
+	ldd "$ddb/lib/ddb/ddb-sqlite-engine.so" >loaded && ! grep "not found" loaded
+'
+
+test_expect_success 'each program answers to its name, also by a symbolic link' '
+	for name in backup bench changes dump migrate node oracle route split sqlite status; do
+		ln -sf "$ddb/bin/ddb-$name" link && ./link --version | grep "^ddb-$name " || return
+	done && cp "$ddb/bin/ddb-dump" "$ddb/bin/renamed" && test_expect_code 64 renamed
+'
+
+test_expect_success 'its SQLite is a current one' '
+	version=$(ddb-route --data db --no-header -c "SELECT sqlite_version()") && ddb-node --version | grep -x "SQLite $version" &&
+	test "$(ddb-route --data db --no-header -c "SELECT concat(string_agg(value, 0 ORDER BY value DESC), json(jsonb(7))) FROM generate_series(1, 3)")" = 302017
+'
+
+. "$top/t/lib/tutorial.sh"
+test_expect_success 'the tutorial does what it says' 'tutorial_holds "$ddb"'
+
+test_expect_success 'keys are made, and serve' '
+	ddb-keys -d keys authority && ddb-keys -d keys member m 127.0.0.1 && address=127.0.0.1:$(cluster_free_base) &&
+	test_start oracle ddb-oracle serve --certs keys/m -d oracle -l "$address" && test_within 30 ddb-oracle time --certs keys/m -o "$address" &&
+	test_stop oracle
+'
+
+test_expect_success 'a SQLite file is adopted' '
+	cluster_up -n 1 -m 1 && ddb-route --data db -c "CREATE TABLE t (a); INSERT INTO t VALUES (1)" && ddb-dump --data db --sqlite app.db &&
+	ddb-sqlite adopt app.db
+'
+
+if command -v sqlite3 >/dev/null && command -v python3 >/dev/null && command -v psql >/dev/null; then
+	test_expect_success 'programs use it, and keep their own libraries' '
+		ddb-sqlite run -- sqlite3 app.db "INSERT INTO t VALUES (2)" && python3 -c "import ssl; print(3, ssl.OPENSSL_VERSION)" >expected &&
+		ddb-sqlite run -- python3 -c "
+import sqlite3
+(total,) = sqlite3.connect(\"app.db\").execute(\"SELECT sum(a) FROM t\").fetchone()
+import ssl
+print(total, ssl.OPENSSL_VERSION)" >actual && test_cmp expected actual
+	'
+	test_expect_success 'the stemmer and ICU are loaded from it' '
+		test "$(psql -XAt "$DDB_PG" -c "SELECT to_tsvector(\$\$Lamps\$\$) @@ to_tsquery(\$\$lamp\$\$), \$\$a\$\$ < \$\$B\$\$ COLLATE \"sv-x-icu\"")" = "t|t" &&
+		cat "$cluster"/*/pid | while read -r pid; do cat "/proc/$pid/maps"; done >maps &&
+		grep -F "$ddb/lib/ddb/libstemmer" maps && grep -F "$ddb/lib/ddb/libicui18n" maps
+	'
+else
+	test_skip 'clients use it' 'no sqlite3, python3 or psql'
+fi
+
+test_done
