@@ -13,8 +13,10 @@ fi
 ddb=$trash/unpacked
 PATH=$ddb/bin:/usr/bin:/bin
 
-test_expect_success 'it has at most 60 MB, with pages, completions and notices' '
-	test "$(wc -c <"$DDB_ARCHIVE")" -le 60000000 && mkdir "$ddb" && tar -xf "$DDB_ARCHIVE" --strip-components=1 -C "$ddb" &&
+test_expect_success 'it has at most 60 MB' 'test "$(wc -c <"$DDB_ARCHIVE")" -le 60000000'
+
+test_expect_success 'it has pages, completions and notices' '
+	mkdir "$ddb" && tar -xf "$DDB_ARCHIVE" --strip-components=1 -C "$ddb" &&
 	test -s "$ddb/share/man/man7/ddb.7" && test -s "$ddb/share/bash-completion/completions/ddb-route" &&
 	for name in lmdb jemalloc icu ssl boost pg-query; do ls "$ddb/share/doc/ddb/licenses" | grep "$name" || return; done
 '
