@@ -120,7 +120,7 @@ class PgEngine(Engine):
 
     def execute(self, statement: Statement, prefix: str = "") -> None:
         if prefix or not statement.parameters:  # ddb has no EXPLAIN EXECUTE
-            values = [self.cursor.mogrify("%s", [value]).decode() for value in statement.parameters]
+            values: list[str] = [self.cursor.mogrify("%s", [value]).decode() for value in statement.parameters]
             self.cursor.execute(prefix + re.sub(r"\$(\d)", lambda mark: values[int(mark[1]) - 1], statement.sql))
             return
         # The driver would put the values into the text, where a planner sees them.
