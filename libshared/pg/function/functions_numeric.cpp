@@ -15,6 +15,7 @@
 #include "pg/type/address.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/numbers.hpp"
+#include "pg/type/small_decimal.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -29,9 +30,9 @@ constexpr std::string_view no_number = "NaN";
 std::optional<Decimal> decimal(const Call& call, int i) {
   if (call.null(i)) return std::nullopt;
   if (call.type(i) == SQLITE_INTEGER) return Decimal{call.integer(i)};
-  const std::string text = call.text(i);
-  auto found = call.type(i) == SQLITE_FLOAT ? Decimal::of(call.real(i)) : Decimal::of(trimmed(text));
+  auto found = call.type(i) == SQLITE_FLOAT ? Decimal::of(call.real(i)) : Decimal::of(trimmed(call.text(i)));
   if (found) return found;
+  const std::string text = call.text(i);
   if (sql::equal_nocase(text, no_number)) call.give(no_number);
   else if (call.type(i) == SQLITE_FLOAT || text.ends_with("nfinity"))
     call.fail("infinity of type numeric is not supported: cast to float8");
@@ -40,6 +41,28 @@ std::optional<Decimal> decimal(const Call& call, int i) {
 }
 
 void give(const Call& call, const Decimal& number) { call.give(number.text()); }
+
+/// nullopt: decimal() has to read the argument.
+std::optional<SmallDecimal> small_decimal(const Call& call, int i) {
+  const ValueView value = i < call.count() ? call.view(i) : ValueView{};
+  if (const auto* text = std::get_if<std::string_view>(&value)) return SmallDecimal::of(*text);
+  if (const auto* real = std::get_if<double>(&value)) return SmallDecimal::of(*real);
+  if (const auto* integer = std::get_if<int64_t>(&value)) return SmallDecimal{*integer};
+  return std::nullopt;
+}
+
+void give(const Call& call, SmallDecimal number) {
+  SmallDecimal::Buffer buffer;
+  call.give(number.text(buffer));
+}
+
+/// Tries an operator in 64 bits before the `general` function.
+template <std::optional<SmallDecimal> (SmallDecimal::*compute)(SmallDecimal) const, Body general>
+void small_first(const Call& call) {
+  const auto a = small_decimal(call, 0), b = small_decimal(call, 1);
+  const auto result = a && b ? (*a.*compute)(*b) : std::nullopt;
+  result ? give(call, *result) : general(call);
+}
 
 template <Decimal (*compute)(const Decimal&, const Decimal&)>
 void of_two(const Call& call) {
@@ -135,6 +158,9 @@ void numeric_logarithm(const Call& call) {
 
 /// pg_numeric(x), with a scale to which it is rounded, and a precision that it has to fit.
 void to_numeric(const Call& call) {
+  auto small = call.count() <= 2 ? small_decimal(call, 0) : std::nullopt;
+  if (small && call.count() == 2) small = small->rounded(call.integer(1));
+  if (small) return give(call, *small);
   const auto number = decimal(call, 0);
   if (!number) return;
   if (call.count() < 2) return give(call, *number);
@@ -372,10 +398,21 @@ void spread_final(sqlite3_context* context) {
 
 // Aggregates, which windows may take values away from.
 struct Total {
-  Decimal sum;
+  Decimal large;
+  SmallDecimal small;  // the other part of the sum, which moves to `large` before it overflows
   int64_t count = 0;
   int64_t not_numbers = 0;
   std::vector<int64_t> scales;  // how many of its values have each; the last is not zero
+
+  void count_scale(size_t scale, int64_t more) {
+    if (scale >= scales.size()) scales.resize(scale + 1);
+    scales[scale] += more;
+    while (!scales.empty() && scales.back() == 0) scales.pop_back();
+  }
+  Decimal sum() const {
+    SmallDecimal::Buffer buffer;
+    return large.plus(*Decimal::of(small.text(buffer)));
+  }
 };
 template <bool away>
 void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -385,15 +422,16 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
   if (*held == nullptr) *held = new Total;
   Total& total = **held;
   total.count += away ? -1 : 1;
-  if (call.type(0) == SQLITE_TEXT && call.text(0) == no_number) {
+  const auto small = small_decimal(call, 0);
+  if (const auto sum = !small ? std::nullopt : away ? total.small.minus(*small) : total.small.plus(*small)) {
+    total.count_scale(small->scale, away ? -1 : 1);
+    total.small = *sum;
+  } else if (call.type(0) == SQLITE_TEXT && call.text(0) == no_number) {
     total.not_numbers += away ? -1 : 1;
   } else if (const auto number = decimal(call, 0)) {
-    const auto scale = static_cast<size_t>(number->scale());
-    total.scales.resize(std::max(total.scales.size(), scale + 1));
-    total.scales[scale] += away ? -1 : 1;
-    while (!total.scales.empty() && total.scales.back() == 0) total.scales.pop_back();
-    total.sum =
-        away ? total.sum.minus(*number).rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0)) : total.sum.plus(*number);
+    total.count_scale(number->scale(), away ? -1 : 1);
+    if (small) total.large = total.sum(), total.small = {};
+    total.large = away ? total.large.minus(*number) : total.large.plus(*number);
   }
 }
 template <bool average>
@@ -401,8 +439,9 @@ void total_value(sqlite3_context* context) {
   auto** held = static_cast<Total**>(sqlite3_aggregate_context(context, 0));
   if (held == nullptr || *held == nullptr || (*held)->count == 0) return;
   const Total& total = **held;
+  const Decimal sum = total.sum().rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0));
   const std::string text =
-      total.not_numbers > 0 ? std::string{no_number} : (average ? total.sum.divided_by(Decimal{total.count}) : total.sum).text();
+      total.not_numbers > 0 ? std::string{no_number} : (average ? sum.divided_by(Decimal{total.count}) : sum).text();
   sql::set_result(context, std::string_view{text});
 }
 template <bool average>
@@ -443,9 +482,9 @@ constexpr std::array of_numbers{
     Function{"pg_number", 1, entry<to_number>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
-    Function{"pg_numeric_add", entry<of_two<add>>},
-    Function{"pg_numeric_subtract", entry<of_two<subtract>>},
-    Function{"pg_numeric_multiply", entry<of_two<multiply>>},
+    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, of_two<add>>>},
+    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, of_two<subtract>>>},
+    Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, of_two<multiply>>>},
     Function{"pg_numeric_divide", entry<by_divisor<divide>>},
     Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
     Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>},
@@ -486,6 +525,8 @@ constexpr std::array of_numbers{
 int compare_numerics(void*, int size_a, const void* a, int size_b, const void* b) {
   const std::string_view left{static_cast<const char*>(a), static_cast<size_t>(size_a)};
   const std::string_view right{static_cast<const char*>(b), static_cast<size_t>(size_b)};
+  if (const auto x = SmallDecimal::of(left), y = SmallDecimal::of(right); x && y)
+    if (const auto gap = x->minus(*y)) return static_cast<int>(std::clamp<int64_t>(gap->units, -1, 1));
   const auto x = Decimal::of(left);
   const auto y = Decimal::of(right);
   if (!x || !y) return x.has_value() == y.has_value() ? left.compare(right) : x ? -1 : 1;  // NaN is above all

@@ -62,6 +62,16 @@ std::string product(std::string_view a, std::string_view b) {
 std::string quotient(std::string_view a, std::string_view b, std::string& rest) {
   std::string out;
   rest.clear();
+  if (uint64_t divisor = 0, left = 0; b.size() <= 18) {  // ten times the remainder fits 64 bits
+    std::from_chars(b.data(), b.data() + b.size(), divisor);
+    for (const char digit : a) {
+      left = 10 * left + static_cast<uint64_t>(digit - '0');
+      out += static_cast<char>('0' + left / divisor);
+      left %= divisor;
+    }
+    if (left > 0) rest = std::to_string(left);
+    return without_zeros(std::move(out));
+  }
   for (const char digit : a) {
     if (!rest.empty() || digit != '0') rest += digit;
     char count = '0';
