@@ -29,8 +29,10 @@ std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(d
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed)
-      : bounds_{bounds},
+  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts)
+      : runs_{tombstones, ts},
+        ts_{ts},
+        bounds_{bounds},
         selector_{selector},
         passed_{passed},
         gathers_{selector != nullptr && selector->gathers()},
@@ -62,11 +64,19 @@ class Reader::PageWriter {
     if (!reads_keys_ && !decode_key_into(key_, encoded)) return damaged_key(encoded);
     return give(**wanted);
   }
+
+  /// R9: after each key. `newest`: null if that version is above the scan's timestamp. Returns the run to skip, if any.
+  const TombstoneRun* leave(BytesView encoded, const Version* newest) {
+    if (newest == nullptr || !newest->tombstone) return runs_.end_run(), nullptr;
+    return runs_.tombstone(encoded, newest->tentative ? ts_ : newest->ts);  // T3: that may be its C0, below its commit
+  }
+
   /// `last`: the encoded key that was met last.
   Page take(BytesView last, std::optional<env::KeySpan> rest = {}) {
     if (seen_ > 0 && passed_ != nullptr && passed_->keeps_keys() && decode_key_into(key_, last)) passed_->reach(key_);
     if (gathers_) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
+    runs_.end_run();
     return std::move(page_);
   }
 
@@ -79,6 +89,8 @@ class Reader::PageWriter {
     return {};
   }
 
+  TombstoneRuns::Scan runs_;
+  const Timestamp ts_;
   const ScanBounds& bounds_;
   codec::Selector* const selector_;
   KeySampler* const passed_;
@@ -119,7 +131,7 @@ Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, 
                           codec::Selector* selector) {
   if (is_empty(span)) return Page{};
   cursor();
-  PageWriter page{bounds, selector, passed_};
+  PageWriter page{bounds, selector, passed_, tombstones_, ts};
   return reverse ? scan_down(span, std::move(page), ts) : scan_up(span, std::move(page), ts);
 }
 
@@ -141,11 +153,14 @@ Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestam
     std::memcpy(encoded.data(), found->encoded.data(), encoded.size());  // half the time of an assignment
     if (!page.meet(found->encoded)) return damaged_key(encoded);
     if (found->ts > ts) {
+      page.leave(encoded, nullptr);
       valid = skip_to(version_key(encoded, ts));
       if (!valid || !is_of(cursor_->key(), encoded)) continue;
     }
-    if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
-    valid = skip_key(encoded);
+    const auto version = here();
+    if (auto added = page.add(encoded, version); !added) return std::unexpected(added.error());
+    const TombstoneRun* const run = found->ts > ts ? nullptr : page.leave(encoded, &*version);
+    valid = run != nullptr ? cursor_->seek(run->end) : skip_key(encoded);
   }
   return page.take(encoded);
 }
@@ -167,10 +182,16 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
 
     encoded = found->encoded;
     if (!page.meet(encoded)) return damaged_key(encoded);
-    if (found->ts <= ts && cursor_->seek_version(version_key(encoded, ts))) {
-      if (auto added = page.add(encoded, here()); !added) return std::unexpected(added.error());
+    const bool is_there = found->ts <= ts && cursor_->seek_version(version_key(encoded, end_of_time));
+    const bool is_newest = is_there && split_version_key(cursor_->key())->ts <= ts;
+    const TombstoneRun* run = nullptr;
+    if (!is_newest) page.leave(encoded, nullptr);
+    if (is_newest || (is_there && cursor_->seek_version(version_key(encoded, ts)))) {
+      const auto version = here();
+      if (auto added = page.add(encoded, version); !added) return std::unexpected(added.error());
+      if (is_newest) run = page.leave(encoded, &*version);
     }
-    valid = cursor_->seek_before(encoded);
+    valid = cursor_->seek_before(run != nullptr ? run->start : encoded);
   }
   return page.take(encoded);
 }

@@ -12,6 +12,7 @@
 #include "env/state.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/key_sampler.hpp"
+#include "mvcc/tombstone_runs.hpp"
 #include "mvcc/version.hpp"
 
 namespace ddb::mvcc {
@@ -34,6 +35,9 @@ class Reader {
   explicit Reader(env::State& state, KeySampler* passed = nullptr) : state_{state}, passed_{passed} {}
   /// Through this cursor of table `data`.
   Reader(env::State& state, KeySampler* passed, std::unique_ptr<env::Cursor> cursor) : state_{state}, passed_{passed}, cursor_{std::move(cursor)} {}
+
+  /// Scans skip these runs, and add those that they pass (R9). Null: there are none.
+  Reader skipping(TombstoneRuns* tombstones) && { return tombstones_ = tombstones, std::move(*this); }
 
   /// The newest version of the key at or below `ts`, tombstones included (R4). Until the next call.
   Result<std::optional<Version>> at(BytesView user_key, Timestamp ts);
@@ -60,6 +64,7 @@ class Reader {
   env::State& state_;
   KeySampler* const passed_;
   std::unique_ptr<env::Cursor> cursor_;
+  TombstoneRuns* tombstones_ = nullptr;
   Bytes sought_;  // its memory serves key after key
 };
 

@@ -11,10 +11,12 @@ namespace ddb::mvcc {
 void RecentWrites::start(Timestamp ts) {
   now_ = before_ = {};
   complete_above_ = ts;
+  tombstones_.clear();
 }
 
 void RecentWrites::note(BytesView key, Timestamp ts) {
   if (!complete_above_) return;
+  tombstones_.written(key);
   now_.unsorted.emplace_back(key, ts);
   now_.highest = std::max(now_.highest, ts);
   if (now_.newest.size() + now_.unsorted.size() < keys_max_ / 2) return;
@@ -23,6 +25,7 @@ void RecentWrites::note(BytesView key, Timestamp ts) {
 }
 
 void RecentWrites::miss(Timestamp ts) {
+  tombstones_.clear();
   if (complete_above_) complete_above_ = std::max(*complete_above_, ts);
 }
 

@@ -2,6 +2,7 @@
 // walking over all of its rows (P4).
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <utility>
@@ -10,13 +11,15 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "env/kv.hpp"
+#include "mvcc/tombstone_runs.hpp"
 
 namespace ddb::mvcc {
 
 class RecentWrites {
  public:
   /// Forgets the older half whenever it has noted this many keys; keys that nobody asked about since count each time.
-  explicit RecentWrites(size_t keys_max = 16'384) : keys_max_{keys_max} {}
+  /// The stride of its TombstoneRuns is in proportion, so that small simulations have runs, too.
+  explicit RecentWrites(size_t keys_max = 16'384) : keys_max_{keys_max}, tombstones_{std::max<size_t>(keys_max / 128, 1)} {}
 
   /// Begins anew. No version above `ts` exists that will not be noted.
   void start(Timestamp ts);
@@ -33,6 +36,9 @@ class RecentWrites {
   /// All such keys, ascending (J4).
   std::vector<Bytes> all_newer_in(const env::KeySpan& span, Timestamp ts);
 
+  /// Runs of deleted keys, which the calls above keep true (R9). Null before start().
+  TombstoneRuns* tombstones() { return complete_above_ ? &tombstones_ : nullptr; }
+
  private:
   struct Generation {
     std::map<Bytes, Timestamp, std::less<>> newest;    // by key
@@ -46,6 +52,7 @@ class RecentWrites {
   std::optional<Timestamp> complete_above_;  // nullopt: not started
   Generation now_;
   Generation before_;
+  TombstoneRuns tombstones_;
 };
 
 }  // namespace ddb::mvcc

@@ -153,8 +153,9 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
     if (*clear) part.emplace(request).scan = *clear;
   }
   const proto::ReadRequest& what = part ? *part : request;
+  mvcc::TombstoneRuns* const tombstones = recent != nullptr ? recent->tombstones() : nullptr;
   const auto done = changes ? read_changes(record.tentatives.cursor(state, std::min(changes->since, what.read_ts)), what, changes->since, limits, floor, recent, reply)
-                            : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : passed), what, limits, floor, reply);
+                            : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : passed).skipping(tombstones), what, limits, floor, reply);
   if (!done) return done.error();
   if (record.may_have_locks() && DDB_KEEPS("R2")) {
     auto locked = locked_below({state, record.locks > 0 && !part, record.tentatives}, what, reply.rest, later);
