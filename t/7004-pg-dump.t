@@ -111,6 +111,33 @@ test_expect_success 'a role dumps what was made before there were roles' '
 	grep "^ALTER TABLE public.item OWNER TO pg_database_owner" owned.sql
 '
 
+# What pg_dump 17 and 18 write, and 15 does not.
+cat >newer.sql <<\EOF
+SET transaction_timeout = 0;
+CREATE TABLE public.loan (
+    day date CONSTRAINT lent_day_not_null NOT NULL,
+    name text,
+    due date GENERATED ALWAYS AS ((day + 3)) NOT NULL,
+    label text GENERATED ALWAYS AS (upper(name))
+);
+COPY public.loan (day, name) FROM stdin;
+2020-01-30	ä
+\.
+SELECT * FROM pg_catalog.pg_restore_relation_stats('version', '180006'::integer, 'relname', 'loan', 'reltuples', '1'::real);
+SELECT * FROM pg_catalog.pg_restore_attribute_stats('relname', 'loan', 'inherited', 'f'::boolean, 'most_common_freqs', '{1}'::real[]);
+GRANT SELECT,MAINTAIN,UPDATE ON TABLE public.loan TO clerk;
+GRANT MAINTAIN ON TABLE public.loan TO clerk;
+EOF
+
+test_expect_success 'dumps of PostgreSQL 17 and 18 load, and their virtual columns compute the same' '
+	export PGUSER=boss && answer "CREATE ROLE clerk LOGIN" && sql --file=newer.sql &&
+	answer "ALTER TABLE loan ADD eve date GENERATED ALWAYS AS (day - 1) VIRTUAL" && PGUSER=clerk &&
+	test "$(answer "SELECT due, label, eve FROM loan")" = "2020-02-02|Ä|2020-01-29" &&
+	test "$(ddb-route --no-header -c "SELECT label FROM loan")" = Ä &&
+	! answer "DELETE FROM loan" 2>err && grep "permission denied" err &&
+	! answer "SET transaction_timeout = 5" 2>err && grep "transaction_timeout is not supported" err
+'
+
 test_expect_success 'the cluster ends' 'kill "$pg_pid" && wait "$pg_pid"; cluster_down'
 
 test_done

@@ -79,6 +79,7 @@ constexpr std::array idle_settings{
     Idle{"tcp_keepalives_idle", "7200"},
     Idle{"tcp_keepalives_interval", "75"},
     Idle{"temp_buffers", "8MB"},
+    Idle{"transaction_timeout", "0"},  // of PostgreSQL 17, whose dumps turn it off; it cannot be turned on
     Idle{"transform_null_equals", "off"},
     Idle{"vacuum_cost_delay", "0"},
     Idle{"vacuum_cost_limit", "200"},

@@ -156,7 +156,7 @@ std::optional<std::string> normal(std::string_view name, std::string_view value,
   if (name == "session_replication_role") return is_one_of({"origin", "replica", "local"}) ? std::optional{lower} : std::nullopt;
   if (name == "bytea_output") return lower == "hex" || lower == "escape" ? std::optional{lower} : std::nullopt;
   if (name == "intervalstyle") return lower == "postgres" || lower == "iso_8601" ? std::optional{lower} : std::nullopt;
-  if (name == "statement_timeout" || name == "lock_timeout" || name == "idle_in_transaction_session_timeout") {
+  if (name == "statement_timeout" || name == "lock_timeout" || name == "idle_in_transaction_session_timeout" || name == "transaction_timeout") {
     const auto time = time_of(value);
     if (!time) return std::nullopt;
     const auto unit = std::ranges::find_if(time_units, [&](const TimeUnit& one) { return *time % one.milliseconds == 0; });
@@ -198,6 +198,8 @@ SqlResult<void> Settings::set(std::string_view name, std::string_view text, bool
     const std::string styles = key == "datestyle" ? "only \"ISO\" is" : key == "intervalstyle" ? "only \"postgres\" and \"iso_8601\" are" : "";
     return bad_value(value.name, text, styles.empty() ? "" : styles + " supported: to_char() has other forms");
   }
+  if (key == "transaction_timeout" && *wanted != "0")
+    return refuse("0A000", "transaction_timeout is not supported", "set statement_timeout and idle_in_transaction_session_timeout");
   if (!local) state_->before_local.erase(key);
   else if (at_begin_) state_->before_local.try_emplace(key, value.value);
   if (!local || at_begin_) value.value = *std::move(wanted);

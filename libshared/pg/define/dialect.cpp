@@ -1,5 +1,7 @@
 // Definitions in SQLite's dialect, which PostgreSQL's grammar refuses. Their types, keys and DEFAULTs mean what they do in any other, so of each
 // column or constraint the grammar reads as much as it takes, and the rest is passed on: `id integer PRIMARY KEY`, then `AUTOINCREMENT`.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <list>
@@ -65,6 +67,15 @@ class Dialect {
     return must(in_sqlite(trimmed(edits.apply(part.begin, std::max(part.begin, part.end)))));
   }
 
+  /// The token behind GENERATED ALWAYS AS (...), unless it is STORED.
+  std::optional<size_t> behind_virtual(size_t first, size_t last) const {
+    for (size_t i = first; i + 3 < last; i = text_.next_outside(i)) {
+      if (!is(i, "generated") || !is(i + 1, "always") || !is(i + 2, "as") || !is(i + 3, "(")) continue;
+      if (const size_t behind = text_.next_outside(i + 3); !is(behind, "stored")) return behind;
+    }
+    return std::nullopt;
+  }
+
   Element element(Part part) {
     const size_t first = text_.token_at(part.begin), last = text_.token_at(part.end);
     std::vector<size_t> ends;
@@ -72,12 +83,18 @@ class Dialect {
     // SQLite reserves fewer words.
     const std::string head =
         "CREATE TABLE t (" + (begins_constraint(first) ? text_.word(part.begin) : sql::quote_name(text_.name_at(first)));
+    // PostgreSQL 18 has virtual columns too. The grammar reads one as STORED, so that its expression is translated.
+    const auto cut = behind_virtual(first, last);
+    const size_t resume = cut ? *cut + (is(*cut, "virtual") ? 1 : 0) : SIZE_MAX;
     for (auto end = ends.rbegin(); end != ends.rend(); ++end) {
-      const Parsed& parsed = parsed_.emplace_back(head + " " + text_.text({offset(first + 1), offset(*end)}) + ")", text_);
+      const bool is_virtual = *end >= resume;
+      std::string body = text_.text({offset(first + 1), offset(is_virtual ? *cut : *end)});
+      if (is_virtual) body.append(" STORED ").append(text_.text({offset(resume), offset(*end)}));
+      const Parsed& parsed = parsed_.emplace_back(fmt::format("{} {})", head, body), text_);
       const Node* const node = parsed ? &parsed.root()["tableElts"].at(0) : nullptr;
       if (node == nullptr) parsed_.pop_back();
       else if (*end < last && node->is("ColumnDef") && !(*node)["constraints"] && !follows_type(*end)) break;
-      else return {&parsed.text(), node, passed({offset(*end), part.end})};
+      else return {&parsed.text(), node, passed({offset(*end), part.end}), is_virtual};
     }
     return {.rest = passed(part)};
   }

@@ -64,6 +64,7 @@ struct NewColumn {
   const Node* collation = nullptr;
   std::vector<Clause> clauses = {};
   std::string rest = {};
+  bool is_virtual = false;
 
   const Clause* find(std::string_view kind) const {
     const auto found = std::ranges::find_if(clauses, [&](const Clause& one) { return is_kind(one.node, kind); });
@@ -86,7 +87,8 @@ class ElementWriter {
       } else if (element.node->is("TableLikeClause")) {
         like(*element.text, *element.node);
       } else if (element.node->is("ColumnDef")) {
-        NewColumn column{.name = std::string{(*element.node)["colname"].text()}, .rest = element.rest};
+        NewColumn column{
+            .name = std::string{(*element.node)["colname"].text()}, .rest = element.rest, .is_virtual = element.is_virtual};
         declare(column, *element.text, *element.node);
         add_column(column.name, column.declared);
         columns.emplace_back(out_.columns.size(), std::move(column));
@@ -191,7 +193,8 @@ class ElementWriter {
     if (is_kind(node, "CHECK")) return name + "CHECK (" + stored_condition(clause.in_parentheses(), table_) + ")";
     if (is_kind(node, "GENERATED") && column != nullptr)
       return name + "GENERATED ALWAYS AS (" +
-             stored_immutable(clause.in_parentheses(), table_, table_.find_column(column->name)) + ") STORED";
+             stored_immutable(clause.in_parentheses(), table_, table_.find_column(column->name)) +
+             (column->is_virtual ? ") VIRTUAL" : ") STORED");
     if (is_kind(node, "FOREIGN")) return name + foreign_key(clause);
     if (is_kind(node, "DEFAULT") && column != nullptr) {
       const Part value{clause.text.behind(node.offset(), "DEFAULT"), clause.end};

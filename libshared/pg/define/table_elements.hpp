@@ -15,6 +15,7 @@ struct Element {
   const Text* text = nullptr;
   const Node* node = nullptr;  // nullptr: all of it is in `rest`
   std::string rest = {};       // what follows in SQLite's dialect, such as AUTOINCREMENT
+  bool is_virtual = false;     // a generated column that is not stored, though `node` says so
 };
 
 /// PostgreSQL lets constraints be dropped by name, SQLite only indexes: so a UNIQUE becomes one, see constraint_mark. So does an EXCLUDE.

@@ -610,6 +610,9 @@ constexpr std::string_view scalar_lines[]{
     "set_config(text, text, bool) text",
     "pg_backend_pid() int4",
     "pg_is_in_recovery() bool",
+    // pg_dump --statistics calls these. False means that the statistics were not taken over.
+    "pg_restore_attribute_stats(any...) bool = (0)",
+    "pg_restore_relation_stats(any...) bool = (0)",
     "pg_postmaster_start_time() timestamptz",
     "txid_current() int8",
     "pg_current_xact_id() int8",

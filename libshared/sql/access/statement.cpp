@@ -385,6 +385,7 @@ class Statement : TokenCursor {
   Result<Wanted> wanted() {
     Wanted out;
     do {
+      if (accept("MAINTAIN")) continue;  // dumps of PostgreSQL 17 name it; it gives no right here
       Rightset said = 0;
       if (accept("ALL")) {
         accept("PRIVILEGES");
