@@ -41,8 +41,10 @@ Result<Bytes> read_file(int directory, const std::string& name, const std::strin
   if (file.number < 0 && errno == ENOENT) return fail(Code::not_found, "there is no " + path, "ddb-keys makes it");
   struct stat status {};
   if (file.number < 0 || ::fstat(file.number, &status) != 0) return std::unexpected(unreadable(path));
-  if (is_private && (status.st_mode & (S_IRWXG | S_IRWXO)) != 0)
-    return fail(Code::refused, "others can read the key " + path, "chmod 600 " + path);
+  // As in PostgreSQL, root may let a group read its key: that is how Kubernetes mounts secrets.
+  const mode_t forbidden = (status.st_uid == 0 ? S_IWGRP | S_IXGRP : S_IRWXG) | S_IRWXO;
+  if (is_private && (status.st_mode & forbidden) != 0)
+    return fail(Code::refused, "others can read the key " + path, "chmod 600 " + path + ", or 640 if root owns it");
   Bytes text(file_bytes_max, '\0');
   size_t size = 0;
   for (ssize_t got = 1; got > 0 && size < text.size(); size += static_cast<size_t>(got)) {

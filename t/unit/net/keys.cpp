@@ -89,7 +89,7 @@ TEST_CASE("keys are found by their directory, or by a name in it") {
   both.directory.put("ca.key", "the authority's");
   CHECK(Keys::open(place).value()->can_serve());
   CHECK(Keys::open(place + "/").value()->can_serve());
-  both.directory.put("node.key", certified({}).key_text(), 0640);
+  both.directory.put("node.key", certified({}).key_text(), 0644);
   CHECK(Keys::open(place).error().message == "others can read the key " + place + "/node.key");
 }
 
