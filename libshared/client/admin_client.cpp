@@ -10,7 +10,17 @@ namespace ddb::client {
 
 namespace {
 
-Result<proto::AdminReply> refusal_as_error(Result<proto::AdminReply> reply) {
+/// Zero: the reply does not say.
+StoreId answering_store(const proto::AdminReply& reply) {
+  if (const auto* status = std::get_if<proto::NodeStatusReply>(&reply)) return status->store;
+  const auto* figures = std::get_if<proto::FiguresReply>(&reply);
+  return figures != nullptr ? figures->store : StoreId{};
+}
+
+/// U20: the answer of a node's replacement is no sign of life of that node.
+Result<proto::AdminReply> refusal_as_error(Result<proto::AdminReply> reply, StoreId asked) {
+  if (const StoreId store = reply ? answering_store(*reply) : StoreId{}; store && asked && store != asked)
+    return fail(Code::unavailable, "another store has its address now");
   auto* error = reply ? std::get_if<Error>(&*reply) : nullptr;
   if (error == nullptr) return reply;
   return std::unexpected(std::move(*error));
@@ -59,8 +69,9 @@ std::vector<Result<proto::AdminReply>> AdminClient::ask(const std::vector<proto:
         answered(i, std::unexpected(address.error()));
         continue;
       }
-      cluster_.router().ask(*address, request, timeout,
-                            [answered, i](Result<proto::AdminReply> reply) { answered(i, refusal_as_error(std::move(reply))); });
+      cluster_.router().ask(*address, request, timeout, [answered, i, store = nodes[i].store](Result<proto::AdminReply> reply) {
+        answered(i, refusal_as_error(std::move(reply), store));
+      });
     }
   });
   return std::move(round->answers);

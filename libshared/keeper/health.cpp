@@ -154,6 +154,12 @@ class Diagnosis {
     }
   }
 
+  /// U20: another node answers at the address of this silent one.
+  bool is_replaced(const NodeHealth& node) const {
+    return std::ranges::any_of(
+        health_.nodes, [&](const NodeHealth& other) { return !other.silence && other.info.address == node.info.address; });
+  }
+
   /// When upkeep replaces the replicas of a node that stays silent (U13).
   std::string repairs(const NodeHealth& node, const std::vector<RangeId>& weak) const {
     if (health_.keeper.empty()) return {};
@@ -165,7 +171,7 @@ class Diagnosis {
     };
     if (std::ranges::none_of(weak, has_spare)) return "; no other node can take copies";
     const Duration left = health_.repair_after - node.silent_for.value_or(Duration{});
-    return left > Duration{} ? "; copies begin in " + brief_time(left) : "; copies are being made";
+    return left > Duration{} && !is_replaced(node) ? "; copies begin in " + brief_time(left) : "; copies are being made";
   }
 
   void silent_nodes() {
@@ -185,6 +191,8 @@ class Diagnosis {
       text += fmt::format(": {} of {} ranges {} a replica{}", weak.size(), health_.ranges.size(), verb_for(weak, "lacks", "lack"),
                           repairs(*longest, weak));
     }
+    if (is_replaced(*longest))
+      return warn("node", std::move(text), "another node has its address: let ddb-split auto replace it");
     const auto places =
         std::ranges::count_if(health_.nodes, [](const NodeHealth& node) { return !node.silence && !node.drained; });
     warn("node", std::move(text),

@@ -9,6 +9,7 @@
 #include "base/rule.hpp"
 #include "keeper/act.hpp"
 #include "keeper/rules.hpp"
+#include "keeper/write_off.hpp"
 
 namespace ddb::keeper {
 
@@ -133,6 +134,11 @@ Result<void> Keeper::look() {
     }
   }
   told_ = std::move(standing);
+  if (options_.dry_run) return {};
+  const auto forgotten = write_off_replaced(cluster_, *gathered, upkeep_.memory);
+  if (!forgotten) return std::unexpected(forgotten.error());
+  for (const auto& node : *forgotten)
+    shell_.note(fmt::format("node {} is forgotten: another node has replaced it at {}", node.node.value, node.address));
   return {};
 }
 

@@ -3,8 +3,7 @@
 #include <charconv>
 #include <string_view>
 
-#include "codec/archive.hpp"
-#include "proto/meta_keys.hpp"
+#include "proto/mapped_nodes.hpp"
 
 namespace ddb::policy {
 
@@ -21,11 +20,7 @@ std::set<NodeId> drained_nodes(const env::MetaRange& marks) {
 
 std::set<NodeId> retired_nodes(const env::MetaRange& marks, const env::MetaRange& ranges) {
   std::set<NodeId> nodes = drained_nodes(marks);
-  for (const auto& entry : ranges.entries) {
-    const auto range = codec::decode<proto::RangeInfo>(entry.value);
-    if (!range) continue;
-    for (const auto& replica : range->descriptor.replicas) nodes.erase(replica.node);
-  }
+  for (const NodeId node : proto::mapped_nodes(ranges)) nodes.erase(node);
   return nodes;
 }
 

@@ -1,6 +1,7 @@
 // One round of upkeep: what the jobs share, each of which has a file of its own.
 #pragma once
 
+#include "policy/replaced.hpp"
 #include "policy/upkeep.hpp"
 
 namespace ddb::policy {
@@ -15,6 +16,7 @@ class Round {
         history{seen},
         picture{figures, thresholds, seen.loads},
         places{rules, regions_of(figures.nodes)},
+        replacements{find_replacements(figures)},
         asked_{asked} {}
 
   const Thresholds& limits;
@@ -23,6 +25,7 @@ class Round {
   History& history;
   ClusterSnapshot picture;
   const Places places;
+  const Replacements replacements;
   std::vector<Decision> decisions;
 
   bool is_asked(const RangeView& range) const { return range.range.id == asked_; }

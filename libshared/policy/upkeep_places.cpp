@@ -63,9 +63,12 @@ void repair_one(Round& round, RangeView& range) {
     const NodeView& node = found->second;
     const Duration patience =
         is_region_silent(round.picture, node) ? std::max(region_patience, round.limits.repair_after) : round.limits.repair_after;
-    const std::string silent = fmt::format("node {} is silent for {}", replica.node.value, text_of(node.silent));
+    const bool replaced = round.replacements.contains(replica.node);  // U20
+    const std::string silent =
+        replaced ? fmt::format("node {} is replaced by node {}", replica.node.value, round.replacements.at(replica.node).value)
+                 : fmt::format("node {} is silent for {}", replica.node.value, text_of(node.silent));
     const uint64_t living = count_living(round.picture, range.range), voters = count_voters(range.range);
-    if (node.silent < patience) {
+    if (node.silent < patience && !replaced) {
       if (round.is_asked(range))
         round.tell(Job::repair, range, fmt::format("{}: copied elsewhere in {}", silent, text_of(patience - node.silent)));
     } else if (living * 2 <= voters) {
@@ -87,7 +90,9 @@ void forget_learner(Round& round, RangeView& range) {
   for (const auto& replica : range.range.replicas) {
     if (replica.role != proto::ReplicaRole::learner) continue;
     const auto found = round.picture.nodes.find(replica.node);
-    if (found == round.picture.nodes.end() || found->second.silent < round.limits.repair_after) return;  // somebody may be at it
+    if (found == round.picture.nodes.end()) return;
+    if (found->second.silent < round.limits.repair_after && !round.replacements.contains(replica.node))
+      return;  // somebody may be at it
     gone = &found->second;
   }
   if (gone == nullptr || !readers_of(round, range).empty()) return;

@@ -78,6 +78,8 @@ void Founder::draft(const env::MetaRange& entries, uint32_t replicas) {
   std::vector<proto::NodeInfo> nodes;  // by node id: the keys sort that way
   for (const auto& entry : entries.entries) {
     auto node = codec::decode<proto::NodeInfo>(entry.value);
+    // U20: a node that has returned with an empty directory counts once, as its last store.
+    if (node && !node->address.empty()) std::erase_if(nodes, [&](const auto& earlier) { return earlier.address == node->address; });
     const auto is_sibling = [&](const proto::NodeInfo& other) { return proto::share_process(node->locality, other.locality); };
     if (node && std::ranges::none_of(nodes, is_sibling)) nodes.push_back(std::move(*node));  // Y5
   }

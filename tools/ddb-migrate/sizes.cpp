@@ -42,7 +42,7 @@ Sizes::Sizes(client::ClusterClient& cluster, client::Scheduler& scheduler, env::
       cluster.router().ask(*address, proto::NodeStatusRequest{}, answer_timeout, std::move(done));
     });
     auto* status = reply ? std::get_if<proto::NodeStatusReply>(&*reply) : nullptr;
-    if (status == nullptr) continue;
+    if (status == nullptr || status->store != node->store) continue;
     for (auto& replica : status->replicas)
       if (replica.leader == replica.replica) leaders_.push_back(std::move(replica));
   }

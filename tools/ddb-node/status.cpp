@@ -21,6 +21,7 @@ constexpr Duration answer_timeout = std::chrono::seconds{2};
 struct Target {
   net::Address address;
   bool retired = false;  // it may well have been stopped for good
+  StoreId store{};       // zero: any
   std::unique_ptr<client::Channel> channel = nullptr;
   std::optional<Result<proto::NodeStatusReply>> answer = std::nullopt;
 };
@@ -57,7 +58,7 @@ Result<std::vector<Target>> known_nodes(cli::Context& context, net::Loop& loop, 
   for (const auto& entry : nodes->entries) {
     const auto info = codec::decode<proto::NodeInfo>(entry.value);
     const auto address = info ? net::parse_address(info->address) : std::unexpected(info.error());
-    if (address) targets.push_back({*address, retired.contains(info->node)});
+    if (address) targets.push_back({*address, retired.contains(info->node), info->store});
   }
   return targets;
 }
@@ -69,6 +70,8 @@ void ask_all(net::Loop& loop, const net::Identity& self, std::vector<Target>& ta
     target.channel = std::make_unique<client::Channel>(loop, self, target.address);
     target.channel->request(RangeId{}, question, answer_timeout, [&target, &left](Result<Bytes> body) {
       target.answer = read_answer(std::move(body));
+      if (*target.answer && target.store && (*target.answer)->store != target.store)
+        target.answer = fail(Code::unavailable, "another store has replaced the one that was here");
       --left;
     });
   }

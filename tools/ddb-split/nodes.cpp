@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "codec/archive.hpp"
+#include "keeper/write_off.hpp"
 #include "policy/retired.hpp"
-#include "proto/recovery.hpp"
 
 namespace ddb::split {
 
@@ -46,10 +45,7 @@ Result<std::set<NodeId>> read_retired_nodes(Session& session) {
 
 Result<void> write_off(Session& session, const proto::NodeInfo& node) {
   client::MetaClient meta{session.cluster.oracle(), session.scheduler};
-  const std::string id = proto::meta_id(node.node.value);
-  const auto written = meta.txn({}, {{proto::written_off_key(node.store), codec::encode(node), {}, {}},
-                                     {proto::node_prefix + id, std::nullopt, {}, {}},
-                                     {policy::drained_prefix + id, std::nullopt, {}, {}}});
+  const auto written = meta.txn({}, keeper::write_off_ops(node));
   return written ? Result<void>{} : std::unexpected(written.error());
 }
 
