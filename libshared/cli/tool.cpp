@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "base/assert.hpp"
+#include "cli/init_process.hpp"
 #include "cli/settings.hpp"
 #include "cli/text.hpp"
 #include "cli/version_text.hpp"
@@ -407,6 +408,7 @@ Result<bool> Command::spell_out(std::string& word) const {
 
 int Tool::run(int argc, const char* const* argv) {
   const std::string& name = impl_->name;
+  if (const auto forked = fork_if_init(); !forked) return complain(name, to_string(forked.error()), exit_io);
   signal(SIGPIPE, SIG_IGN);  // a lost peer is an error of one write, not of the process
   const auto words = words_of(argc, argv);
   if (!words) return complain(name, fmt::format("{}: try {} --help", words.error().message, name), exit_usage);

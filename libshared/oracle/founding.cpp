@@ -13,7 +13,7 @@ using proto::FoundingRecord;
 
 std::string other_directory(const std::string& peer) {
   return "the oracle was founded with another directory of " + peer +
-         ": restore that one, or found an oracle anew, with other, empty directories";
+         ": restore that one, start this one with --replace, or found an oracle anew, with other, empty directories";
 }
 
 bool lists(const FoundingRecord& record, const std::vector<std::string>& names) {

@@ -32,6 +32,7 @@ class FoundingHost {
   void receive(const proto::FoundingMessage& message) { carry_out(founding_.receive(message)); }
 
   bool complete() const { return founding_.complete(); }
+  bool has_record() const { return founding_.state().record.has_value(); }
   const proto::FoundingRecord& record() const { return *founding_.state().record; }  // once there is one
   NodeId node() const { return NodeId{self_ + 1}; }
   /// Until it is complete, for people: "has not heard from ...".

@@ -9,9 +9,11 @@
 #include "client/oracle_check.hpp"
 #include "client/oracle_client.hpp"
 #include "codec/archive.hpp"
+#include "net/advertise.hpp"
 #include "net/entropy.hpp"
 #include "net/in_process.hpp"
 #include "proto/collect.hpp"
+#include "proto/mapped_nodes.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
 #include "proto/process.hpp"
@@ -135,8 +137,10 @@ Result<void> NodeServer::listen() {
        .refused = events_.warning});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
-  if (const auto known_as = net::parse_address(address()); known_as && options_.has_gateway)
-    net::reach_in_process(loop_, *known_as, incoming_->address());
+  const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.oracles, events_.warning);
+  if (!advertised) return std::unexpected(advertised.error());
+  address_ = net::to_string(*advertised);
+  if (options_.has_gateway) net::reach_in_process(loop_, *advertised, incoming_->address());
   peers_ = std::make_unique<Peers>(loop_, self_, [this](StoreId peer) {
     if (host_) host_->feed([&](replica::Store& core, Instant now) { core.unreachable(peer, now); });
   });
@@ -228,13 +232,26 @@ Result<void> NodeServer::serve_metrics() {
 
 void NodeServer::check_ready(net::MetricsServer::Checked done) {
   if (stopping_) return done(fail(Code::unavailable, "stopping"));
-  if (!host_) return done(fail(Code::unavailable, "starting: the oracle has not registered this node"));
+  if (!knows_nodes_) return done(fail(Code::unavailable, "starting: the oracle has not registered this node"));
+  if (!predecessors_.empty()) return check_refilled(std::move(done));
   client::check_oracle(*oracle_, net::readiness_timeout, std::move(done));
 }
 
-// --- Registration ---
+/// U20: a rolling restart must not go on to the next node while ranges lack the replicas that were at this address.
+void NodeServer::check_refilled(net::MetricsServer::Checked done) {
+  const auto heard = [this, done = std::move(done)](const Result<proto::OracleReply>& reply) {
+    if (!reply) return done(std::unexpected(reply.error()));
+    const auto* ranges = std::get_if<env::MetaRange>(&*reply);
+    if (ranges == nullptr) return done(fail(Code::bad_data, "the oracle's reply is not of the kind asked for"));
+    const std::set<NodeId> mapped = proto::mapped_nodes(*ranges);
+    std::erase_if(predecessors_, [&](NodeId node) { return !mapped.contains(node); });
+    if (predecessors_.empty()) return done({});
+    done(fail(Code::unavailable, fmt::format("replacing node {}: ddb-split auto has yet to restore its replicas", predecessors_.begin()->value)));
+  };
+  oracle_->call(proto::MetaRangeRequest{proto::range_prefix, prefix_end(proto::range_prefix)}, heard, net::readiness_timeout);
+}
 
-std::string NodeServer::address() const { return options_.advertise.empty() ? net::to_string(incoming_->address()) : options_.advertise; }
+// --- Registration ---
 
 std::string NodeServer::locality() const {
   if (!options_.first_store) return options_.locality;
@@ -312,6 +329,7 @@ void NodeServer::read_nodes() {
   oracle_->range(proto::node_prefix, prefix_end(proto::node_prefix), [this](Result<env::MetaRange> nodes) {
     if (!nodes) return retry_.after(register_retry, [this] { read_nodes(); });
     for (const auto& entry : nodes->entries) learn(entry);
+    knows_nodes_ = true;
     watch_nodes(nodes->revision.next());
   });
 }
@@ -330,6 +348,8 @@ void NodeServer::watch_nodes(Revision from) {
 void NodeServer::learn(const env::MetaEntry& entry) {
   const auto info = codec::decode<proto::NodeInfo>(entry.value);
   if (!info || info->store == identity().store) return;
+  if (info->address == address_) predecessors_.insert(info->node);
+  else predecessors_.erase(info->node);
   if (const auto address = net::parse_address(info->address)) peers_->set_address(info->store, *address);
 }
 

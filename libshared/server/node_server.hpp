@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -78,10 +79,11 @@ class NodeServer {
   Result<void> listen();
   Result<void> serve_metrics();
   void check_ready(net::MetricsServer::Checked done);
+  void check_refilled(net::MetricsServer::Checked done);
   const lmdb::Identity& identity() const;
   void await_collection(Duration patience, const std::function<void()>& done);
 
-  std::string address() const;
+  const std::string& address() const { return address_; }
   std::string locality() const;
   void register_store();
   void introduce();
@@ -105,6 +107,9 @@ class NodeServer {
   net::Timer retry_;
   net::Timer room_timer_;
   net::Identity self_;
+  std::string address_;  // as advertised
+  std::set<NodeId> predecessors_;  // other nodes that are registered at this address (U20)
+  bool knows_nodes_ = false;
   std::unique_ptr<lmdb::Engine> store_;  // until start()
   std::unique_ptr<Incoming> incoming_;
   std::unique_ptr<Peers> peers_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "net/advertise.hpp"
 #include "net/entropy.hpp"
 #include "proto/admin.hpp"
 #include "replica/record.hpp"
@@ -65,7 +66,11 @@ Result<void> OracleHost::listen(const net::Address& address) {
        .refused = events_.refused});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
-  if (options_.advertise.empty()) options_.advertise = net::to_string(incoming_->address());
+  const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.contacts, events_.refused);
+  if (!advertised) return std::unexpected(advertised.error());
+  // Founders on one machine may list each other by wildcards, and find themselves in the list by that name.
+  const std::string given = options_.advertise.empty() ? net::to_string(incoming_->address()) : options_.advertise;
+  options_.advertise = std::ranges::count(options_.peers, given) > 0 ? given : net::to_string(*advertised);
   if (options_.peers.empty()) options_.peers = {options_.advertise};
   return {};
 }
@@ -105,6 +110,12 @@ void OracleHost::meet(const proto::OracleStatusReply& oracle) {
   }
   if (!host_ || serving_) return;
   for (const auto& member : oracle.members) set_peer(member.store, member.address);
+}
+
+bool OracleHost::abandon_founding() {
+  if (founding_ && founding_->has_record()) return false;
+  founding_.reset();
+  return true;
 }
 
 void OracleHost::start() {

@@ -25,6 +25,7 @@ struct OracleHostOptions {
   std::vector<std::string> peers;  // founds an oracle with these, host:port of all, the same list on each; empty: alone
   bool join = false;               // founds none, but waits until the one that it meets() adds it
   std::string advertise;           // how `peers` lists this member; empty: as it listens
+  std::vector<net::Address> contacts;  // members to found or join with: the route to them resolves a wildcard address
   uint32_t replicas = 3;           // of a new range: what config/replicas starts with
   bool insecure = false;
 };
@@ -58,6 +59,8 @@ class OracleHost {
   void begin();
   /// What a member of the oracle to join says: which cluster this is from now on, and where the members are.
   void meet(const proto::OracleStatusReply& oracle);
+  /// Prepares to meet() an oracle that exists. False: this directory is one of its founders.
+  bool abandon_founding();
   bool serving() const { return serving_; }
   /// What this member waits for before it serves, for people: "has not heard from ...".
   std::string waiting_for() const;

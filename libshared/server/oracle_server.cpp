@@ -9,6 +9,7 @@
 #include "net/entropy.hpp"
 #include "net/link.hpp"
 #include "server/known_level.hpp"
+#include "server/member_replacement.hpp"
 #include "server/oracle_host.hpp"
 
 namespace ddb::server {
@@ -55,7 +56,10 @@ Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const 
   if (!peers) return std::unexpected(peers.error());
   if (auto parsed = parse_list(options.join); !parsed) return std::unexpected(parsed.error());
   if (!peers->empty() && !options.join.empty()) return fail(Code::usage, "--peers founds an oracle, --join waits to be added to one: give either");
+  const std::vector<net::Address> contacts = *parse_list(options.join.empty() ? options.peers : options.join);
+  if (options.replace && contacts.empty()) return fail(Code::usage, "--replace needs the other members", "give --peers or --join");
   OracleHostOptions host_options;
+  host_options.contacts = contacts;
   host_options.store.core.seed = net::entropy();
   host_options.peers = std::move(*peers);
   host_options.join = !options.join.empty();
@@ -73,6 +77,7 @@ Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const 
   server->host_ = std::move(*host);
   if (auto served = server->serve_metrics(); !served) return std::unexpected(served.error());
   server->begin();
+  if (options.replace) server->replacement_ = std::make_unique<MemberReplacement>(loop, *server->host_, contacts, server->events_);
   return server;
 }
 
@@ -120,6 +125,7 @@ const net::Address& OracleServer::address() const { return host_->address(); }
 
 void OracleServer::stop(std::function<void()> done) {
   stopping_ = true;
+  replacement_.reset();
   host_->stop(stop_patience, std::move(done));
 }
 

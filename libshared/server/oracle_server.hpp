@@ -19,6 +19,7 @@ class OracleClient;
 
 namespace ddb::server {
 
+class MemberReplacement;
 class OracleHost;
 
 struct OracleServerOptions {
@@ -35,6 +36,7 @@ struct OracleServerOptions {
   lmdb::StoreOptions disk = {.log = {.segment_bytes = 4 << 20}, .fatal = {}};
   bool alone = false;            // this process is all of the cluster
   net::MetricsOptions metrics = {};
+  bool replace = false;  // an empty directory takes the place of the member that had its address (Z5)
 };
 
 /// Belongs to one loop and its thread. Serves until it is stopped or fails.
@@ -75,6 +77,7 @@ class OracleServer {
   Instant led_ = net::Loop::now();  // when a leader was last known
   Instant sought_ = led_;           // when members were last looked for where options have them
   std::unique_ptr<OracleHost> host_;
+  std::unique_ptr<MemberReplacement> replacement_;
   std::unique_ptr<client::OracleClient> oracle_;
   std::unique_ptr<net::MetricsServer> metrics_;
   OracleFacts facts_;

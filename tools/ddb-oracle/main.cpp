@@ -19,6 +19,7 @@ int main(int argc, char** argv) {
       .option("-l,--listen", serve.server.listen, "HOST:PORT to listen on; port 0: any free port")
       .option("--peers", serve.server.peers, "HOST:PORT,HOST:PORT... of all members, the same list on each; default: this one alone")
       .option("--join", serve.server.join, "HOST:PORT,HOST:PORT... of existing members: wait until ddb-oracle add adds this one")
+      .flag("--replace", serve.server.replace, "with an empty directory, take the place of the member that had this address")
       .option("--advertise", serve.server.advertise, "HOST:PORT at which others reach this member; default: the one it listens on")
       .option("--locality", serve.server.locality, "location of the member, such as region=eu,zone=a")
       .option("--replicas", serve.server.replicas, "number of replicas of a new range, set when the oracle is founded").between(1, 9)

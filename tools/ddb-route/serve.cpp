@@ -19,6 +19,7 @@
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
+#include "net/advertise.hpp"
 #include "net/log_pairs.hpp"
 #include "net/metrics_server.hpp"
 #include "net/shared_port.hpp"
@@ -43,7 +44,7 @@ uint32_t secret() {
 /// For people. All gateways of a cluster may listen on 0.0.0.0: then it has the name of the machine.
 std::string shown_address(net::Address address) {
   char name[256] = {};
-  if ((address.host == "0.0.0.0" || address.host == "::") && gethostname(name, sizeof name - 1) == 0) address.host = name;
+  if (net::is_wildcard(address) && gethostname(name, sizeof name - 1) == 0) address.host = name;
   return net::to_string(address);
 }
 
@@ -95,7 +96,7 @@ class Daemon {
  private:
   Result<void> open_and_serve() {
     loop_.set_spin(options_.spin);
-    const auto opened = gateway_.run([this] { return open_patiently(); });
+    const auto opened = gateway_.run([this, name = registered_address()] { return open_patiently(name); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
     (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
@@ -162,10 +163,17 @@ class Daemon {
     log_.info(fmt::format("event=serving text={} address={}", net::log_value(fmt::format("{} {}", words, at)), net::log_value(at)));
   }
 
+  /// ddb-status tells gateways apart by it, so it is no wildcard.
+  std::string registered_address() const {
+    const net::Address& listen = options_.pg.host.empty() ? options_.listen : options_.pg;
+    const auto routed = net::advertised_address(listen, {}, cluster_.oracles);
+    return shown_address(routed && !net::is_loopback(*routed) ? *routed : listen);
+  }
+
   /// A daemon may be started before its cluster: it waits, and says so.
-  Result<void> open_patiently() {
+  Result<void> open_patiently(const std::string& name) {
     for (;;) {
-      const auto opened = gateway_.open(to_string(options_.pg.host.empty() ? options_.listen : options_.pg));
+      const auto opened = gateway_.open(name);
       if (opened || stopping_ || opened.error().code == Code::refused) return opened;
       tell_trouble(opened.error());
       gateway_.sleep(open_retry);
