@@ -51,6 +51,19 @@ test_expect_success 'J14, J17: each moment within one increment has its own defi
 	done <moments
 '
 
+# Without its entries in the metadata, the cluster is as a crash between the commit and the copy leaves it.
+test_expect_success 'J20: user_version has the timestamp of its commit, also if it was never copied' '
+	version_in() { ddb-backup restore "$@" --data then >&2 && ddb-route --data then --no-header -c "SELECT n FROM level; PRAGMA user_version" && rm -r then; } &&
+	sql "CREATE TABLE level (n); INSERT INTO level VALUES (0)" && ddb-changes --once --cursor levels -t level &&
+	for n in 1 2; do sql "BEGIN; UPDATE level SET n = $n; PRAGMA user_version = $n; COMMIT" || return; done && ddb-backup incr saved &&
+	ddb-changes --once --cursor levels --hold 0 -t level | jq -r "select(.op == \"update\") | .ts" >commits && n=0 &&
+	while read -r at; do
+		is "$n $n" version_in saved --to $((at - 1)) && n=$((n + 1)) && is "$n $n" version_in saved --to "$at" || return
+	done <commits && test $n = 2 &&
+	ddb-oracle del --yes setting/user_version && ddb-oracle del --yes setting_copy/user_version &&
+	ddb-backup incr saved && is "2 2" version_in saved && ddb-backup full uncopied && is "2 2" version_in uncopied
+'
+
 test_expect_success 'J17: definitions that commit with rows have the timestamp of these' '
 	sql "CREATE TABLE step (n); INSERT INTO step VALUES (0)" && ddb-changes --once --cursor steps -t step &&
 	sql "BEGIN; CREATE TABLE made (a); UPDATE step SET n = 1; COMMIT" && ddb-backup incr saved &&

@@ -17,6 +17,7 @@
 #include "backup/archive.hpp"
 #include "backup/background.hpp"
 #include "backup/chain_check.hpp"
+#include "backup/exact_numbers.hpp"
 #include "backup/hold.hpp"
 #include "backup/markers.hpp"
 #include "backup/moment.hpp"
@@ -295,9 +296,10 @@ class Saver {
   Result<Moment> take(Kind kind) {
     if (auto checked = check_chain(); !checked) return std::unexpected(checked.error());
     SavedMetadata saved;
+    ExactNumbers numbers;
     std::vector<sql::JournalRecord> journal;
     std::vector<env::KeySpan> spans;
-    auto moment = take_moment(connection_, std::nullopt, [&](const SchemaVersions&) -> Result<void> {
+    auto moment = take_moment(connection_, std::nullopt, [&](const SchemaVersions& databases) -> Result<void> {
       auto living = base_ ? saved_spans() : living_spans(connection_.meta());
       auto metadata = living ? read_saved_metadata(connection_.meta()) : std::unexpected(living.error());
       if (!metadata) return std::unexpected(metadata.error());
@@ -307,7 +309,7 @@ class Saver {
           base_ ? sql::read_journal(connection_.meta(), proto::journal_start(base_->at)) : std::vector<sql::JournalRecord>{};
       if (!records) return std::unexpected(records.error());
       journal = *std::move(records);
-      return {};
+      return numbers.read_bases(connection_.meta(), connection_.kv(), databases, saved.definitions);
     });
     if (!moment) return moment;
     if (base_ && base_->recovered != moment->recovered) start_over("ranges have lost their quorum, and were recovered");  // J10
@@ -316,12 +318,12 @@ class Saver {
               .from = base_ ? base_->at : Timestamp{},
               .to = moment->at,
               .recovered = moment->recovered};
-    if (!base_ || base_->written != saved.written) head.definitions = std::move(saved.definitions);
     head.numbers = std::move(saved.numbers);
     head.revision = saved.revision;
     if (base_) connection_.sleep(std::min(closing_wait, options_.every / 2));
     Part part{base_ ? kind : Kind::full, head.from, head.to};
     auto written = base_ ? add_journal(connection_, std::move(journal), base_->revision, head) : Result<void>{};
+    if (written) written = add_definitions(saved, numbers, head);
     if (written) written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
     if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
       start_over("the changes since " + shown(base_->at) + " are no longer kept");
@@ -337,6 +339,15 @@ class Saver {
       return std::unexpected(moved.error());
     if (auto recorded = record(part); !recorded) return std::unexpected(recorded.error());
     return moment;
+  }
+
+  /// An increment leaves them out if nothing has changed them.
+  Result<void> add_definitions(SavedMetadata& saved, const ExactNumbers& numbers, Head& head) {
+    const auto has_commits = base_ ? ExactNumbers::correct_journal(connection_, head) : false;
+    if (!has_commits) return std::unexpected(has_commits.error());
+    if (base_ && base_->written == saved.written && !*has_commits) return {};
+    head.definitions = std::move(saved.definitions);
+    return numbers.correct(connection_, head.to, *head.definitions);
   }
 
   Result<void> to_stream(const Head& head, const std::vector<env::KeySpan>& spans, Part& part) {

@@ -16,14 +16,6 @@ constexpr std::string_view setting_prefix = "setting/";
 constexpr std::string_view setting_copy_prefix = "setting_copy/";
 constexpr int publish_attempts_max = 10;  // against others who copy the same
 
-/// The value of the key, and of setting_copy/<name>.
-struct BasedNumber {
-  int64_t number = 0;
-  Revision base{};  // zero: there has been no direct write
-
-  static constexpr auto fields() { return FieldList<&BasedNumber::number, &BasedNumber::base>{}; }
-};
-
 std::unexpected<Error> damaged_number(std::string_view name) {
   return fail(Code::bad_data, "the database's " + std::string{name} + " is damaged", "set it again");
 }
@@ -40,12 +32,12 @@ Bytes numbers_of_database(uint64_t database) {
 struct DatabaseNumbers::Setting {
   int64_t number = 0;
   Revision revision{};
-  BasedNumber direct{};  // the base
+  Based direct{};  // the base
 
   /// The number that counts, given the value of the key.
   Result<int64_t> with(const std::optional<Bytes>& stored, std::string_view name) const {
     if (!stored) return direct.number;
-    const auto set = codec::decode<BasedNumber>(*stored);
+    const auto set = codec::decode<Based>(*stored);
     if (!set) return damaged_number(name);
     return set->base == direct.base ? set->number : direct.number;
   }
@@ -55,6 +47,24 @@ bool DatabaseNumbers::has(const PragmaHead& pragma) { return std::ranges::count(
 
 env::KeySpan DatabaseNumbers::span(uint64_t database) {
   return {numbers_of_database(database), numbers_of_database(database + 1)};
+}
+
+env::KeySpan DatabaseNumbers::span() { return {numbers_of_database(0), numbers_of_database(INT64_MAX)}; }
+
+Result<DatabaseNumbers::Stored> DatabaseNumbers::decode(BytesView key, BytesView value) {
+  uint64_t table = 0, kind = 0;
+  if (auto taken = codec::take_key_prefix(key, table, kind); !taken) return std::unexpected(taken.error());
+  const codec::Value database = codec::take_key_part(key).value_or(codec::Value{});
+  const codec::Value name = codec::take_key_part(key).value_or(codec::Value{});
+  const auto set = codec::decode<Based>(value);
+  if (!set || !std::holds_alternative<int64_t>(database) || !std::holds_alternative<std::string>(name))
+    return damaged_number("user_version or application_id");
+  return Stored{static_cast<uint64_t>(std::get<int64_t>(database)), std::get<std::string>(name), *set};
+}
+
+Result<DatabaseNumbers::Based> DatabaseNumbers::base(std::string_view name) {
+  const auto known = setting(name);
+  return known ? Result<Based>{known->direct} : std::unexpected(known.error());
 }
 
 Bytes DatabaseNumbers::key(std::string_view name) const {
@@ -76,7 +86,7 @@ Result<DatabaseNumbers::Setting> DatabaseNumbers::setting(std::string_view name)
   if (!number) return fail(Code::bad_data, "metadata key " + entry->key + " does not hold what it should");
   if (copy == range->entries.end() || copy->mod_revision != entry->mod_revision)
     return Setting{*number, entry->mod_revision, {*number, entry->mod_revision}};
-  const auto direct = codec::decode<BasedNumber>(copy->value);
+  const auto direct = codec::decode<Based>(copy->value);
   if (!direct) return damaged_number(name);
   return Setting{*number, entry->mod_revision, *direct};
 }
@@ -98,7 +108,7 @@ Result<void> DatabaseNumbers::set(std::string_view name, int64_t number, Reader&
     return std::unexpected(locked.error());
   const auto known = setting(name);
   if (!known) return std::unexpected(known.error());
-  buffer.put(at, codec::encode(BasedNumber{number, known->direct.base}));
+  buffer.put(at, codec::encode(Based{number, known->direct.base}));
   return {};
 }
 

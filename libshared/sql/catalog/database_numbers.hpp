@@ -1,7 +1,7 @@
 // PRAGMA user_version and application_id: numbers of a database that transactions read and write like rows.
 //
 //   key (system_table, 4, database, name)   the number, as a transaction has set it
-//   metadata setting/<name>                 the number for backups and earlier releases, which read and write only this
+//   metadata setting/<name>                 the number for restores and earlier releases, which know only this
 //   metadata setting_copy/<name>            written together with that, if it is only a copy of the key: what was there before
 //
 // The last direct write of setting/<name>, by a restore or an earlier release, is the *base*. The key names the base that it has replaced,
@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "base/result.hpp"
@@ -42,6 +43,26 @@ class DatabaseNumbers {
   Result<void> set(std::string_view name, int64_t number, Reader& reader, WriteBuffer& buffer);
   /// Copies what is committed to the metadata: after a commit, and whenever a reader finds that this was left undone.
   Result<void> publish(std::string_view name);
+
+  // For backups:
+
+  /// The value of a key, or a direct write with its own revision.
+  struct Based {
+    int64_t number = 0;
+    Revision base{};  // zero: there has been no direct write
+
+    static constexpr auto fields() { return FieldList<&Based::number, &Based::base>{}; }
+  };
+  struct Stored {
+    uint64_t database = 0;
+    std::string name;
+    Based value;
+  };
+  /// The keys of all databases.
+  static env::KeySpan span();
+  static Result<Stored> decode(BytesView key, BytesView value);
+  /// The last direct write.
+  Result<Based> base(std::string_view name);
 
  private:
   struct Setting;
