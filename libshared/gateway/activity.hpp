@@ -36,15 +36,14 @@ struct Activity {
   std::string advisory_lock{};         // that it waits for
   std::vector<uint32_t> blocked_by{};  // at a table or an advisory lock; only the leaders of ranges know those at rows
   Protocol protocol = Protocol::postgresql;
-  std::string gateway{};            // its address
-  int64_t seen_at = 0;              // when all this was true
-  std::vector<uint64_t> written{};  // ids of the tables that its open transaction has changed
+  std::string gateway{};  // its address
+  int64_t seen_at = 0;    // when all this was true
 
   static constexpr auto fields() {
     return FieldList<&Activity::process, &Activity::role, &Activity::user, &Activity::database, &Activity::application,
                      &Activity::address, &Activity::state, &Activity::statement, &Activity::connected_at,
                      &Activity::transaction_at, &Activity::statement_at, &Activity::awaits, &Activity::advisory_lock,
-                     &Activity::blocked_by, &Activity::protocol, &Activity::gateway, &Activity::seen_at, &Activity::written>{};
+                     &Activity::blocked_by, &Activity::protocol, &Activity::gateway, &Activity::seen_at>{};
   }
 };
 

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <random>
 #include <utility>
 
 #include "client/row_locks.hpp"
 #include "policy/locality.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/region.hpp"
 
@@ -19,6 +21,13 @@ constexpr size_t stack_bytes = 2 << 20;
 constexpr Duration poll = std::chrono::milliseconds{1};
 constexpr Duration clear_up_max = std::chrono::seconds{1};
 constexpr Duration look_interval = std::chrono::seconds{1};
+
+/// TL4 knows sessions by their numbers. Servers give their clients other ones.
+Result<std::unique_ptr<sql::Session>> numbered(Result<std::unique_ptr<sql::Session>> session) {
+  thread_local std::minstd_rand random{std::random_device{}()};
+  if (session) (*session)->identify(sql::first_unlisted_session | random());
+  return session;
+}
 
 }  // namespace
 
@@ -103,12 +112,12 @@ void Gateway::close() {
 Result<std::unique_ptr<sql::Session>> Gateway::session(sql::SessionOptions options) { return session(kv_, std::move(options)); }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session(env::Kv& kv, sql::SessionOptions options) {
-  return sql::Session::open(kv, catalog(), completed(std::move(options)));
+  return numbered(sql::Session::open(kv, catalog(), completed(std::move(options))));
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, sql::SessionOptions options) {
   options.roles = &catalog();
-  return sql::Session::open(kv_, database.catalog(), completed(std::move(options)));
+  return numbered(sql::Session::open(kv_, database.catalog(), completed(std::move(options))));
 }
 
 /// With what this gateway gives all of its sessions.

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "client/row_locks.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
+#include "sql/catalog/open_writers.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::gateway {
@@ -9,6 +12,7 @@ namespace ddb::gateway {
 namespace {
 
 constexpr Duration close_poll = std::chrono::milliseconds{1};
+constexpr uint32_t awaited_locks_max = 20'000;
 
 }  // namespace
 
@@ -28,6 +32,13 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
   if (!catalog) return std::unexpected(catalog.error());
   catalog_ = *std::move(catalog);
+  catalog_->open_writers().wait_context().row_locks = [this](bool awaited) {
+    return client::row_locks(cluster_, fibers_, {}, awaited_locks_max, awaited);
+  };
+  watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
+    catalog_->open_writers().look_soon();
+    if (!ticking_) tick_now();
+  });
   watch_schema();
   tick_later();
   return {};

@@ -96,8 +96,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
                     .transaction_at = executing_ || in_transaction() ? transaction_at_ : 0,
                     .statement_at = statement_at_,
                     .awaits = session_ && session_->waits_for_lock() ? Awaits::row : Awaits::nothing,
-                    .protocol = Protocol::rpc,
-                    .written = session_ ? session_->written_tables() : std::vector<uint64_t>{}};
+                    .protocol = Protocol::rpc};
   }
 
   void signal(bool ends) {

@@ -263,6 +263,7 @@ class Backend {
   Tag create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone);
   SqlResult<void> note_at_commit(const std::string& sql);
   Tag create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone);
+  SqlResult<void> await_writers(const std::vector<std::string>& tables);
   Tag truncate(const TruncateCommand& command, bool alone);
   Tag drop(const DropCommand& command, bool alone);
   std::vector<std::string> views_of(const std::vector<std::string>& names);

@@ -26,6 +26,8 @@ Awaits Backend::awaits() const {
 Activity Backend::activity() const {
   const bool active = running_ || copy_;
   const char* const idle = !block_ ? "idle" : failed_ ? "idle in transaction (aborted)" : "idle in transaction";
+  std::vector<uint32_t> blockers = locks_.blockers();
+  std::ranges::transform(blockers, blockers.begin(), sql::shown_session);
   return {.process = surroundings_.process,
           .role = role_,
           .user = environment_.user,
@@ -39,8 +41,7 @@ Activity Backend::activity() const {
           .statement_at = statement_at_,
           .awaits = awaits(),
           .advisory_lock = locks_.awaited() ? locks_.awaited()->name : "",
-          .blocked_by = locks_.blockers(),
-          .written = session_ ? session_->written_tables() : std::vector<uint64_t>{}};
+          .blocked_by = std::move(blockers)};
 }
 
 void Backend::begin_statement(const Statement& statement) {

@@ -6,7 +6,6 @@
 #include "pg/backend_inside.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/catalog/open_writers.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/definer.hpp"
 #include "pg/type/namespaces.hpp"
@@ -148,6 +147,19 @@ Backend::Tag Backend::create_as(const CreateAsCommand& command, std::span<const 
   return command.fills ? tag : "CREATE TABLE AS";
 }
 
+/// Here and not in the session, so that pg_blocking_pids() knows of the wait.
+SqlResult<void> Backend::await_writers(const std::vector<std::string>& tables) {
+  if (surroundings_.gateways == nullptr) return {};
+  const auto schema = with_temporaries();
+  std::set<uint64_t> ids;
+  for (const std::string& name : tables)
+    if (const sql::Table* const table = schema->find_table(name); table != nullptr && table->id < temporary_ids)
+      ids.insert(table->id);
+  const auto blockers = session_->open_writers(ids);
+  const auto waited = blockers ? locks_.wait_out(*blockers, settings_.lock_timeout()) : std::unexpected(blockers.error());
+  return waited ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(waited.error()));
+}
+
 Backend::Tag Backend::truncate(const TruncateCommand& command, bool alone) {
   const auto schema = this->schema();
   std::vector<std::string> tables = command.tables;
@@ -158,11 +170,7 @@ Backend::Tag Backend::truncate(const TruncateCommand& command, bool alone) {
     }
     tables.push_back(others[0].table->name);
   }
-  if (surroundings_.gateways != nullptr) {
-    OpenWriters writers{*surroundings_.gateways, surroundings_.process, *schema, tables};
-    if (auto waited = locks_.wait_out([&] { return writers.remaining(); }, settings_.lock_timeout()); !waited)
-      return std::unexpected(sql::to_sql_error(waited.error()));
-  }
+  if (auto waited = await_writers(tables); !waited) return std::unexpected(waited.error());
   std::vector<std::string> statements;
   for (const auto& table : children_first(tables, *schema)) statements.push_back("TRUNCATE " + sql::quote_name(table));
   for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {

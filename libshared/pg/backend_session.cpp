@@ -46,6 +46,7 @@ SqlResult<void> Backend::open_session() {
   options.tells_decimals = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;
+  options.awaits_writers = false;
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
     if (!std::exchange(*begun, true)) {  // the session's own connection is the first

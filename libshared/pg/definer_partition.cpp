@@ -400,6 +400,10 @@ Backend::Tag Backend::Definer::truncate(const TruncateCommand& command, bool alo
   TruncateCommand others = command;
   if (std::erase_if(others.tables, [&](const std::string& name) { return Partition::find(*schema, name).has_value(); }) == 0)
     return backend_.truncate(command, alone);
+  std::vector<std::string> stored = others.tables;  // all of them before the first read
+  for (const std::string& name : command.tables)
+    if (const auto partition = Partition::find(*schema, name)) stored.push_back(partition->parent);
+  if (auto waited = backend_.await_writers(stored); !waited) return std::unexpected(waited.error());
   return backend_.in_transaction(alone, [&]() -> Tag {
     for (const std::string& name : command.tables)
       if (const auto partition = Partition::find(*backend_.schema(), name))

@@ -97,6 +97,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"range/", nothing, cluster, left_out, vital, knows},
       MetaKey{"recovered/", replicas, cluster, left_out, vital, knows},
       MetaKey{"rowid/", numbers, database, saved, little, knows},
+      MetaKey{"rowid_floor/", nothing, database, left_out, little, ignores},
       MetaKey{"schema/access", nothing, database, saved, vital, harms},
       MetaKey{"schema/migration/", nothing, database, saved, vital, harms},
       MetaKey{"schema/table/", nothing, database, saved, vital, knows},
@@ -108,6 +109,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"use/", nothing, database, left_out, little, ignores},
+      MetaKey{"writers/", nothing, database, left_out, little, ignores},
       MetaKey{"written_off/", nothing, cluster, left_out, vital, knows},
   };
 }();

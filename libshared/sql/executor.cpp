@@ -78,7 +78,7 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
       checks_{configured(db_).get()},
       deferred_unique_{db_.get()},
       sequences_{db_.get(), catalog.row_ids(), random_},
-      stages_{db_.get(), catalog.row_ids(), sequences_.drawn(), checks_, deferred_unique_},
+      stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_},
       temporary_{db_.get()},
       temporary_keys_{db_.get()},
       planner_{db_.get(), stages_, temporary_, options.tells_decimals} {
@@ -413,13 +413,14 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
     if (auto edits = draft_->edit_access(edit); !edits) return end(false), std::unexpected(to_sql_error(edits.error()));
   }
   if (draft_) txn_->forget_rows_without_table(*schema_);
-  if (draft_ && (draft_->changes() || edit)) {
-    if (auto unique = check_unfilled_indexes(); !unique) {
-      still_open = true;
-      return unique;
-    }
-    return commit_draft();
+  const bool defines = draft_ && (draft_->changes() || edit);
+  if (auto unique = defines ? check_unfilled_indexes() : SqlResult<void>{}; !unique) {
+    still_open = true;
+    return unique;
   }
+  if (auto unique = stages_.used_rowids().certify(*txn_, *schema_, kv_); !unique)
+    return end(false), std::unexpected(in_words(unique.error()));
+  if (defines) return commit_draft();
   const auto committed = txn_->commit();
   end(committed.has_value());
   if (!committed) return std::unexpected(in_words(committed.error()));
@@ -689,8 +690,11 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   if (!keeps || !finished) buffer.undo_to(mark);
   if (!txn_->has_savepoints()) buffer.forget_marks();
   if (transaction_lost_) rollback();
-  for (const uint64_t table : stages_.take_written())
-    if (txn_ != nullptr) txn_->touch(table, !one_statement_);
+  for (const uint64_t table : stages_.take_written()) {
+    if (txn_ == nullptr) break;
+    txn_->touch(table);
+    if (!one_statement_) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table);
+  }
   rows_since_ |= draft_ != nullptr;
   if (draft_ && changed && finished) {
     if (auto placed = place_own(); !placed) return std::unexpected(placed.error());

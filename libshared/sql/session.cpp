@@ -363,16 +363,8 @@ void Session::unlock_since_savepoint() {
   impl_->replayable = false;
   impl_->executor.transaction().unlock_since_savepoint();
 }
-bool Session::has_locks() const {
-  if (!impl_->executor.in_transaction()) return false;
-  const Transaction& transaction = impl_->executor.transaction();
-  return transaction.locked_keys() > 0 || !transaction.written().empty();
-}
-std::vector<uint64_t> Session::written_tables() const {
-  if (!impl_ || !impl_->executor.in_transaction()) return {};
-  const std::set<uint64_t>& written = impl_->executor.transaction().written();
-  return {written.begin(), written.end()};
-}
+bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().has_locks(); }
+Result<OpenWriters::Blockers> Session::open_writers(const std::set<uint64_t>& tables) { return impl_->open_writers(tables); }
 bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
 void Session::note_effect() { impl_->has_effect = true; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }

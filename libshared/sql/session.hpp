@@ -65,6 +65,8 @@ struct SessionOptions {
   bool tells_decimals = false;
   /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
   bool tells_deadlocks = false;
+  /// TRUNCATE waits for open writers. False: the caller does, with Session::open_writers().
+  bool awaits_writers = true;
   /// Told before each pass.
   std::function<void(TriggerPass)> triggers_run = {};
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
@@ -150,8 +152,9 @@ class Session {
   void unlock_since_savepoint();
   /// Others may have to wait for the open transaction.
   bool has_locks() const;
-  /// Ids of the tables whose rows the open transaction has changed.
-  std::vector<uint64_t> written_tables() const;
+  /// As OpenWriters::of(): the other transactions that a TRUNCATE of these tables waits for. If there are any, the next read is at a
+  /// fresh timestamp (K2).
+  Result<std::function<Result<std::vector<uint32_t>>()>> open_writers(const std::set<uint64_t>& tables);
   /// The running statement waits for another transaction's lock. From any thread.
   bool waits_for_lock() const;
   /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.

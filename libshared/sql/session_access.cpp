@@ -59,6 +59,34 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
   return {};
 }
 
+Result<OpenWriters::Blockers> Session::Impl::open_writers(const std::set<uint64_t>& tables) {
+  const OpenWriters::Ticket none;
+  auto blockers = catalog.open_writers().of(tables, executor.in_transaction() ? executor.transaction().writer() : none);
+  if (!blockers || !executor.in_transaction() || as_of || executor.waits() ||
+      executor.isolation == env::Isolation::read_committed)
+    return blockers;
+  const auto sessions = (*blockers)();
+  if (!sessions) return std::unexpected(sessions.error());
+  if (!sessions->empty()) executor.transaction().read_anew();  // its snapshot would lack their rows
+  return blockers;
+}
+
+/// A deadlock ends the transaction.
+SqlResult<void> Session::Impl::await_writers(uint64_t table) {
+  if (!options.awaits_writers || options.read_only || as_of) return {};
+  LockLimits& limits = executor.lock_limits;
+  limits.interrupted = false;
+  const auto blockers = open_writers({table});
+  if (!blockers) return std::unexpected(to_sql_error(blockers.error()));
+  limits.waiting = true;
+  const auto waited =
+      catalog.open_writers().wait(*blockers, static_cast<uint32_t>(limits.session), limits.timeout, limits.interrupted);
+  limits.waiting = false;
+  if (waited) return {};
+  if (waited.error().code == Code::deadlock) close();
+  return std::unexpected(to_sql_error(waited.error()));
+}
+
 /// TRUNCATE [TABLE] name does what DELETE does without WHERE, by a right of its own. What is planned for it is to serve
 /// nobody else.
 SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Delivery& delivery) {
@@ -70,8 +98,11 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
   const auto schema = executor.present_schema();
   const Table* const table = executor.temporary().owns("", name) ? nullptr : schema->find_table(name);
-  if (table == nullptr || (*rights)->everything()) return run({statement, {}, nullptr}, delivery);
-  if (!(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
+  if (table == nullptr) return run({statement, {}, nullptr}, delivery);
+  const bool may_all = (*rights)->everything();
+  if (!may_all && !(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
+  if (auto waited = await_writers(table->id); !waited) return std::unexpected(waited.error());
+  if (may_all) return run({statement, {}, nullptr}, delivery);
   executor.act_as(executor.role());  // a plan of the same DELETE may have policies
   replayable = false;                // earlier statements would not be judged either
   executor.truncates = true;

@@ -194,6 +194,8 @@ struct Session::Impl {
   void note_for_audit(std::string_view tag, const ParsedStatement& s, const StatementSqlResult& done) const;
   SqlResult<void> may_define(const ParsedStatement& s);
   SqlResult<void> may_administer(std::string_view what);
+  Result<OpenWriters::Blockers> open_writers(const std::set<uint64_t>& tables);
+  SqlResult<void> await_writers(uint64_t table);
   SqlResult<StatementResult> truncate(const ParsedStatement& s, Delivery& delivery);
   /// Somebody has to own what a statement has made.
   SqlResult<void> own_new(const Schema& before, const std::vector<std::string>& names);

@@ -82,12 +82,13 @@ SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
     if (still_open) return std::unexpected(committed.error());
     // Of keys that had to be absent, statements have left those to the commit whose rowids they drew themselves.
     const bool unlucky = committed.error().error.code == Code::exists && options.unique_check == UniqueCheck::at_statement;
+    const bool draws_anew = unlucky || is_rowid_clash(committed.error().error);
     if (!worth_restarting(committed.error().error) && !unlucky) {
       close();
       return std::unexpected(committed.error());
     }
     const SqlError taken = to_sql_error({Code::conflict, "another gateway has used a rowid that this transaction drew", {}, {}});
-    if (auto restarted = restart(unlucky ? taken : committed.error(), !unlucky); !restarted) return std::unexpected(restarted.error());
+    if (auto restarted = restart(unlucky ? taken : committed.error(), !draws_anew); !restarted) return std::unexpected(restarted.error());
   }
 }
 

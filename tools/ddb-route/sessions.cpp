@@ -13,7 +13,7 @@
 
 #include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
-#include "pg/catalog/row_locks.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/row/key_literal.hpp"
 
@@ -58,8 +58,9 @@ Result<std::map<uint32_t, std::string>> add_row_waits(gateway::Gateway& own, std
     const auto waiter = lock.granted ? all.end() : std::ranges::find(all, lock.session, &Activity::process);
     if (waiter == all.end()) continue;
     waiter->awaits = Awaits::row;
-    for (const proto::RowLock* const holder : pg::holders_against(*locks, lock))
-      if (std::ranges::count(waiter->blocked_by, holder->session) == 0) waiter->blocked_by.push_back(holder->session);
+    for (const proto::RowLock* const holder : sql::holders_against(*locks, lock))
+      if (const uint32_t shown = sql::shown_session(holder->session); std::ranges::count(waiter->blocked_by, shown) == 0)
+        waiter->blocked_by.push_back(shown);
     const sql::KeyName name = sql::name_of_key(*schema, lock.key);
     if (name.table.empty()) continue;  // of another database
     awaited[waiter->process] =

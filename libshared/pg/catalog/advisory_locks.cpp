@@ -4,8 +4,8 @@
 #include <chrono>
 #include <memory>
 
-#include "pg/catalog/deadlock_detector.hpp"
 #include "proto/meta_keys.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
 
@@ -19,13 +19,6 @@ constexpr std::string_view key_prefix = "advisory_lock/";
 Bytes key_of(const std::string& name) { return Bytes{key_prefix} + name; }
 
 }  // namespace
-
-Result<LeaseId> LockContext::lease() const {
-  const auto known = meta->range(Bytes{proto::gateway_prefix} + gateway(), {});
-  if (!known) return std::unexpected(known.error());
-  if (known->entries.empty()) return fail(Code::unavailable, "the gateway is not known to the oracle just now", "try again");
-  return known->entries[0].lease;
-}
 
 Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   if (room_.meta == nullptr) return fail(Code::refused, "there are no advisory locks here");
@@ -61,7 +54,7 @@ Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit,
     if (*taken) return false;
     const auto holder = room_.meta->range(key_of(name), {});
     if (!holder) return std::unexpected(holder.error());
-    if (!holder->entries.empty()) awaited_ = Taken{name, session_named(holder->entries[0].value)};
+    if (!holder->entries.empty()) awaited_ = Taken{name, sql::session_named(holder->entries[0].value)};
     return true;
   };
   auto waited = wait_while(is_blocked, patience);
@@ -84,7 +77,7 @@ Result<void> AdvisoryLocks::wait_out(const std::function<Result<std::vector<uint
 
 /// `is_blocked` keeps blockers() up to date.
 Result<void> AdvisoryLocks::wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience) {
-  DeadlockDetector watch{room_, owner_};
+  sql::DeadlockDetector watch{room_.waits(), owner_};
   for (Duration nap = nap_min, waited{};; nap = std::min(2 * nap, nap_max)) {
     const auto blocked = is_blocked();
     if (!blocked) return std::unexpected(blocked.error());
@@ -109,7 +102,7 @@ Result<std::vector<AdvisoryLocks::Taken>> AdvisoryLocks::all_taken() const {
   const auto known = room_.meta->range(key_prefix, behind);
   if (!known) return std::unexpected(known.error());
   for (const env::MetaEntry& entry : known->entries)
-    out.push_back({.name = entry.key.substr(key_prefix.size()), .owner = session_named(entry.value)});
+    out.push_back({.name = entry.key.substr(key_prefix.size()), .owner = sql::session_named(entry.value)});
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include "env/clock.hpp"
 #include "env/meta.hpp"
 #include "proto/range.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
 
@@ -25,8 +26,9 @@ struct LockContext {
   /// The row locks of the cluster; `awaited`: only of rows that somebody waits for. May be empty.
   std::function<Result<std::vector<proto::RowLock>>(bool awaited)> row_locks = {};
 
+  sql::WaitContext waits() const { return {meta, gateway, row_locks}; }
   /// unavailable: the store does not know the gateway just now.
-  Result<LeaseId> lease() const;
+  Result<LeaseId> lease() const { return waits().lease(); }
 };
 
 }  // namespace ddb::pg

@@ -6,6 +6,7 @@
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/array.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/row/key_literal.hpp"
 
@@ -18,7 +19,9 @@ using namespace catalog;
 
 std::vector<proto::RowLock> known_locks(const Environment& environment, bool awaited) {
   if (!environment.row_locks) return {};
-  return environment.row_locks(awaited).value_or(std::vector<proto::RowLock>{});
+  auto locks = environment.row_locks(awaited).value_or(std::vector<proto::RowLock>{});
+  for (proto::RowLock& one : locks) one.session = sql::shown_session(one.session);
+  return locks;
 }
 
 /// So many are listed at most. Rows that somebody waits for are always among them.
@@ -45,7 +48,7 @@ std::string_view name_of(env::LockMode mode) {
 /// Whom one that waits waits for.
 std::vector<int64_t> blockers(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter) {
   std::vector<int64_t> out;
-  for (const proto::RowLock* const one : holders_against(all, waiter)) {
+  for (const proto::RowLock* const one : sql::holders_against(all, waiter)) {
     const auto process = static_cast<int64_t>(one->session);
     if (std::ranges::find(out, process) == out.end()) out.push_back(process);
   }
@@ -58,14 +61,6 @@ uint64_t table_of(BytesView key) {
 }
 
 }  // namespace
-
-std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter) {
-  std::vector<const proto::RowLock*> out;
-  auto one = std::ranges::lower_bound(all, waiter.key, {}, &proto::RowLock::key);
-  for (; one != all.end() && one->key == waiter.key && one->granted; ++one)
-    if (one->id != waiter.id && static_cast<int>(one->mode) + static_cast<int>(waiter.mode) > 4) out.push_back(&*one);
-  return out;
-}
 
 std::vector<int64_t> blocking(const Environment& environment, int64_t process) {
   std::vector<int64_t> out;

@@ -5,9 +5,6 @@
 
 namespace ddb::pg {
 
-/// Those of `all`, which is in the order of the leaders' lists, that keep `waiter` from its row.
-std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter);
-
 /// Those that hold the client of this process up, at a lock of any kind, each once.
 std::vector<int64_t> blocking(const Environment& environment, int64_t process);
 

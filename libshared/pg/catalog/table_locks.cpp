@@ -8,7 +8,7 @@
 
 #include "base/field_list.hpp"
 #include "codec/archive.hpp"
-#include "pg/catalog/deadlock_detector.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
 
@@ -79,10 +79,10 @@ class Everybody {
   /// The sessions that hold what excludes it; if there are none, those that wait for that.
   std::vector<uint32_t> blockers(const std::string& key, const TableLock& wanted) const {
     std::vector<uint32_t> out;
-    for (const std::string& holder : holders(key, wanted)) out.push_back(session_named(holder));
+    for (const std::string& holder : holders(key, wanted)) out.push_back(sql::session_named(holder));
     if (!out.empty()) return out;
     for (const auto& [other, session] : sessions_)
-      if (other != key && session.locks.waits && clash(*session.locks.waits, wanted)) out.push_back(session_named(other));
+      if (other != key && session.locks.waits && clash(*session.locks.waits, wanted)) out.push_back(sql::session_named(other));
     return out;
   }
   /// TL2: who holds it waits for the session.
@@ -140,7 +140,7 @@ Result<TableLocks::Answer> TableLocks::take(std::span<const TableLock> wanted, s
   };
   const auto over = [](std::vector<uint32_t>* blockers) { blockers->clear(); };
   const std::unique_ptr<std::vector<uint32_t>, decltype(over)> waiting{&blockers_, over};
-  DeadlockDetector watch{room_, owner_};
+  sql::DeadlockDetector watch{room_.waits(), owner_};
   for (Duration nap = lock_nap_min, waited{};;) {
     const auto all = Everybody::read(*room_.meta);
     if (!all) return std::unexpected(all.error());
@@ -192,8 +192,8 @@ Result<std::vector<TableLocks::Listed>> TableLocks::all() const {
   const auto everybody = Everybody::read(*room_.meta);
   if (!everybody) return std::unexpected(everybody.error());
   for (const auto& [key, session] : everybody->sessions()) {
-    for (const TableLock& held : session.locks.held) out.push_back({session_named(key), held, true});
-    if (session.locks.waits) out.push_back({session_named(key), *session.locks.waits, false});
+    for (const TableLock& held : session.locks.held) out.push_back({sql::session_named(key), held, true});
+    if (session.locks.waits) out.push_back({sql::session_named(key), *session.locks.waits, false});
   }
   return out;
 }

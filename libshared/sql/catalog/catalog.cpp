@@ -11,6 +11,8 @@
 #include "sql/catalog/gateway_schema.hpp"
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/migration_clients.hpp"
+#include "sql/catalog/open_writers.hpp"
+#include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
 
@@ -54,6 +56,8 @@ struct Catalog::Impl {
   MigrationClients clients;
   SchemaUseCounter use;
   RowIds row_ids;
+  RowidFloors rowid_floors{metadata, gateway, drafts, row_ids};
+  OpenWriters open_writers{metadata, gateway, options};
   SchemaChanger changer;
   DroppedTables dropped;
   std::atomic<bool> ticking = false;
@@ -223,6 +227,9 @@ void Catalog::discard(Draft& draft, bool placed) {
   (void)impl_->drafts.discard(draft.ticket(), draft.next_id(), placed);
 }
 
+RowidFloors& Catalog::rowid_floors() { return impl_->rowid_floors; }
+OpenWriters& Catalog::open_writers() { return impl_->open_writers; }
+
 DatabaseNumbers Catalog::numbers() {
   return {impl_->metadata, impl_->key_space, impl_->gateway.schema()->next_id >> proto::object_ids_log2};
 }
@@ -237,6 +244,7 @@ Result<void> Catalog::tick() {
   if (impl_->ticking.exchange(true)) return {};
   auto done = impl_->gateway.tick();
   if (done) done = impl_->clients.tell(impl_->gateway.name(), impl_->gateway.lease());
+  if (done) done = impl_->open_writers.tick();
   impl_->is_migrating = !impl_->gateway.schema()->open.empty();
   if (done && impl_->is_migrating) done = impl_->use.tell(impl_->gateway.name(), impl_->gateway.lease(), impl_->options.now());
   if (const Instant now = impl_->options.now(); done && now - impl_->swept >= sweep_interval) {

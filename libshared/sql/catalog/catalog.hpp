@@ -87,6 +87,8 @@ class Catalog;
 class DatabaseNumbers;
 class InDoubtSchema;
 class Draft;
+class OpenWriters;
+class RowidFloors;
 enum class Side : uint8_t;
 struct MigrationOrder;
 
@@ -223,6 +225,8 @@ class Catalog {
   void look_soon();
 
   RowIds& row_ids();
+  RowidFloors& rowid_floors();
+  OpenWriters& open_writers();
   DatabaseNumbers numbers();
 
   struct Impl;

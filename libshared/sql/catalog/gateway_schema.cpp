@@ -315,6 +315,27 @@ Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after
   return true;
 }
 
+Result<void> GatewaySchema::await_commits(uint64_t version) {
+  std::vector<uint64_t> committing;
+  {
+    const std::lock_guard lock{mutex_};
+    for (const auto& [id, pin] : pins_)
+      if (pin.committing) committing.push_back(id);
+  }
+  const auto have_ended = [&] {
+    const std::lock_guard lock{mutex_};
+    return std::ranges::none_of(committing, [&](uint64_t id) { return pins_.contains(id); });
+  };
+  const Instant until = options_.now() + options_.lease_ttl + quiet_wait;
+  for (Duration nap = nap_min; options_.now() < until; nap = std::min(2 * nap, nap_max)) {
+    const auto others = version == 0 ? version : lease_.lowest_of_others(version);
+    if (!others) return std::unexpected(others.error());
+    if (*others >= version && have_ended()) return {};
+    options_.sleep(nap);
+  }
+  return fail(Code::deadlock, "an explicit rowid waits for a commit that does not end", "restart the transaction");
+}
+
 Result<void> GatewaySchema::wait_for(uint64_t version) {
   const Instant start = options_.now();
   bool told = false;

@@ -71,6 +71,9 @@ class GatewaySchema {
   Result<StoredSchema> newest();
   /// Until every living gateway is at this version; try_again when one stays behind for too long.
   Result<void> wait_for(uint64_t version);
+  /// SC20: until the commits that are under way here have ended, and all other living gateways are at `version`; zero: at any.
+  /// deadlock: that takes longer than a lease, so a commit probably waits for a row that the caller has locked.
+  Result<void> await_commits(uint64_t version);
   /// refused: a living gateway's program does not know the level (schema_level.hpp); it is named.
   Result<void> all_know(uint32_t level) { return lease_.all_know(level); }
   /// Tells other gateways which version this one uses, as tick() does.

@@ -40,8 +40,10 @@ Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course
       Sequence& sequence = sequences_[table];
       sequence.only_observed = false;
       if (sequence.next < sequence.end && sequence.next <= course.last) {
-        if (!autoincrement || sequence.next < sequence.noted)
+        if (!autoincrement || sequence.next < sequence.noted) {
+          sequence.holding.drawn_end = sequence.next + 1;
           return static_cast<int64_t>(std::exchange(sequence.next, sequence.next + course.step));
+        }
         unnoted = sequence.end;
       }
       if (sequence.next >= past_end && !course.cycle) return std::nullopt;
@@ -79,7 +81,9 @@ Result<void> RowIds::set(uint64_t table, uint64_t next) {
   if (!put) return std::unexpected(put.error());
   const std::lock_guard lock{mutex_};
   Sequence& sequence = sequences_[table];
-  if (put->revision > sequence.mark) sequence = {.next = next, .end = next, .mark = put->revision, .noted = sequence.noted, .only_observed = false};
+  if (put->revision > sequence.mark)
+    sequence = {.next = next, .end = next, .mark = put->revision, .noted = sequence.noted, .only_observed = false,
+                .holding = {next, sequence.holding.drawn_end}};
   return {};
 }
 
@@ -152,7 +156,8 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
     if (put->revision > sequence.mark)
       sequence = {.next = from, .end = end, .block = std::min(block * 2, block_max), .mark = put->revision,
                   .ahead = after(block * noted_blocks), .noted = sequence.noted,
-                  .only_observed = sequence.only_observed && revision == sequence.mark, .observed = sequence.observed};
+                  .only_observed = sequence.only_observed && revision == sequence.mark, .observed = sequence.observed,
+                  .holding = {free == sequence.end ? sequence.holding.from : free, sequence.holding.drawn_end}};
     return true;
   }
   return fail(Code::try_again, "rowids are being leased by too many gateways at once", "try again");
@@ -167,6 +172,17 @@ Result<std::optional<int64_t>> RowIds::last(uint64_t table) {
   const std::lock_guard lock{mutex_};
   const Sequence& sequence = sequences_[table];
   return static_cast<int64_t>((sequence.end == *free ? sequence.next : *free) - 1);
+}
+
+RowIds::Holding RowIds::holding(uint64_t table) {
+  const std::lock_guard lock{mutex_};
+  return sequences_[table].holding;
+}
+
+void RowIds::skip_below(uint64_t table, uint64_t floor) {
+  const std::lock_guard lock{mutex_};
+  Sequence& sequence = sequences_[table];
+  sequence.next = std::max(sequence.next, std::min(floor, sequence.end));
 }
 
 Numbering RowIds::numbering(uint64_t table, bool autoincrement) {

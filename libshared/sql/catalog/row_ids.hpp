@@ -48,6 +48,14 @@ class RowIds {
   /// The calls of observe() here, with ids from 1 on, if no row of the table has ever got its id otherwise: by next(), or at another gateway.
   /// Else zero. One metadata request at most.
   Result<uint64_t> sole_observations(uint64_t table);
+  /// What this gateway has of a table's ids (SC20).
+  struct Holding {
+    uint64_t from = 1;       // no other gateway has leased any from here to the end of this one's block
+    uint64_t drawn_end = 1;  // above all that next() has given here
+  };
+  Holding holding(uint64_t table);
+  /// Drops the part of the leased block that is below `floor`.
+  void skip_below(uint64_t table, uint64_t floor);
   /// next() and observe(), for rows that another table's are made into; nullopt: draws one.
   Numbering numbering(uint64_t table, bool autoincrement);
   /// The gateway ends: blocks that nobody has leased beyond are shortened to what was given, so that a script of one-shot
@@ -69,6 +77,7 @@ class RowIds {
     uint64_t noted = 1;      // numbers below this are noted as given
     bool only_observed = true;  // no id was drawn here, and no other gateway had leased before `mark`
     uint64_t observed = 0;
+    Holding holding = {};
   };
   Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement);
   /// Has numbers below `end` noted.

@@ -9,6 +9,7 @@
 #include "policy/place_rules.hpp"
 #include "sql/catalog/inherited_places.hpp"
 #include "proto/migration.hpp"
+#include "sql/catalog/rowid_floors.hpp"
 
 namespace ddb::sql {
 
@@ -181,7 +182,7 @@ Result<Revision> SchemaStore::settle(const Schema& after) {
 }
 
 Result<void> SchemaStore::forget_row_ids(uint64_t table) {
-  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table))});
+  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table)), erase(RowidFloors::key(table))});
   if (!done) return std::unexpected(done.error());
   return {};
 }

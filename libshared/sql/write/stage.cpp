@@ -232,8 +232,10 @@ struct Stages::Hooks {
   }
 };
 
-Stages::Stages(sqlite3* db, RowIds& row_ids, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys, DeferredUnique& deferred_unique)
-    : db_{db}, row_ids_{row_ids}, numbers_{numbers}, foreign_keys_{foreign_keys}, deferred_unique_{deferred_unique} {
+Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
+               DeferredUnique& deferred_unique)
+    : db_{db}, row_ids_{row_ids}, numbers_{numbers}, foreign_keys_{foreign_keys}, deferred_unique_{deferred_unique},
+      used_rowids_{row_ids, floors} {
   const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db_, without_quotes(name).c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr,
                                nullptr);
@@ -495,6 +497,7 @@ void Stages::forget_noted() {
 }
 
 void Stages::begin_statement(bool stays_open) {
+  for (auto& [id, stage] : stages_) stage->fresh.clear();
   notes_freed_ = stays_open;
   freed_.clear();
   if (watcher_ != nullptr) watcher_->statement_begins();
@@ -556,7 +559,6 @@ std::optional<Error> Stages::take_error() { return std::exchange(error_, std::nu
 
 Result<void> Stages::end_statement() {
   for (auto& [id, stage] : stages_) {
-    stage->fresh.clear();
     const auto brought = std::exchange(stage->brought, std::nullopt);
     if (!brought) continue;
     if (auto told = used_rowids_.observe(*stage->table, *brought); !told) return told;
@@ -579,13 +581,20 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
     if (auto told = used_rowids_.observe(*stage.table, *stage.brought); !told) return std::unexpected(told.error());
     stage.brought.reset();
   }
+  const bool has_other_key = stage.table->clustering == Clustering::primary_key;
+  if (has_other_key && stage.fresh.empty()) {
+    if (auto may = used_rowids_.before_drawing(*stage.table); !may) return std::unexpected(may.error());
+  }
   const auto fresh = [&] { return row_ids_.next(stage.table->id, stage.table->autoincrement); };
   const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
   // A watcher remembers rowids itself, and two records of them would give one twice.
   const auto drawn = earlier ? Result<int64_t>{*earlier} : watcher_ != nullptr ? fresh() : numbers_.draw(stage.table->id, fresh);
   if (!drawn) return drawn;
   if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
-  if (stage.table->clustering == Clustering::primary_key) stage.add_drawn(*drawn);
+  if (has_other_key) {
+    stage.add_drawn(*drawn);
+    used_rowids_.drew(*stage.table, *drawn);
+  }
   stage.sole = *drawn;
   stage.drawn = earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
   numbers_.note(stage.table->id, *drawn);

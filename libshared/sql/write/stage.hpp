@@ -51,7 +51,8 @@ class Stages {
   };
 
   /// `numbers`: where drawn rowids are noted.
-  Stages(sqlite3* db, RowIds& row_ids, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys, DeferredUnique& deferred_unique);
+  Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
+         DeferredUnique& deferred_unique);
   ~Stages();
   Stages(const Stages&) = delete;
   Stages& operator=(const Stages&) = delete;
@@ -128,6 +129,7 @@ class Stages {
   std::vector<Bytes> take_folds();
   /// Remembers the rowids that rows brought.
   Result<void> end_statement();
+  UsedRowids& used_rowids() { return used_rowids_; }
 
   /// What the SQL functions of these names say while a statement changes rows: SQLite keeps the first by trigger, and so it is to be told of
   /// the one from before. nullopt: no trigger has changed anything that it may ask about.
@@ -211,7 +213,7 @@ class Stages {
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;
-  UsedRowids used_rowids_{row_ids_};
+  UsedRowids used_rowids_;
   std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (DualWrite)
   std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one

@@ -152,7 +152,7 @@ void Transaction::next_statement(bool again) {
 void Transaction::unlock_since_savepoint() {
   txn_.unlock_since(savepoints_.empty() ? env::LockMark{} : savepoints_.back().locks);
   reader_.forget_locks();
-  if (savepoints_.empty()) written_.clear();
+  if (savepoints_.empty()) writer_.reset();
 }
 
 /// Not through reads_: it has not touched the table by this, so the table may be another after the wait.
@@ -162,6 +162,14 @@ Result<void> Transaction::lock_definition(uint64_t object) {
   const Bytes key = definition_key(object);
   if (auto locked = txn_.lock({&key, 1}, definition_lock(env::LockMode::update)); !locked) return std::unexpected(locked.error());
   if (!has_read) read_anew();
+  return {};
+}
+
+Result<void> Transaction::write_guard(const Bytes& key) {
+  txn_.next_statement(false);  // or a wait would have the last one's reads validated
+  if (auto locked = txn_.lock({&key, 1}, {env::LockMode::update, env::LockMode::update}); !locked)
+    return std::unexpected(locked.error());
+  buffer_.erase(key);
   return {};
 }
 
@@ -346,6 +354,7 @@ Result<void> Transaction::commit(std::optional<env::Write> marker) {
   }
   if (auto absent = check_absent(buffer_.unchecked_erased()); !absent) return absent;
   if (auto entered = enter_commit(); !entered) return entered;
+  if (auto may = may_commit_ ? may_commit_() : Result<void>{}; !may) return may;
   buffer_.forget_marks();
   std::vector<env::Write> writes = buffer_.take([](BytesView) { return true; });
   if (marker) writes.push_back(*std::move(marker));

@@ -14,6 +14,7 @@
 #include "base/result.hpp"
 #include "env/kv.hpp"
 #include "sql/catalog/catalog.hpp"
+#include "sql/catalog/open_writers.hpp"
 #include "sql/catalog/own_tables.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/write_buffer.hpp"
@@ -117,6 +118,12 @@ class Transaction {
   /// Asked once it has read at another time than before, and when it goes on under another version: the gateway may have stood still
   /// meanwhile. An error is that of the request under way.
   void ask_before_going_on(std::function<Result<void>()> may) { may_go_on_ = std::move(may); }
+  /// Asked when the commit holds its schema version, before anything is sent. An error is that of the commit.
+  void ask_before_commit(std::function<Result<void>()> may) { may_commit_ = std::move(may); }
+  /// Locks and erases a key that is no row's. The transaction commits only if no other that does so has committed since.
+  Result<void> write_guard(const Bytes& key);
+  /// The key belongs to a table that the transaction has made.
+  bool owns(BytesView key) const { return reads_.owns(key); }
   /// It has read and written nothing yet, so any version will do.
   bool is_untouched() const { return !txn_.begun() && buffer_.empty() && !as_of_; }
   /// Of such a one: begins under this version.
@@ -150,12 +157,12 @@ class Transaction {
   void forget_rows_without_table(const Schema& schema);
   /// Somebody has put more there.
   void look_again() { reads_.look_again(); }
-  /// A statement has written to this table. `stays_open`: the transaction does, so it is one of written().
-  void touch(uint64_t table, bool stays_open) {
-    reads_.touch(table);
-    if (stays_open) written_.insert(table);
-  }
-  const std::set<uint64_t>& written() const { return written_; }
+  /// A statement has written to this table.
+  void touch(uint64_t table) { reads_.touch(table); }
+  /// Its entry among the open writers.
+  OpenWriters::Ticket& writer() { return writer_; }
+  /// Others may have to wait for it.
+  bool has_locks() const { return locked_keys() > 0 || writer_ != nullptr; }
   /// As OwnTables's.
   std::set<uint64_t> used() const { return reads_.used(); }
   const std::map<uint64_t, Timestamp>& scanned() const { return reads_.scanned(); }
@@ -226,6 +233,7 @@ class Transaction {
 
   SchemaPin pin_;
   std::function<Result<void>()> may_go_on_;
+  std::function<Result<void>()> may_commit_;
   std::function<bool(const InDoubtSchema&)> minds_;
   LeaseId under_{};
   bool defines_ = false;
@@ -239,7 +247,7 @@ class Transaction {
   WriteBuffer buffer_;
   Reader reader_{reads_, buffer_};
   std::vector<Savepoint> savepoints_;
-  std::set<uint64_t> written_;
+  OpenWriters::Ticket writer_;
   size_t locked_absent_ = 0;               // keys
   std::pair<uint64_t, size_t> checked_{};  // the schema version that so many touched tables fit
 };

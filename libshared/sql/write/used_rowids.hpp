@@ -7,23 +7,36 @@
 #include <optional>
 
 #include "sql/catalog/row_ids.hpp"
+#include "sql/catalog/rowid_floors.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/reader.hpp"
 
 namespace ddb::sql {
 
+class Transaction;
+
+/// Of a failed commit: another transaction has committed one of its rowids, so a repetition must draw others.
+bool is_rowid_clash(const Error& error);
+
 /// Of one session. Memory: about a bit for each row where rowids are dense, for the few tables that were last asked about. Not thread-safe.
 class UsedRowids {
  public:
-  explicit UsedRowids(RowIds& row_ids) : row_ids_{row_ids} {}
+  UsedRowids(RowIds& row_ids, RowidFloors& floors) : row_ids_{row_ids}, floors_{floors} {}
 
-  /// The row that has the rowid, as the transaction sees it; nullopt: none.
+  /// The row that has an explicit rowid, as the transaction sees it; nullopt: none.
   /// Errors: of Reader::scan(); bad_data.
   Result<std::optional<env::KeyValue>> holder(Reader& reader, const Table& table, int64_t rowid);
   /// To be told of each rowid that the session writes to such a table.
   void add(const Table& table, int64_t rowid);
   /// RowIds::observe(), for all tables of the session.
   Result<void> observe(const Table& table, int64_t rowid);
+  /// Before a statement's first draw for such a table: drops a revoked block. Errors: of RowidFloors.
+  Result<void> before_drawing(const Table& table);
+  /// To be told of each rowid that is drawn for such a table.
+  void drew(const Table& table, int64_t rowid);
+  /// Just before the commit: makes sure that no other row has one of the transaction's rowids, or gets it (SC20, SC21).
+  /// Errors: conflict; of RowidFloors and env::KvTxn.
+  Result<void> certify(Transaction& txn, const Schema& schema, env::Kv& kv);
   /// Others may have written since the last call of holder().
   void end_transaction();
 
@@ -41,11 +54,25 @@ class UsedRowids {
     bool has(int64_t rowid) const;
   };
 
+  /// The rowids that the open transaction has given to rows of one table.
+  struct Given {
+    uint64_t lowest_drawn = UINT64_MAX;
+    int64_t lowest = INT64_MAX;  // of the explicit ones
+    int64_t highest = INT64_MIN;
+    std::optional<Timestamp> checked_at;  // no row had an explicit one then; nullopt: there is none
+  };
+
+  Result<std::optional<env::KeyValue>> find_holder(Reader& reader, const Table& table, int64_t rowid);
+  Result<bool> certify_table(Transaction& txn, const Table& table, const Given& given, env::Kv& kv);
+  Result<void> check_floors();
+  static Result<void> check_newest(env::Kv& kv, const WriteBuffer& own, const Table& table, Timestamp since);
   Result<void> catch_up(Reader& reader, const Table& table, int64_t rowid, Known& known);
   static Result<void> add_changes(Reader& reader, const Table& table, Known& known);
 
   RowIds& row_ids_;
-  std::map<Bytes, Known> tables_;  // by the prefix of their rows
+  RowidFloors& floors_;
+  std::map<uint64_t, Given> given_;  // by table id
+  std::map<Bytes, Known> tables_;    // by the prefix of their rows
 };
 
 }  // namespace ddb::sql

@@ -1,4 +1,4 @@
-#include "pg/catalog/deadlock_detector.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,10 @@
 #include <utility>
 
 #include "codec/archive.hpp"
-#include "pg/catalog/row_locks.hpp"
+#include "proto/gateways.hpp"
+#include "proto/meta_keys.hpp"
 
-namespace ddb::pg {
+namespace ddb::sql {
 
 namespace {
 
@@ -25,7 +26,7 @@ struct Wait {
 };
 using WaitsOfAll = std::map<uint64_t, Wait>;
 
-/// Transactions of other clients than PostgreSQL's have no session, and ids above those of all sessions.
+/// Transactions without a session have ids above those of all sessions.
 uint64_t waiter_of(const proto::RowLock& lock) { return lock.session != 0 ? lock.session : lock.id.value; }
 
 WaitsOfAll waits_for_rows(const std::vector<proto::RowLock>& locks) {
@@ -52,6 +53,21 @@ std::set<uint64_t> reached_from(const WaitsOfAll& waits, uint64_t start) {
 }
 
 }  // namespace
+
+Result<LeaseId> WaitContext::lease() const {
+  const auto known = meta->range(Bytes{proto::gateway_prefix} + gateway(), {});
+  if (!known) return std::unexpected(known.error());
+  if (known->entries.empty()) return fail(Code::unavailable, "the gateway is not known to the oracle just now", "try again");
+  return known->entries[0].lease;
+}
+
+std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter) {
+  std::vector<const proto::RowLock*> out;
+  auto one = std::ranges::lower_bound(all, waiter.key, {}, &proto::RowLock::key);
+  for (; one != all.end() && one->key == waiter.key && one->granted; ++one)
+    if (one->id != waiter.id && static_cast<int>(one->mode) + static_cast<int>(waiter.mode) > 4) out.push_back(&*one);
+  return out;
+}
 
 uint32_t session_named(std::string_view text) {
   text.remove_prefix(text.rfind('/') + 1);
@@ -99,4 +115,4 @@ Result<bool> DeadlockDetector::is_deadlock(const std::vector<uint32_t>& blockers
   return same && is_newest && !circle.empty();
 }
 
-}  // namespace ddb::pg
+}  // namespace ddb::sql

@@ -1,0 +1,166 @@
+#include "sql/catalog/open_writers.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "codec/archive.hpp"
+#include "sql/catalog/deadlock_detector.hpp"
+#include "sql/catalog/gateway_schema.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+constexpr BytesView writers_prefix = "writers/of/";
+constexpr Duration writers_silence_max = std::chrono::seconds{2};
+constexpr Duration writers_nap_min = std::chrono::milliseconds{2};
+constexpr Duration writers_nap_max = std::chrono::milliseconds{50};
+
+Bytes writers_key(LeaseId lease) { return Bytes{writers_prefix} + std::to_string(lease.value); }
+
+}  // namespace
+
+/// In the metadata: append fields only.
+struct OpenWriters::Answer {
+  Revision question{};  // the list was made after this one
+  std::vector<Writer> writers{};
+
+  static constexpr auto fields() { return FieldList<&Answer::question, &Answer::writers>{}; }
+};
+
+OpenWriters::OpenWriters(env::Meta& meta, GatewaySchema& gateway, const CatalogOptions& options)
+    : meta_{meta},
+      gateway_{gateway},
+      options_{options},
+      wait_context_{std::make_unique<WaitContext>(WaitContext{&meta, [&gateway] { return gateway.name(); }})} {}
+
+OpenWriters::~OpenWriters() = default;
+
+void OpenWriters::Remove::operator()(const Writer* writer) const {
+  const std::lock_guard lock{from->mutex_};
+  from->open_.erase(uint64_t{writer->number});
+}
+
+void OpenWriters::add(Ticket& ticket, uint32_t session, uint64_t table) {
+  const bool is_new = ticket == nullptr;
+  {
+    const std::lock_guard lock{mutex_};
+    if (is_new) {
+      const uint64_t number = ++last_number_;
+      ticket = Ticket{&open_.emplace_hint(open_.end(), number, Writer{number, session})->second, Remove{this}};
+    }
+    if (std::ranges::count(ticket->tables, table) == 0) ticket->tables.push_back(table);
+  }
+  if (!is_new) return;
+  const LeaseId lease = gateway_.lease();
+  if (enlisted_ == lease.value) return;
+  const Bytes key = writers_key(lease);
+  if (meta_.txn({{key, Revision{}}}, {{key, codec::encode(Answer{}), {}, lease}})) enlisted_ = lease.value;  // or tick() does it
+}
+
+std::vector<OpenWriters::Writer> OpenWriters::list() const {
+  const std::lock_guard lock{mutex_};
+  std::vector<Writer> all;
+  for (const auto& [number, writer] : open_) all.push_back(writer);
+  return all;
+}
+
+Result<void> OpenWriters::tick() {
+  bool has_writers = false, has_news = false;
+  {
+    const std::lock_guard lock{mutex_};
+    has_writers = !open_.empty();
+    has_news = std::erase_if(named_, [&](const Writer& writer) { return !open_.contains(writer.number); }) > 0;
+  }
+  const LeaseId lease = gateway_.lease();
+  const bool is_enlisted = enlisted_ == lease.value;
+  if (has_news) answered_ = {};  // so that a failed answer is repeated
+  // With open writers it does not rely on the watch.
+  if (!has_writers && !has_news && !(is_enlisted && is_asked_)) return {};
+  is_asked_ = false;
+  const auto failed = [&](const Error& error) {
+    is_asked_ = true;
+    return std::unexpected(error);
+  };
+  const auto found = meta_.range(question_key, {});
+  if (!found) return failed(found.error());
+  const Revision question = found->entries.empty() ? Revision{} : found->entries.front().mod_revision;
+  if (question == answered_ && is_enlisted) return {};
+  // Only a new question adds names. Otherwise a busy gateway would never stop answering.
+  if (std::exchange(heard_, question) != question) named_ = list();
+  const auto put = meta_.txn({}, {{writers_key(lease), codec::encode(Answer{question, named_}), {}, lease}});
+  if (!put) return failed(put.error());
+  answered_ = question;
+  enlisted_ = lease.value;
+  return {};
+}
+
+Result<OpenWriters::Answers> OpenWriters::read(bool of_others) {
+  const auto found = of_others ? meta_.range(writers_prefix, prefix_end(writers_prefix)) : env::MetaRange{};
+  if (!found) return std::unexpected(found.error());
+  Answers answers{{Bytes{}, Answer{Revision{UINT64_MAX}, list()}}};
+  for (const env::MetaEntry& entry : found->entries)
+    if (entry.lease != gateway_.lease()) answers[entry.key] = codec::decode<Answer>(entry.value).value_or(Answer{});
+  return answers;
+}
+
+Result<OpenWriters::Answers> OpenWriters::ask() {
+  auto answers = read(true);
+  if (!answers || answers->size() == 1) return answers;
+  const auto asked = meta_.txn({}, {{question_key, Bytes{}, {}, {}}});
+  if (!asked && asked.error().code == Code::unknown_outcome)
+    return fail(Code::try_again, "the oracle does not answer", "try again");
+  if (!asked) return std::unexpected(asked.error());
+  const auto is_silent = [&](const auto& one) { return one.second.question < asked->revision; };
+  const Instant until = options_.now() + writers_silence_max;
+  for (Duration nap = writers_nap_min; answers && std::ranges::any_of(*answers, is_silent) && options_.now() < until;
+       nap = std::min(2 * nap, writers_nap_max)) {
+    options_.sleep(nap);
+    answers = read(true);
+  }
+  return answers;
+}
+
+Result<OpenWriters::Blockers> OpenWriters::of(const std::set<uint64_t>& tables, const Ticket& own) {
+  const auto answers = tables.empty() ? Answers{} : ask();
+  if (!answers) return std::unexpected(answers.error());
+  std::set<std::pair<Bytes, uint64_t>> awaited;
+  for (const auto& [gateway, answer] : *answers)
+    for (const Writer& writer : answer.writers)
+      if (std::ranges::any_of(writer.tables, [&](uint64_t table) { return tables.contains(table); }))
+        awaited.emplace(gateway, writer.number);
+  if (own != nullptr) awaited.erase({Bytes{}, own->number});
+  const bool of_others = !awaited.empty() && !awaited.rbegin()->first.empty();
+  return [this, of_others, awaited = std::move(awaited)]() -> Result<std::vector<uint32_t>> {
+    const auto now = read(of_others);
+    if (!now) return std::unexpected(now.error());
+    std::vector<uint32_t> sessions;
+    for (const auto& [gateway, answer] : *now)
+      for (const Writer& writer : answer.writers)
+        if (awaited.contains({gateway, writer.number})) sessions.push_back(writer.session);
+    return sessions;
+  };
+}
+
+Result<void> OpenWriters::wait(const Blockers& blockers, uint32_t session, std::optional<Duration> timeout,
+                               const std::atomic<bool>& interrupted) {
+  DeadlockDetector detector{*wait_context_, session};
+  const Instant start = options_.now();
+  for (Duration nap = writers_nap_min;; nap = std::min(2 * nap, writers_nap_max)) {
+    const auto sessions = blockers();
+    if (!sessions) return std::unexpected(sessions.error());
+    if (sessions->empty()) return {};
+    const Duration waited = options_.now() - start;
+    if (timeout && waited >= *timeout)
+      return fail(Code::busy, "another open transaction has changed the table", "try again when it has ended");
+    const auto ends = detector.is_due(waited) ? detector.is_deadlock(*sessions) : false;
+    if (!ends) return std::unexpected(ends.error());
+    if (*ends)
+      return fail(Code::deadlock, "deadlock: TRUNCATE waits for a transaction that waits for this one",
+                  "restart the transaction");
+    options_.sleep(nap);
+    if (interrupted) return fail(Code::failed, "interrupted");
+  }
+}
+
+}  // namespace ddb::sql
