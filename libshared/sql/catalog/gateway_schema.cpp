@@ -13,12 +13,12 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr int entry_attempts_max = 20;  // to enter, against other gateways' changes
+constexpr int entry_attempts_max = 20;                      // to enter, against other gateways' changes
 constexpr Duration nap_min = std::chrono::milliseconds{1};  // between looks at the others; doubled
 constexpr Duration nap_max = std::chrono::milliseconds{16};
 /// What a transaction gets that has not touched what has changed: most that are about to have done so by then.
 constexpr Duration bystander_grace = std::chrono::milliseconds{100};
-constexpr Duration quiet_wait = std::chrono::seconds{3};  // longer than what gateways that live take (drain_max)
+constexpr Duration quiet_wait = std::chrono::seconds{3};    // longer than what gateways that live take (drain_max)
 constexpr Duration retry_window = std::chrono::minutes{1};  // SC16
 
 std::unexpected<Error> moved_on() {
@@ -28,7 +28,10 @@ std::unexpected<Error> moved_on() {
 }  // namespace
 
 GatewaySchema::GatewaySchema(env::Meta& meta, const CatalogOptions& options)
-    : options_{options}, meta_{meta}, store_{meta}, lease_{meta, options.gateway, options.address, options.lease_ttl, options.now} {}
+    : options_{options},
+      meta_{meta},
+      store_{meta},
+      lease_{meta, options.gateway, options.address, options.lease_ttl, options.now} {}
 
 std::shared_ptr<const Schema> GatewaySchema::schema() const {
   const std::lock_guard lock{mutex_};
@@ -46,27 +49,32 @@ StoredSchema GatewaySchema::current() const {
 void GatewaySchema::freeze(const std::set<uint64_t>& tables, uint64_t version) {
   for (const uint64_t table : tables) frozen_[table] = {.version = version};
   for (auto& [id, pin] : pins_)
-    if (pin.committing && std::ranges::any_of(pin.touched, [&](uint64_t table) { return tables.contains(table); })) pin.overtaken = true;
+    if (pin.committing && std::ranges::any_of(pin.touched, [&](uint64_t table) { return tables.contains(table); }))
+      pin.overtaken = true;
 }
 
 /// The announced transaction is over. A table that is as it was is remembered until a commit has passed it (SC16).
 void GatewaySchema::thaw(Instant now) {
   for (auto& [table, last] : frozen_)
     if (last.ended == Instant{}) last.ended = now;
-  std::erase_if(frozen_, [&](const auto& one) { return now - one.second.ended > retry_window && has_changed(one.first, one.second.version); });
+  std::erase_if(frozen_, [&](const auto& one) {
+    return now - one.second.ended > retry_window && has_changed(one.first, one.second.version);
+  });
 }
 
 void GatewaySchema::take_over(StoredSchema stored, const std::set<uint64_t>& frozen) {
   const Instant now = options_.now();
   const std::lock_guard lock{mutex_};
-  if (stored.schema.version < schema_->version || (stored.schema.version == schema_->version && stored.revision < revision_)) return;
+  if (stored.schema.version < schema_->version || (stored.schema.version == schema_->version && stored.revision < revision_))
+    return;
   if (!committing_.empty() && stored.schema.version > schema_->version) with_rows_ = stored.schema.version;
   if (stored.committing != committing_) {
     thaw(now);
     freeze(frozen, stored.schema.version);
   }
   // SC12: an announced transaction has a version with the same objects, so transactions on the one before need not end for it.
-  const bool is_same = !stored.committing.empty() && stored.schema.version == schema_->version + 1 && same_objects(stored.schema, *schema_);
+  const bool is_same =
+      !stored.committing.empty() && stored.schema.version == schema_->version + 1 && same_objects(stored.schema, *schema_);
   for (auto& [id, pin] : pins_) {
     if (is_same && pin.version == schema_->version && !pin.overtaken) pin.version = stored.schema.version;
     if (pin.since == Instant{} && pin.version < stored.schema.version) pin.since = now;
@@ -234,7 +242,8 @@ Result<bool> GatewaySchema::enter_commit(uint64_t pin, LeaseId under) {
   if (auto held = ensure_lease(); !held) return std::unexpected(held.error());
   const std::lock_guard lock{mutex_};
   if (under != LeaseId{} && under != lease_.id())
-    return fail(Code::conflict, "the session has lost its locks: the gateway was out of touch for too long", "others may have them: run it again");
+    return fail(Code::conflict, "the session has lost its locks: the gateway was out of touch for too long",
+                "others may have them: run it again");
   const auto at = pins_.find(pin);
   if (at == pins_.end() || at->second.epoch != lease_.epoch()) return moved_on();
   const auto passes = frozen_.empty() ? Result<bool>{true} : passes_frozen(at->second);
@@ -277,7 +286,8 @@ Result<StoredSchema> GatewaySchema::settled() {
   return now;
 }
 
-Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also, const std::set<uint64_t>& frozen) {
+Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also,
+                                          const std::set<uint64_t>& frozen) {
   const auto saved = store_.save_head(before, after, std::move(also));
   if (!saved || !*saved) return saved;
   after.revision = *saved;
@@ -303,7 +313,8 @@ Result<std::optional<StoredSchema>> GatewaySchema::make_way(StoredSchema before,
   return before;
 }
 
-Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped, AlsoInMeta also) {
+Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped,
+                                 AlsoInMeta also) {
   DDB_ASSERT(after.version == before.schema.version + 1);
   const auto open = make_way(before, after);
   if (!open) return std::unexpected(open.error());
@@ -348,7 +359,8 @@ Result<void> GatewaySchema::wait_for(uint64_t version) {
     if (lowest >= version) return {};
     if (!told && options_.warning && options_.now() - start > quiet_wait) {
       told = true;
-      options_.warning("still waiting: a gateway has not taken schema version " + std::to_string(version) + "; if it is gone, its lease runs out within " +
+      options_.warning("still waiting: a gateway has not taken schema version " + std::to_string(version) +
+                       "; if it is gone, its lease runs out within " +
                        std::to_string(std::chrono::ceil<std::chrono::seconds>(options_.lease_ttl).count()) + " s");
     }
     if (options_.now() - start > options_.change_wait_max)
