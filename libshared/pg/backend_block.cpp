@@ -9,6 +9,7 @@
 #include "pg/error_messages.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/record.hpp"
 #include "pg/wire/reply.hpp"
 
 namespace ddb::pg {
@@ -324,6 +325,17 @@ SqlResult<void> Backend::BlockRun::give(const std::string& expression) {
                      backend_.with_temporaries()->find_table(type) == nullptr;
   auto value = value_of(expression, typed ? type : std::string{});
   if (!value) return std::unexpected(value.error());
+  if (type == "record") {
+    const auto* const text = std::get_if<std::string>(&*value);
+    const auto fields = text != nullptr          ? fields_of(*text)
+                        : codec::is_null(*value) ? std::optional{RecordFields{}}
+                                                 : std::nullopt;
+    if (!fields) return refuse("42804", "cannot return non-composite value from function returning composite type");
+    std::vector<codec::Value> values;
+    for (const auto& field : *fields) values.push_back(field ? codec::Value{*field} : codec::Value{});
+    const std::vector<std::string> unknown(values.size());
+    return add(unknown, unknown, std::move(values));
+  }
   return add({routine_->name}, {typed ? type : ""}, {*std::move(value)});
 }
 

@@ -36,6 +36,25 @@ codec::Value sole_value(const RoutineRows& result) {
   return row.size() > 1 ? codec::Value{record_text(texts_of(row))} : row.front();
 }
 
+/// The rows of a function that returns records without named columns: with the columns that FROM defines, or else each as one value.
+SqlResult<RoutineRows> as_called(const RoutineCall& call, SqlResult<RoutineRows> result, const Zone& zone) {
+  if (!result || call.routine.returns != "record" || !call.routine.columns.empty()) return result;
+  for (std::vector<codec::Value>& row : result->rows) {
+    if (row.empty()) continue;  // NULL
+    if (call.place == RoutineCall::Place::source) {
+      if (row.size() != call.columns.size()) return refuse("42804", "returned record type does not match expected record type");
+    } else if (row.size() > 1 || call.routine.language != "sql") {  // there, one column may be the record itself
+      RecordFields fields(row.size());
+      for (size_t i = 0; i < row.size(); ++i) {
+        const uint32_t type = i < result->types.size() ? declared_type(result->types[i]).oid : oid::unknown;
+        if (!codec::is_null(row[i])) put_text(fields[i].emplace(), type, codec::to_view(row[i]), zone);
+      }
+      row = {record_text(fields)};
+    }
+  }
+  return result;
+}
+
 /// An array of arrays of texts.
 std::string as_json(const RoutineRows& result, size_t columns) {
   std::string out = "[";
@@ -148,7 +167,7 @@ SqlResult<Backend::Called> Backend::call_routines(const CallsCommand& command, s
                       "call it in a loop of PL/pgSQL");
       given = std::move(rows->rows.at(0));
     }
-    const auto result = call_routine(call.routine, std::move(given));
+    const auto result = as_called(call, call_routine(call.routine, std::move(given)), settings_.zone());
     if (!result) return std::unexpected(result.error());
     const auto columns = columns_of(call, *schema);
     const bool rows = call.place == RoutineCall::Place::source || call.place == RoutineCall::Place::rows;
@@ -211,7 +230,7 @@ Backend::Tag Backend::call_each_row(const Statement& statement, const std::vecto
       }
       std::vector<codec::Value> arguments;
       for (size_t i = 0; i < call->arguments.size(); ++i) arguments.push_back(std::move(row.at(at++)));
-      const auto result = call_routine(call->routine, std::move(arguments));
+      const auto result = as_called(*call, call_routine(call->routine, std::move(arguments)), settings_.zone());
       if (!result) return std::unexpected(result.error());
       out.push_back(sole_value(*result));
     }

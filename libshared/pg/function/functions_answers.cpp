@@ -119,7 +119,7 @@ template <int count>
 void digits(const Call& call) {
   if (call.type(0) != SQLITE_FLOAT) return call.give_value(call.view(0));
   const auto number = Decimal::of(std::string_view{fmt::format("{:.{}g}", call.real(0), count)});
-  if (!number) return call.fail("infinity of type numeric is not supported");
+  if (!number) return call.give(infinity_text(call.real(0)));
   call.give(number->text());
 }
 /// pg_local(x[, type]): a moment as clocks in the session's time zone show it, or those of an array or a range.

@@ -35,7 +35,7 @@ std::optional<Decimal> decimal(const Call& call, int i) {
   const std::string text = call.text(i);
   if (sql::equal_nocase(text, no_number)) call.give(no_number);
   else if (call.type(i) == SQLITE_FLOAT || text.ends_with("nfinity"))
-    call.fail("infinity of type numeric is not supported: cast to float8");
+    call.fail("this function of an infinite numeric is not supported: cast to float8");
   else call.fail("invalid input syntax for type numeric: \"" + text + "\"");
   return std::nullopt;
 }
@@ -62,6 +62,45 @@ void small_first(const Call& call) {
   const auto a = small_decimal(call, 0), b = small_decimal(call, 1);
   const auto result = a && b ? (*a.*compute)(*b) : std::nullopt;
   result ? give(call, *result) : general(call);
+}
+
+/// The argument, if it is an infinity in any spelling.
+std::optional<double> infinite_numeric(const Call& call, int i) {
+  if (call.type(i) == SQLITE_FLOAT) return std::isinf(call.real(i)) ? std::optional{call.real(i)} : std::nullopt;
+  return call.type(i) == SQLITE_TEXT ? infinity_named(std::get<std::string_view>(call.view(i))) : std::nullopt;
+}
+
+/// Runs `finite`, unless an operand is infinite. Then `limit` gives the result, which depends only on the sign of a finite operand.
+/// So doubles do, and the result is NaN, an infinity, 0, 1 or -1.
+template <void (*finite)(const Call&), Result<double> (*limit)(double, double)>
+void extended(const Call& call) {
+  if (!infinite_numeric(call, 0) && (call.count() < 2 || !infinite_numeric(call, 1))) return finite(call);
+  std::array<double, 2> operands{};
+  for (int i = 0; i < std::min(call.count(), 2); ++i) {
+    const auto infinite = infinite_numeric(call, i);
+    const auto number = infinite ? std::nullopt : decimal(call, i);
+    if (!infinite && !number) return;
+    operands.at(i) = infinite ? *infinite : number->is_zero() ? 0 : number->is_negative() ? -1 : 1;
+  }
+  const auto result = limit(operands[0], operands[1]);
+  if (!result) return call.fail(result.error().message);
+  Bytes text;
+  put_double(text, *result + 0.0);  // no -0
+  call.give(text);
+}
+template <class Operator>
+Result<double> limit_of(double a, double b) {
+  return Operator{}(a, b);
+}
+Result<double> limit_of_quotient(double a, double b) {
+  return b == 0 ? fail(Code::failed, "division by zero") : Result<double>{a / b};
+}
+Result<double> limit_of_rounding(double a, double) { return a; }
+Result<double> limit_of_size(double a, double) { return std::abs(a); }
+Result<double> limit_of_sign(double a, double) { return std::copysign(1.0, a); }
+Result<double> limit_of_exp(double a, double) { return std::exp(a); }
+Result<double> limit_of_root(double a, double) {
+  return a < 0 ? fail(Code::failed, "cannot take square root of a negative number") : Result<double>{a};
 }
 
 template <Decimal (*compute)(const Decimal&, const Decimal&)>
@@ -161,6 +200,10 @@ void to_numeric(const Call& call) {
   auto small = call.count() <= 2 ? small_decimal(call, 0) : std::nullopt;
   if (small && call.count() == 2) small = small->rounded(call.integer(1));
   if (small) return give(call, *small);
+  if (const auto infinite = infinite_numeric(call, 0)) {
+    if (call.count() > 2 && call.integer(2) > 0) return call.fail("numeric field overflow");
+    return call.give(infinity_text(*infinite));
+  }
   const auto number = decimal(call, 0);
   if (!number) return;
   if (call.count() < 2) return give(call, *number);
@@ -182,13 +225,10 @@ void numeric_order(const Call& call) {
 template <bool greatest>
 void numeric_extreme(const Call& call) {
   std::optional<int> best;
-  std::optional<Decimal> most;
   for (int i = 0; i < call.count(); ++i) {
     if (call.null(i)) continue;
-    const auto number = Decimal::of(call.text(i));
-    const bool above = best && (number ? most && *number > *most : most.has_value());
-    const bool below = best && (number ? !most || *number < *most : false);
-    if (!best || (greatest ? above : below)) best = i, most = number;
+    const int order = best ? codec::compare_decimals(call.text(i), call.text(*best)) : 0;
+    if (!best || (greatest ? order > 0 : order < 0)) best = i;
   }
   if (best) call.give(call.text(*best));
 }
@@ -203,6 +243,8 @@ void to_number(const Call& call) {
 
 /// As a column of this type keeps it: see stored_number().
 void to_stored(const Call& call) {
+  if (const auto infinite = infinite_numeric(call, 0))
+    return call.integer(1) > 0 ? call.fail("numeric field overflow") : call.give_value(*infinite);
   const auto number = decimal(call, 0);
   if (!number) return;
   const auto out = stored_number(*number, static_cast<int>(call.integer(1)), static_cast<int>(call.integer(2)));
@@ -402,6 +444,8 @@ struct Total {
   SmallDecimal small;  // the other part of the sum, which moves to `large` before it overflows
   int64_t count = 0;
   int64_t not_numbers = 0;
+  int64_t infinities = 0;
+  int64_t minus_infinities = 0;
   std::vector<int64_t> scales;  // how many of its values have each; the last is not zero
 
   void count_scale(size_t scale, int64_t more) {
@@ -428,6 +472,8 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
     total.small = *sum;
   } else if (call.type(0) == SQLITE_TEXT && call.text(0) == no_number) {
     total.not_numbers += away ? -1 : 1;
+  } else if (const auto infinite = infinite_numeric(call, 0)) {
+    (*infinite > 0 ? total.infinities : total.minus_infinities) += away ? -1 : 1;
   } else if (const auto number = decimal(call, 0)) {
     total.count_scale(number->scale(), away ? -1 : 1);
     if (small) total.large = total.sum(), total.small = {};
@@ -440,8 +486,10 @@ void total_value(sqlite3_context* context) {
   if (held == nullptr || *held == nullptr || (*held)->count == 0) return;
   const Total& total = **held;
   const Decimal sum = total.sum().rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0));
-  const std::string text =
-      total.not_numbers > 0 ? std::string{no_number} : (average ? sum.divided_by(Decimal{total.count}) : sum).text();
+  if (total.not_numbers > 0 || (total.infinities > 0 && total.minus_infinities > 0)) return sql::set_result(context, no_number);
+  if (total.infinities + total.minus_infinities > 0)
+    return sql::set_result(context, infinity_text(total.infinities > 0 ? 1 : -1));
+  const std::string text = (average ? sum.divided_by(Decimal{total.count}) : sum).text();
   sql::set_result(context, std::string_view{text});
 }
 template <bool average>
@@ -482,22 +530,23 @@ constexpr std::array of_numbers{
     Function{"pg_number", 1, entry<to_number>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
-    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, of_two<add>>>},
-    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, of_two<subtract>>>},
-    Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, of_two<multiply>>>},
-    Function{"pg_numeric_divide", entry<by_divisor<divide>>},
+    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<of_two<add>, limit_of<std::plus<>>>>>},
+    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<of_two<subtract>, limit_of<std::minus<>>>>>},
+    Function{"pg_numeric_multiply",
+             entry<small_first<&SmallDecimal::times, extended<of_two<multiply>, limit_of<std::multiplies<>>>>>},
+    Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>},
     Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
     Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>},
     Function{"pg_numeric_modulo", entry<by_divisor<remainder>>},
-    Function{"pg_numeric_round", entry<to_places<round>>},
-    Function{"pg_numeric_trunc", entry<to_places<truncate>>},
-    Function{"pg_numeric_floor", entry<to_places<floor>>},
-    Function{"pg_numeric_ceil", entry<to_places<ceiling>>},
-    Function{"pg_numeric_abs", entry<to_places<size>>},
-    Function{"pg_numeric_sign", entry<to_places<sign>>},
-    Function{"pg_numeric_sqrt", entry<square_root>},
+    Function{"pg_numeric_round", entry<extended<to_places<round>, limit_of_rounding>>},
+    Function{"pg_numeric_trunc", entry<extended<to_places<truncate>, limit_of_rounding>>},
+    Function{"pg_numeric_floor", entry<extended<to_places<floor>, limit_of_rounding>>},
+    Function{"pg_numeric_ceil", entry<extended<to_places<ceiling>, limit_of_rounding>>},
+    Function{"pg_numeric_abs", entry<extended<to_places<size>, limit_of_size>>},
+    Function{"pg_numeric_sign", entry<extended<to_places<sign>, limit_of_sign>>},
+    Function{"pg_numeric_sqrt", entry<extended<square_root, limit_of_root>>},
     Function{"pg_numeric_power", entry<numeric_power>},
-    Function{"pg_numeric_exp", entry<numeric_exp>},
+    Function{"pg_numeric_exp", entry<extended<numeric_exp, limit_of_exp>>},
     Function{"pg_numeric_ln", entry<numeric_logarithm<std::log>>},
     Function{"pg_numeric_log", entry<numeric_logarithm<std::log10>>},
     Function{"pg_divide", entry<quotient>},
@@ -529,7 +578,7 @@ int compare_numerics(void*, int size_a, const void* a, int size_b, const void* b
     if (const auto gap = x->minus(*y)) return static_cast<int>(std::clamp<int64_t>(gap->units, -1, 1));
   const auto x = Decimal::of(left);
   const auto y = Decimal::of(right);
-  if (!x || !y) return x.has_value() == y.has_value() ? left.compare(right) : x ? -1 : 1;  // NaN is above all
+  if (!x || !y) return codec::compare_decimals(left, right);
   return *x < *y ? -1 : *x > *y ? 1 : 0;
 }
 

@@ -56,6 +56,18 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
     conversions_.compare(left, right, equality);
     return infix(left, symbol, right, equality ? Level::equality : Level::order);
   }
+  const bool is_byte_order = symbol == "~<~" || symbol == "~<=~" || symbol == "~>~" || symbol == "~>=~";
+  if (is_byte_order && left.form == Form::row && right.form == Form::row) {
+    for (Value* const row : {&left, &right}) {
+      for (Value& part : row->parts) {
+        if (part.type() != oid::unknown && !is_string(part.type()))
+          stop("42883", fmt::format("operator does not exist: {0} {1} {0}", words_of(part.type()), symbol), offset);
+        part = collated(conversions_.convert(std::move(part), oid::text), "BINARY");
+        part.kind.collation.clear();
+      }
+    }
+    return apply(symbol.substr(1, symbol.size() - 2), std::move(left), std::move(right), offset);
+  }
   if (symbol.starts_with("!~")) return negated(apply(symbol.substr(1), std::move(left), std::move(right), offset));
   // ddb-pg(7) promises these types for a parameter, where PostgreSQL takes the other side's or finds several.
   if ((symbol == "+" || symbol == "-") && right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()))

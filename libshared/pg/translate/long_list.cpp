@@ -1,8 +1,7 @@
 #include "pg/translate/long_list.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <string>
 #include <vector>
 
 #include "pg/parse/scan.hpp"
@@ -11,13 +10,24 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr size_t items_per_part = 20'000;
+constexpr size_t items_per_part = 20'000;  // of all lists together
+constexpr size_t long_lists_max = 100;
 constexpr size_t parts_overhead_max = 4;  // the rest of the statement is read with each part: so many times its whole length
 
-/// The offsets of the commas of the longest list.
-std::vector<size_t> longest_list(std::string_view text, const auto& tokens) {
-  std::vector<std::vector<size_t>> open(1);
-  std::vector<size_t> longest;
+using Commas = std::vector<size_t>;  // of one list, by their offsets
+
+struct LongList {
+  Commas commas;
+  size_t step = 0;  // items in each part; no other list has so many, so that its translation can be found
+
+  /// The part begins at this comma. Last parts take some items again rather than be shorter.
+  size_t first(size_t part) const { return std::min(part * step, commas.size() - 1 - step); }
+  size_t repeated(size_t part) const { return std::min(part * step - first(part), step); }
+};
+
+/// Those that are not shorter than any step, in the order of their ends.
+std::vector<Commas> lists_in(std::string_view text, const auto& tokens) {
+  std::vector<Commas> open(1), lists;
   for (const sql::Token& token : tokens) {
     const bool ends = token.kind == sql::TokenKind::end;
     if (!ends && token.kind != sql::TokenKind::symbol) continue;
@@ -25,39 +35,93 @@ std::vector<size_t> longest_list(std::string_view text, const auto& tokens) {
     if (symbol == '(' || symbol == '[') open.emplace_back();
     if (symbol == ',') open.back().push_back(token.offset);
     if (symbol != ')' && symbol != ']') continue;
-    if (open.back().size() > longest.size()) longest.swap(open.back());
+    if (open.back().size() > items_per_part / long_lists_max) lists.emplace_back().swap(open.back());
     if (open.size() > 1) open.pop_back();
   }
-  return longest;
+  return lists;
+}
+
+/// As few of the longest as leave a short rest, in the order of the text. Empty: there are no such.
+std::vector<LongList> lists_to_cut(std::string_view statement) {
+  std::vector<Commas> all = lists_in(statement, scan(statement));
+  std::ranges::sort(all, std::greater{}, &Commas::size);
+  size_t count = 0;
+  for (size_t rest = statement.size();
+       count == 0 || rest * (all[0].size() * count / items_per_part) > parts_overhead_max * statement.size(); ++count) {
+    if (count == std::min(all.size(), long_lists_max)) return {};
+    rest -= std::min(rest, all[count].back() - all[count].front());
+  }
+  std::vector<LongList> lists;
+  for (size_t step = items_per_part / count; lists.size() < count; ++step) {
+    if (all[lists.size()].size() <= step + 1) return {};
+    if (std::ranges::count(all, step + 1, &Commas::size) == 0) lists.push_back({all[lists.size()], step});
+  }
+  std::ranges::sort(lists, {}, [](const LongList& list) { return list.commas.front(); });
+  const auto contains = [](const LongList& a, const LongList& b) { return b.commas.front() < a.commas.back(); };
+  if (std::ranges::adjacent_find(lists, contains) != lists.end()) return {};
+  return lists;
+}
+
+std::string text_of_part(std::string_view statement, const std::vector<LongList>& lists, size_t part) {
+  std::string text;
+  size_t at = 0;
+  for (const LongList& list : lists) {
+    const size_t begin = list.commas[list.first(part)], end = list.commas[list.first(part) + list.step];
+    text.append(statement, at, list.commas.front() - at).append(statement, begin, end - begin);
+    at = list.commas.back();
+  }
+  return text.append(statement, at);
+}
+
+/// A translation, cut at its long lists.
+struct ListPieces {
+  std::vector<std::string> around;  // one more than there are lists
+  std::vector<std::string> items;   // without those that an earlier part had
+};
+
+/// nullopt: a list has not become a list of as many items.
+std::optional<ListPieces> pieces_of_part(const std::string& sql, const std::vector<LongList>& lists, size_t part) {
+  ListPieces pieces;
+  std::vector<bool> is_found(lists.size());
+  size_t at = 0;
+  for (const Commas& commas : lists_in(sql, sql::tokenize(sql))) {
+    const auto list = std::ranges::find(lists, commas.size() - 1, &LongList::step);
+    if (list == lists.end()) continue;
+    if (commas.front() < at) return std::nullopt;
+    is_found[list - lists.begin()] = true;
+    const size_t begin = commas[list->repeated(part)];
+    pieces.around.push_back(sql.substr(at, commas.front() - at));
+    pieces.items.push_back(sql.substr(begin, commas.back() - begin));
+    at = commas.back();
+  }
+  if (std::ranges::count(is_found, false) > 0) return std::nullopt;
+  pieces.around.push_back(sql.substr(at));
+  return pieces;
 }
 
 }  // namespace
 
 std::optional<SqlResult<queries::Written>> write_long_list(
     std::string_view statement, const std::function<SqlResult<queries::Written>(std::string_view)>& write) {
-  const std::vector<size_t> commas = longest_list(statement, scan(statement));
-  if (commas.size() <= items_per_part + 1) return std::nullopt;
-  const std::string_view head = statement.substr(0, commas.front()), tail = statement.substr(commas.back());
-  if ((head.size() + tail.size()) * (commas.size() / items_per_part) > parts_overhead_max * statement.size()) return std::nullopt;
+  const std::vector<LongList> lists = lists_to_cut(statement);
+  if (lists.empty()) return std::nullopt;
   queries::Written out;
-  std::string written_head, written_tail, items;
-  for (size_t next = 0; next + 1 < commas.size(); next += items_per_part) {
-    // The last part takes some items again rather than be shorter than another list.
-    const size_t last = std::min(next + items_per_part, commas.size() - 1), first = last - items_per_part;
-    auto part = write(fmt::format("{}{}{}", head, statement.substr(commas[first], commas[last] - commas[first]), tail));
-    if (!part) return part.error().position.reset(), part;
-    const std::string sql = std::move(part->sql);
-    const std::vector<size_t> cuts = longest_list(sql, sql::tokenize(sql));
-    if (cuts.size() != items_per_part + 1) return std::nullopt;
-    if (next == 0) out = *part, written_head = sql.substr(0, cuts.front()), written_tail = sql.substr(cuts.back());
+  ListPieces whole;
+  for (size_t part = 0; std::ranges::any_of(lists, [&](const LongList& list) { return list.repeated(part) < list.step; });
+       ++part) {
+    auto written = write(text_of_part(statement, lists, part));
+    if (!written) return written.error().position.reset(), written;
+    const auto pieces = pieces_of_part(written->sql, lists, part);
+    if (!pieces) return std::nullopt;
+    if (part == 0) out = *written, whole = {pieces->around, std::vector<std::string>(pieces->items.size())};
     const auto type_of_column = [](const NamedKind& column) { return column.kind.type; };
-    if (sql.substr(0, cuts.front()) != written_head || sql.substr(cuts.back()) != written_tail ||
-        !std::ranges::equal(part->columns, out.columns, {}, type_of_column, type_of_column))
+    if (pieces->around != whole.around || !std::ranges::equal(written->columns, out.columns, {}, type_of_column, type_of_column))
       return std::nullopt;
-    items.append(sql, cuts[next - first], cuts.back() - cuts[next - first]);
-    out.parameters.merge(part->parameters);
+    for (size_t i = 0; i < whole.items.size(); ++i) whole.items[i] += pieces->items[i];
+    out.parameters.merge(written->parameters);
   }
-  out.sql = written_head + items + written_tail;
+  out.sql = whole.around.front();
+  for (size_t i = 0; i < whole.items.size(); ++i) out.sql += whole.items[i] + whole.around[i + 1];
   return out;
 }
 

@@ -348,6 +348,8 @@ class CallFinder {
       out.columns.push_back(
           {std::string{column["colname"].text()}, source().text({type.offset(), behind_type(reading_.text, type)})});
     }
+    if (out.columns.empty() && site.routine.returns == "record" && site.routine.columns.empty())
+      return refuse("42601", "a column definition list is required for functions returning \"record\"");
     const Node& names = (*site.source)["alias"]["colnames"];
     if (names) out.columns = columns_of(out, reading_.schema);
     for (size_t i = 0; i < std::min(names.size(), out.columns.size()); ++i) out.columns[i].name = names.at(i).text();
@@ -516,7 +518,7 @@ std::vector<Routine::Column> columns_of(const RoutineCall& call, const sql::Sche
   if (!call.columns.empty()) return call.columns;
   if (!routine.columns.empty()) return routine.columns;
   const sql::Table* const table = schema.find_table(sql::unquote(routine.returns));
-  if (table == nullptr) return {{call.name, routine.returns == "void" ? "text" : routine.returns}};
+  if (table == nullptr) return {{call.name, routine.returns == "void" || routine.returns == "record" ? "text" : routine.returns}};
   std::vector<Routine::Column> out;
   for (const sql::Column& column : table->columns) {
     const DeclaredType type = declared_type(declaration_of(*table, column));

@@ -73,6 +73,15 @@ SqlResult<Decimal> in_precision(const Decimal& number, int precision, int scale)
   return out;
 }
 
+std::optional<double> infinity_named(std::string_view text) {
+  if (text.empty() || sql::is_digit(text.back())) return std::nullopt;
+  text = trimmed(text);
+  const bool minus = text.starts_with('-');
+  if (minus || text.starts_with('+')) text.remove_prefix(1);
+  if (!sql::equal_nocase(text, "inf") && !sql::equal_nocase(text, "infinity")) return std::nullopt;
+  return minus ? -HUGE_VAL : HUGE_VAL;
+}
+
 codec::Value nearest_number(std::string_view text) {
   int64_t integer = 0;
   const size_t point = text.find('.');
@@ -129,6 +138,11 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
   if (const auto* integer = std::get_if<int64_t>(&value)) number = Decimal{*integer};
   if (const auto* real = std::get_if<double>(&value)) number = Decimal::of(*real);
   if (const auto* text = std::get_if<std::string>(&value)) number = Decimal::of(*text);
+  if (const auto* real = std::get_if<double>(&value); real != nullptr && std::isinf(*real)) {
+    if (type.modifier >= 4)
+      return refuse("22003", "numeric field overflow", "a field with a precision cannot hold an infinite value");
+    if (type.exact) return std::string{infinity_text(*real)};
+  }
   if (!number) return value;  // NaN
   const int32_t digits = type.modifier - 4;
   if (type.exact && digits < 0) return number->text();

@@ -1,6 +1,7 @@
 // What columns make of the values that they are given: PostgreSQL's assignment casts, for values that SQLite stores.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,11 @@ namespace ddb::pg {
 
 /// Rounded to the scale. 22003: numeric(precision, scale) is too short for it; precision zero: any length.
 SqlResult<Decimal> in_precision(const Decimal& number, int precision, int scale);
+
+/// Of "Infinity", "-inf" and their like; nullopt: any other text.
+std::optional<double> infinity_named(std::string_view text);
+/// As a numeric is stored and shown.
+constexpr std::string_view infinity_text(double sign) { return sign < 0 ? "-Infinity" : "Infinity"; }
 
 /// The integer or double next to a number in text; NaN stays text.
 codec::Value nearest_number(std::string_view text);

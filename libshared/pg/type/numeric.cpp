@@ -1,8 +1,10 @@
 #include "pg/type/numeric.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdlib>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
 
@@ -14,7 +16,8 @@ using sql::is_digit;
 
 constexpr size_t group = 4;  // decimal digits of one digit to base 10000
 constexpr uint16_t negative = 0x4000;
-
+/// In place of the sign.
+constexpr std::array<std::pair<uint16_t, std::string_view>, 3> special_numerics{{{0xc000, "NaN"}, {0xd000, "Infinity"}, {0xf000, "-Infinity"}}};
 
 /// The digits at the start of `text`, which moves behind them.
 std::string_view take_digits(std::string_view& text) {
@@ -85,6 +88,13 @@ uint16_t take16(BytesView& bytes) {
 }  // namespace
 
 std::optional<Bytes> numeric_bytes(std::string_view text) {
+  for (const auto& [sign, name] : special_numerics) {
+    if (text != name) continue;
+    Bytes out(4, '\0');
+    put16(out, sign);
+    put16(out, 0);
+    return out;
+  }
   const auto number = parse(text);
   if (!number) return std::nullopt;
   std::string digits = number->whole;
@@ -110,6 +120,8 @@ std::optional<std::string> numeric_text(BytesView bytes) {
   const int weight = static_cast<int16_t>(take16(bytes));
   const uint16_t sign = take16(bytes);
   const size_t scale = take16(bytes);
+  for (const auto& [special, name] : special_numerics)
+    if (sign == special && bytes.empty()) return std::string{name};
   const int weight_max = static_cast<int>(numeric_digits_max / group);
   if ((sign != 0 && sign != negative) || bytes.size() != 2 * groups || std::abs(weight) > weight_max || scale > numeric_digits_max) {
     return std::nullopt;

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "codec/decimal_order.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/types.hpp"
@@ -72,7 +73,7 @@ bool meet(uint32_t type, const Range::End& upper, const Range::End& lower) {
 std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::string_view b) {
   if (is_integer(type) || type == oid::numeric) {
     const auto x = Decimal::of(a), y = Decimal::of(b);
-    if (x && y) return *x <=> *y;
+    return x && y ? *x <=> *y : codec::compare_decimals(a, b) <=> 0;
   }
   if (is_real(type)) {
     const double x = real_of(a), y = real_of(b);

@@ -55,6 +55,8 @@ TEST_CASE("script: stored expressions compute what queries do, USING reads the o
 TEST_CASE("script: bounds and equal elements of arrays, signs of zones, and functions that call each other") {
   run_script("arrays");
 }
+TEST_CASE("script: infinite numerics") { run_script("infinity"); }
+TEST_CASE("script: records without named columns") { run_script("records"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }
 TEST_CASE("script: geometric values") { run_script("shapes"); }

@@ -125,13 +125,15 @@ TEST_CASE("a view before its tables may have USING, and * anywhere") {
   for (size_t i = 0; i < std::size(views); ++i) CHECK(rows(talk, "SELECT * FROM v" + std::to_string(i)) == views[i].second);
 }
 
-TEST_CASE("a list may make a statement longer than one tree") {
+TEST_CASE("lists may make a statement longer than one tree") {
   std::string numbers = "0", pairs = "(0, 'a')";
   for (int i = 1; i <= 510'007; ++i) numbers += "," + std::to_string(i);
   for (int i = 1; i <= 170'003; ++i) pairs += ",(" + std::to_string(i) + ",'a')";
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (a int); INSERT INTO t VALUES (-1), (0), (20001), (500001), (510007)"));
-  CHECK(rows(talk, "SELECT count(*), 1 FROM t WHERE a + 0 = ANY (ARRAY[" + numbers + "])") == "4|1");
+  const size_t cut = numbers.find(",200001,");
+  CHECK(rows(talk, "SELECT count(*), 1 FROM t WHERE a + 0 IN (" + numbers.substr(0, cut) + ") OR a + 0 = ANY (ARRAY[" +
+                       numbers.substr(cut + 1) + "])") == "4|1");
   CHECK(rows(talk, "SELECT count(*), sum(n) FROM (VALUES " + pairs + ") v (n, s)") == "170004|14450595006");
 }
 

@@ -177,8 +177,10 @@ TEST_CASE("numeric and uuid in binary: as PostgreSQL 15 sends them, and back") {
   CHECK(numeric_text(*numeric_bytes("-1.5e-7")) == "-0.00000015");
   CHECK(take_value(binary_of(oid::numeric, 1.5), oid::numeric, Format::binary) == Value{1.5});
   CHECK(take_value(binary_of(oid::numeric, int64_t{-7}), oid::numeric, Format::binary) == Value{int64_t{-7}});
-  for (const char* no_number : {"", "-", ".", "1e", "1e9999", "NaN", "1x", "0x1"}) CHECK(binary_of(oid::numeric, std::string_view{no_number}) == "22P03");
-  for (const char* damaged : {"", "00", "0001000000000000", "00000000c0000000", "0001000000000000ffff", "00017fff000000000001", "000100000000ffff0001"}) {
+  CHECK(to_hex(binary_of(oid::numeric, std::string_view{"-Infinity"})) == "00000000f0000000");
+  CHECK(to_hex(binary_of(oid::numeric, std::string_view{"NaN"})) == "00000000c0000000");
+  for (const char* no_number : {"", "-", ".", "1e", "1e9999", "1x", "0x1"}) CHECK(binary_of(oid::numeric, std::string_view{no_number}) == "22P03");
+  for (const char* damaged : {"", "00", "0001000000000000", "00000000e0000000", "0001000000000000ffff", "00017fff000000000001", "000100000000ffff0001"}) {
     CAPTURE(damaged);
     CHECK(state_of(take_value(bytes(damaged), oid::numeric, Format::binary)) == "22P03");
   }
