@@ -79,7 +79,7 @@ Result<void> import_rank(sqlite3* from, const sql::TextDefinition& table, sql::S
 
 std::optional<sql::TextDefinition> loadable_text(std::string_view create) {
   auto table = sql::parse_text_definition(create);
-  if (!table) return std::nullopt;
+  if (!table || !table->unsupported_option.empty()) return std::nullopt;
   const sql::PrivateDb db;
   const auto made = sql::Query::prepare(db.get(), create);
   return made && made->run() ? table : std::nullopt;

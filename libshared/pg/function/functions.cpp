@@ -55,7 +55,7 @@ void nothing(const Call&) {}  // NULL
 void yes(const Call& call) { call.give(int64_t{1}); }
 void no(const Call& call) { call.give(int64_t{0}); }
 
-void version(const Call& call) { call.give("PostgreSQL 15.0 (ddb), SQL by SQLite " SQLITE_VERSION); }
+void version(const Call& call) { call.give(std::string{"PostgreSQL 15.0 (ddb), SQL by SQLite "} + sqlite3_libversion()); }
 void current_database(const Call& call) { call.give(call.environment().database); }
 std::vector<std::string> search_path(const Environment& environment, const sql::Schema& schema) {
   return path_of(environment.settings->get("search_path").value_or("public"), environment.user, schema);
@@ -826,7 +826,9 @@ bool is_steady_cast(std::string_view function) {
 }
 
 int add_function(sqlite3* db, const Function& function, Environment* environment, void (*forget)(void*)) {
-  const int flags = SQLITE_UTF8 | (function.steady || function.needs == Needs::nothing ? SQLITE_DETERMINISTIC : 0) |
+  // SQLITE_RESULT_SUBTYPE, which older headers lack. Without it, SQLite 3.45 may refuse a result that is marked as JSON.
+  const int marks_json = std::string_view{function.name}.contains("json") ? 0x1000000 : 0;
+  const int flags = SQLITE_UTF8 | marks_json | (function.steady || function.needs == Needs::nothing ? SQLITE_DETERMINISTIC : 0) |
                     (function.needs == Needs::session ? 0 : SQLITE_INNOCUOUS);
   return sqlite3_create_function_v2(db, function.name, function.arguments, flags, environment, function.entry, nullptr, nullptr,
                                     forget);

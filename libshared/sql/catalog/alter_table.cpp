@@ -79,7 +79,8 @@ std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, b
     case Change::set_default: take_away(value), add("DEFAULT " + wanted.text); break;
     case Change::drop_default: take_away(value); break;
     case Change::set_not_null:
-      if (not_null.empty()) add("NOT NULL");
+      if (!wanted.text.empty()) take_away(not_null), add("NOT NULL " + wanted.text);
+      else if (not_null.empty()) add("NOT NULL");
       break;
     case Change::drop_not_null: take_away(not_null); break;
     default: break;
@@ -91,6 +92,13 @@ std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, b
 TokenSpan named_constraint(const ParsedStatement& s, const Table& table, const Schema& schema, std::string_view name) {
   for (const NamedConstraint& one : named_constraints(s, table, foreign_keys(schema, table)))
     if (same_name(one.name, name)) return one.text;
+  return {};
+}
+
+/// CONSTRAINT name NOT NULL; empty: there is none.
+TokenSpan named_not_null(const ParsedStatement& s, std::string_view name) {
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is(i, "CONSTRAINT") && s.is(i + 2, "NOT") && s.is(i + 3, "NULL") && same_name(s.name(i + 1), name)) return {i, behind_conflict(s, i + 4)};
   return {};
 }
 
@@ -118,9 +126,10 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   }
   if (wanted.change == Change::comment) return with_comment(s, wanted.name, wanted.text);
   if (wanted.change == Change::rename_constraint) return with_constraint_renamed(s, wanted, table, schema);
-  const TokenSpan there = named_constraint(s, table, schema, wanted.name);
+  TokenSpan there = named_constraint(s, table, schema, wanted.name);
   Edits edits{table.sql};
   if (wanted.change == Change::drop_constraint) {
+    if (there.empty()) there = named_not_null(s, wanted.name);
     if (there.empty()) return fail(Code::failed, "no such constraint: " + wanted.name, "an index is dropped by DROP INDEX");
     // One of the table goes with its comma.
     const size_t first = s.symbol(there.first - 1, ",") ? there.first - 1 : there.first;
@@ -268,9 +277,9 @@ std::optional<AlterTable> parse_constraint(const ParsedStatement& s, size_t at, 
   if (!check && !(s.is(at, "FOREIGN") && s.is(at + 1, "KEY"))) return std::nullopt;
   wanted.change = check ? Change::add_check : Change::add_foreign_key;
   at += check ? 1 : 2;
-  if (!s.symbol(at, "(") || (check && skip_parentheses(s, at, last) != last)) return std::nullopt;
+  if (!s.symbol(at, "(") || (check && behind_conflict(s, skip_parentheses(s, at, last)) != last)) return std::nullopt;
   if (wanted.name.empty()) wanted.name = name_for(s, wanted, at);
-  wanted.text = s.cut({at, last});
+  wanted.text = s.cut({at, check ? skip_parentheses(s, at, last) : last});  // SQLite ignores the ON CONFLICT of a CHECK
   return wanted;
 }
 
@@ -298,6 +307,11 @@ std::optional<AlterTable> parse_column(const ParsedStatement& s, size_t at, Alte
   if ((!set && !drop) || at + 1 >= last) return std::nullopt;
   ++at;
   if (s.is(at, "NOT") && s.is(at + 1, "NULL") && at + 2 == last) return wanted.change = set ? Change::set_not_null : Change::drop_not_null, wanted;
+  if (set && s.is(at, "NOT") && s.is(at + 1, "NULL") && behind_conflict(s, at + 2) == last) {
+    wanted.change = Change::set_not_null;
+    wanted.text = s.cut({at + 2, last});
+    return wanted;
+  }
   if (!s.is(at, "DEFAULT") || (set ? at + 1 == last : at + 1 != last)) return std::nullopt;
   wanted.change = set ? Change::set_default : Change::drop_default;
   wanted.text = s.cut({at + 1, last});
@@ -310,7 +324,7 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
   const ParsedStatement s = parse_statement(ddl);
   size_t at = 2;
   if (!s.is(0, "ALTER") || !s.is(1, "TABLE")) return std::nullopt;
-  if (s.is(at, "main") && s.symbol(at + 1, ".")) at += 2;
+  if (s.is_name(at) && same_name(s.name(at), "main") && s.symbol(at + 1, ".")) at += 2;
   if (!s.is_name(at)) return std::nullopt;
   AlterTable wanted{.table = s.name(at++), .name = {}, .text = {}};
   if (s.is(at, "ADD")) return parse_constraint(s, at + 1, std::move(wanted));

@@ -510,7 +510,8 @@ Result<void> SchemaChanger::reindex(std::string_view name) {
   for (const auto& [id, table] : schema->tables) {
     for (const Index& index : table.indexes) {
       const auto sorts_by = [&](const KeyColumn& column) { return same_name(name, collation_name(column.collation)); };
-      const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) || std::ranges::any_of(index.columns, sorts_by);
+      const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) || std::ranges::any_of(index.columns, sorts_by) ||
+                         (same_name(name, "expressions") && index.has_expressions());
       if (!meant || table.text || !index.has_entries() || index.state != IndexState::public_) continue;
       if (auto done = mend({id, index.id}); !done) return done;
     }

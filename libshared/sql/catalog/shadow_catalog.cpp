@@ -57,6 +57,12 @@ std::string table_defined(const ParsedStatement& s) {
   return s.is_name(name) ? s.name(name) : "";
 }
 
+/// SQLite 3.52 has such forms. Here they would check no row, so they must come by alter_table.hpp.
+bool adds_constraint(const ParsedStatement& s) {
+  const size_t verb = s.symbol(3, ".") ? 5 : 3;
+  return s.head.kind == StatementKind::alter && (s.is(verb, "ALTER") || (s.is(verb, "ADD") && (s.is(verb + 1, "CONSTRAINT") || s.is(verb + 1, "CHECK"))));
+}
+
 }  // namespace
 
 Affinity affinity_of_type(std::string_view type) {
@@ -93,6 +99,7 @@ struct ShadowCatalog::Impl {
     auto statement = Query::prepare(db.get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
+    if (adds_constraint(s)) return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");
     if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
       if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
       return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);

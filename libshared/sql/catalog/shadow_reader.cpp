@@ -125,6 +125,8 @@ class TableReader {
 
  private:
   Result<void> read_text(const TextDefinition& text) {
+    if (before_ == nullptr && !text.unsupported_option.empty())
+      return fail(Code::refused, "the option " + text.unsupported_option + " of fts5 is not supported: " + table_.name, "create the table without it");
     table_.text = text.options;
     for (const std::string& name : text.columns)
       table_.columns.push_back({.id = table_.next_column_id++, .name = name, .type = {}, .default_sql = {}, .missing = {}});

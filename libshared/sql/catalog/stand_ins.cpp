@@ -74,7 +74,8 @@ void StandIns::read(std::string_view sql, const Schema& schema) {
     const std::string name = to_lower(s.name(i));
     const size_t behind = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
     if (s.is(i - 1, "COLLATE") && !collation_named(name)) collations_.insert(name);
-    const bool aggregates = s.is(behind, "OVER") || s.is(behind, "FILTER") || s.is(i + 2, "DISTINCT");
+    const bool aggregates = s.is(behind, "OVER") || s.is(behind, "FILTER") || s.is(i + 2, "DISTINCT") ||
+                            (behind > i + 2 && find_word(s, {i + 2, behind - 1}, "ORDER") < behind - 1);
     if (behind > i + 1) functions_[name] |= aggregates;
     if (!is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_view(name) != nullptr) continue;
     tables_.try_emplace(name);

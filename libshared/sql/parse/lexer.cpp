@@ -65,20 +65,23 @@ Token Lexer::number() {
   const auto at = [&](size_t i) { return at_ + i < text_.size() ? text_[at_ + i] : '\0'; };
   size_t n = 0;
   TokenKind kind = TokenKind::integer;
+  const auto continues = [&](size_t i) { return is_digit(at(i)) || at(i) == '_'; };
   if (at(0) == '0' && lower(at(1)) == 'x' && is_hex(at(2))) {
     for (n = 3; is_hex(at(n));) ++n;
   } else {
-    while (is_digit(at(n))) ++n;
+    while (continues(n)) ++n;
     if (at(n) == '.') {
       kind = TokenKind::real;
-      for (++n; is_digit(at(n));) ++n;
+      for (++n; continues(n);) ++n;
     }
     const size_t sign = at(n + 1) == '+' || at(n + 1) == '-' ? 1 : 0;
     if (lower(at(n)) == 'e' && is_digit(at(n + 1 + sign))) {
       kind = TokenKind::real;
-      for (n += 2 + sign; is_digit(at(n));) ++n;
+      for (n += 2 + sign; continues(n);) ++n;
     }
   }
+  // 1_000.5 is one token, whose value is left to SQLite: before 3.46 it has none.
+  if (text_.substr(at_, n).contains('_')) kind = TokenKind::illegal;
   while (is_word(at(n))) {  // 12ab is no token
     kind = TokenKind::illegal;
     ++n;

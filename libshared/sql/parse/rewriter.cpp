@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <span>
 
 #include "base/assert.hpp"
@@ -312,6 +313,19 @@ void take_found(const ParsedStatement& s, const DmlHead& head, const Table& tabl
   edits.insert(end_of(s, head.where), ")");
 }
 
+/// A contentless table has no old values for the columns that an UPDATE leaves out.
+void require_all_columns(const ParsedStatement& s, const DmlHead& head, const Table& table, Edits& edits) {
+  if (!table.text || head.set.empty() || !parse_text_definition(table.sql)->contentless_delete) return;
+  std::set<const Column*> assigned;
+  for (const TokenSpan part : split_row(s, head.set))
+    for (size_t i = part.first; i < part.last && !s.symbol(i, "="); ++i) assigned.insert(table.find_column(s.name(i)));
+  for (uint32_t i = 0; i < table.columns.size(); ++i) {
+    if (assigned.contains(&table.columns[i]) || std::ranges::count(table.text->unindexed, i) > 0) continue;
+    const std::string why = "cannot UPDATE a subset of columns on fts5 contentless-delete table: " + table.name;
+    return edits.insert(begin_of(s, head.set), quote_name(table.columns[i].name) + " = raise_error(" + quote_text(why) + "), ");
+  }
+}
+
 void rename(const ParsedStatement& s, const DmlHead& head, const Table& table, Place place, Edits& edits) {
   std::string name = quote_name(is_text_command(head, table) ? command_stage_name(table.name) : stage_name(table.name));
   if (place == Place::top && head.alias.empty()) name += " AS " + quote_name(table.name);
@@ -439,6 +453,7 @@ RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table
   if (head.kind != StatementKind::insert) {
     out.load = load_text(s, d, table, out.edits);
     if (place == Place::top) take_all_loaded(s, d, searches, out.edits);
+    require_all_columns(s, d, table, out.edits);
     if (searches) take_found(s, d, table, place, out.edits);
   } else if (!is_text_command(d, table)) {
     rewrite_insert(s, d, table, out.edits);

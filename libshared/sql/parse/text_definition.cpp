@@ -18,7 +18,8 @@ std::vector<std::string> tokenizer_words(std::string_view text) {
 }
 
 /// FTS5 takes any beginning of an option's name, and tries the names in this order.
-void take_text_option(std::string_view name, std::string value, TextOptions& options) {
+void take_text_option(std::string_view name, std::string value, TextDefinition& definition) {
+  TextOptions& options = definition.options;
   const auto is = [&](std::string_view option) { return option.starts_with(to_lower(name)); };
   if (is("prefix")) return;
   if (is("tokenize")) {
@@ -30,6 +31,10 @@ void take_text_option(std::string_view name, std::string value, TextOptions& opt
     options.content_rowid = std::move(value);
   } else if (is("columnsize")) {
     options.column_sizes = value != "0";
+  } else if (is("contentless_delete")) {
+    definition.contentless_delete = value == "1";
+  } else if ((is("contentless_unindexed") || is("locale")) && value == "1") {
+    definition.unsupported_option = name;
   }
 }
 
@@ -46,7 +51,7 @@ std::optional<TextDefinition> parse_text_definition(std::string_view create) {
   for (const TokenSpan part : split_row(s, {module + 2, skip_parentheses(s, module + 1, last) - 1})) {
     if (part.empty()) continue;
     if (s.symbol(part.first + 1, "=")) {
-      take_text_option(s.name(part.first), part.first + 2 < part.last ? s.name(part.first + 2) : "", out.options);
+      take_text_option(s.name(part.first), part.first + 2 < part.last ? s.name(part.first + 2) : "", out);
       continue;
     }
     if (part.last > part.first + 1) out.options.unindexed.push_back(static_cast<uint32_t>(out.columns.size()));

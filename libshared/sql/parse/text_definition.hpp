@@ -15,6 +15,8 @@ struct TextDefinition {
   std::string name;
   std::vector<std::string> columns;
   TextOptions options;
+  bool contentless_delete = false;   // rows can be deleted and replaced, although their documents are stored nowhere
+  std::string unsupported_option{};  // one that is switched on, and that ddb does not implement
 };
 
 /// Of CREATE VIRTUAL TABLE ... USING fts5(...); nullopt: it is another statement. Only right for one that SQLite accepts.

@@ -8,6 +8,7 @@
 
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/stable_results.hpp"
 
 namespace ddb::sql {
 
@@ -31,11 +32,7 @@ Value as_number(sqlite3_value* text) {
   return to_owned(view_of(copy.get()));
 }
 
-Value as_text(sqlite3_value* number) {
-  const OwnedValue copy{sqlite3_value_dup(number), sqlite3_value_free};
-  const auto* const text = copy == nullptr ? nullptr : reinterpret_cast<const char*>(sqlite3_value_text(copy.get()));
-  return text == nullptr ? to_owned(view_of(number)) : Value{std::string{text}};
-}
+Value as_text(sqlite3_value* number) { return text_of_number(number); }
 
 /// What one term says about its part of the key.
 struct PartMatch {

@@ -9,6 +9,7 @@
 #include "codec/archive.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/stable_results.hpp"
 
 namespace ddb::sql {
 
@@ -113,7 +114,7 @@ std::optional<codec::Value> constant_for(sqlite3_value* value, Affinity affinity
   if (affinity == Affinity::text || affinity == Affinity::blob) {
     if (number && origin != Origin::literal) return std::nullopt;         // it, or the column's TEXT, may be turned
     if (text && origin == Origin::tables && !equality) return std::nullopt;  // the column's TEXT may be: '5' into 5
-    if (number && affinity == Affinity::text) return std::string{reinterpret_cast<const char*>(sqlite3_value_text(copy.get()))};
+    if (number && affinity == Affinity::text) return text_of_number(value);
     return to_owned(view_of(copy.get()));
   }
   if (text && sqlite3_value_numeric_type(copy.get()) != SQLITE_TEXT && origin == Origin::tables) return std::nullopt;

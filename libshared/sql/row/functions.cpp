@@ -12,6 +12,7 @@
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
 #include "sql/row/regexp.hpp"
+#include "sql/row/stable_results.hpp"
 #include "sql/tsearch/functions.hpp"
 
 namespace ddb::sql {
@@ -124,6 +125,7 @@ void add_functions(sqlite3* db) {
   const auto add = [&](const char* name, int arguments, void* data, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db, name, arguments, flags, data, function, nullptr, nullptr, nullptr);
   };
+  use_stable_results(db);
   add("regexp", 2, nullptr, regexp);
   add("regexpi", 2, &fold, regexp);
   add("unistr", 1, nullptr, unistr);

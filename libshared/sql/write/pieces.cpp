@@ -14,8 +14,8 @@ size_t end_of(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.l
 
 /// SQLite takes the time once for each run of a statement: pieces would tell of several.
 bool tells_time(const ParsedStatement& s) {
-  static constexpr std::array words{"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "date",    "time",
-                                    "datetime",          "julianday",    "unixepoch",    "strftime"};
+  static constexpr std::array words{"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "date",     "time",
+                                    "datetime",          "julianday",    "unixepoch",    "strftime", "timediff"};
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     if (std::ranges::any_of(words, [&](const char* word) { return s.is(i, word); })) return true;
   }

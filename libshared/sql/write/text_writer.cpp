@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/text/text_check.hpp"
@@ -56,6 +57,7 @@ Result<std::unique_ptr<TextWriter>> TextWriter::open(sqlite3* db, const Table& t
   auto command =
       Query::prepare(db, "SELECT * FROM " + quote_name(command_stage_name(table.name)) + " WHERE \"$number\" = ?", true);
   if (!command) return std::unexpected(command.error());
+  writer->contentless_delete_ = parse_text_definition(table.sql)->contentless_delete;
   writer->maker_ = *std::move(maker);
   writer->command_ = *std::move(command);
   return writer;
@@ -71,13 +73,17 @@ Result<RowTokens> TextWriter::tokens_of(const RowView* row, bool listed) {
 }
 
 Result<void> TextWriter::change(const Target& to, const RowView* before, const RowView* after) {
-  if (before != nullptr && table_.text->content == Content::none)
+  if (before != nullptr && table_.text->content == Content::none && !contentless_delete_)
     return fail(Code::failed,
                 fmt::format("cannot {} contentless fts5 table: {}", after != nullptr ? "UPDATE" : "DELETE from", table_.name));
   return write(to, before, after);
 }
 
 Result<void> TextWriter::write(const Target& to, const RowView* before, const RowView* after, bool listed) {
+  if (contentless_delete_) {
+    auto erased = before != nullptr ? write_contentless(to, before->rowid, nullptr, false) : Result<void>{};
+    return erased && after != nullptr ? write_contentless(to, after->rowid, after, listed) : erased;
+  }
   if (before != nullptr && !owns_content()) {  // what was never indexed is not taken out of the totals
     const auto there = to.reader.get(key_of(before->rowid));
     if (!there) return std::unexpected(there.error());
@@ -88,6 +94,52 @@ Result<void> TextWriter::write(const Target& to, const RowView* before, const Ro
   if (!old_tokens || !new_tokens) return std::unexpected((old_tokens ? new_tokens : old_tokens).error());
   if (auto written = write_row(to, before, after); !written) return written;
   return write_entries(to, *old_tokens, *std::move(new_tokens), (after != nullptr ? 1 : 0) - (before != nullptr ? 1 : 0));
+}
+
+/// FT11. Replaces the row, or erases it. Its first column is a BLOB: its length in tokens as a varint, then its distinct
+/// tokens as key parts. This form is on disk: never change.
+Result<void> TextWriter::write_contentless(const Target& to, int64_t rowid, const RowView* after, bool listed) {
+  const Bytes key = key_of(rowid);
+  const auto stored = to.reader.get(key);
+  if (!stored) return std::unexpected(stored.error());
+  const auto old_tokens = *stored ? remembered_tokens(rowid, **stored) : RowTokens{};
+  auto new_tokens = tokens_of(after, listed);
+  if (!old_tokens || !new_tokens) return std::unexpected((old_tokens ? new_tokens : old_tokens).error());
+  if (after == nullptr) {
+    to.buffer.erase(key);
+  } else {
+    const size_t prefix = index_prefix(table_, table_.indexes.front()).size();
+    const size_t suffix = key.size() - row_prefix(table_).size();
+    Bytes list;
+    append_varint(list, new_tokens->length);
+    for (const env::KeyValue& entry : new_tokens->entries) list.append(entry.key, prefix, entry.key.size() - prefix - suffix);
+    std::vector<ValueView> values(table_.columns.size());
+    values.front() = codec::BlobView{list};
+    auto value = value_that_fits(table_, {rowid, values}, {});
+    if (!value) return std::unexpected(value.error());
+    to.buffer.put(key, *std::move(value));
+  }
+  return write_entries(to, *old_tokens, *std::move(new_tokens), (after != nullptr ? 1 : 0) - (*stored ? 1 : 0));
+}
+
+/// The keys of the row's entries, without their values.
+Result<RowTokens> TextWriter::remembered_tokens(int64_t rowid, BytesView stored) const {
+  const auto row = decode_stored(table_, key_of(rowid), stored);
+  if (!row) return std::unexpected(row.error());
+  const auto* const list = std::get_if<codec::Blob>(&row->values.front());
+  if (list == nullptr)
+    return fail(Code::failed, fmt::format("row {} of {} was stored without the list of its tokens", rowid, table_.name),
+                "run 'delete-all', and insert the documents again");
+  BytesView rest = list->bytes;
+  RowTokens tokens{.entries = {}, .length = static_cast<uint32_t>(take_varint(rest))};
+  while (!rest.empty()) {
+    const BytesView from = rest;
+    if (const auto token = codec::take_key_part(rest); !token) return std::unexpected(token.error());
+    Bytes key = index_prefix(table_, table_.indexes.front()).append(from.substr(0, from.size() - rest.size()));
+    codec::append_key_part(key, rowid);
+    tokens.entries.emplace_back(std::move(key), Bytes{});
+  }
+  return tokens;
 }
 
 Result<void> TextWriter::write_row(const Target& to, const RowView* before, const RowView* after) {
@@ -131,6 +183,8 @@ Result<void> TextWriter::obey(const Target& to, int64_t number) {
 }
 
 Result<void> TextWriter::obey(const Target& to, std::string_view command, const ValueView& value, const RowView& row) {
+  if (command == "delete" && contentless_delete_)
+    return fail(Code::failed, "'delete' may not be used with a contentless_delete=1 table");
   if (command == "delete" && !owns_content()) return write(to, &row, nullptr);  // FT10
   if (command == "tokens" && !owns_content()) return write(to, nullptr, &row, true);
   if (command == "delete-all" && !owns_content()) return clear(to);

@@ -51,6 +51,8 @@ class TextWriter {
   Bytes key_of(int64_t rowid) const;
   Result<RowTokens> tokens_of(const RowView* row, bool listed = false);
   Result<void> write(const Target& to, const RowView* before, const RowView* after, bool listed = false);
+  Result<void> write_contentless(const Target& to, int64_t rowid, const RowView* after, bool listed);
+  Result<RowTokens> remembered_tokens(int64_t rowid, BytesView stored) const;
   Result<void> write_row(const Target& to, const RowView* before, const RowView* after);
   Result<void> write_entries(const Target& to, const RowTokens& before, RowTokens after, int64_t more_rows);
   Result<void> obey(const Target& to, std::string_view command, const ValueView& value, const RowView& row);
@@ -64,6 +66,7 @@ class TextWriter {
   const int64_t slot_;
   std::unique_ptr<TokenMaker> maker_;
   Query command_;
+  bool contentless_delete_ = false;
   bool new_slot_ = false;
 };
 
