@@ -1,4 +1,5 @@
 // Characters as PostgreSQL's text search classifies them in a database whose locale is C.UTF-8.
+// Stored vectors and token indexes depend on the answers, so they are those of Unicode 15.0 with any ICU.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +7,11 @@
 #include <string_view>
 
 namespace ddb::sql::tsearch {
+
+/// Of the classes and lower cases of all characters. If it is not the constant, the functions below throw a MissingLibrary
+/// for characters beyond ASCII.
+uint64_t letters_checksum();
+constexpr uint64_t letters_checksum_of_15 = 0xf003b137ca184ba6;
 
 struct Character {
   char32_t code = 0;
