@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sql/parse/head.hpp"
+#include "sql/row/limited_change.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -25,6 +26,10 @@ std::string missed_by(std::string_view message) {
   return {};
 }
 
+bool is_about_limit(std::string_view message) {
+  return equal_nocase(message, R"(near "ORDER": syntax error)") || equal_nocase(message, R"(near "LIMIT": syntax error)");
+}
+
 }  // namespace
 
 void use_function_library(FunctionLibrary library) { library_in_use = library; }
@@ -35,6 +40,15 @@ int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqli
     if (code == SQLITE_OK) return code;
     const FunctionLibrary library = library_in_use;
     const std::string message = sqlite3_errmsg(db), name = missed_by(message);
+    if (message != last_message && is_about_limit(message)) {
+      const ParsedStatement s = parse_statement(sql.substr(0, sql.find('\0')));
+      if (const auto rewritten = with_limit_in_subquery(db, s)) {
+        if (tail != nullptr) *tail = sql.data() + s.tail;
+        return prepare_with_library(db, *rewritten, flags, statement);
+      }
+      last_message = message;  // once more, to restore the connection's error
+      continue;
+    }
     if (library == nullptr || name.empty() || message == last_message) return code;
     library(db, message.contains("collation sequence") ? Missed::collation : Missed::function, name);
     last_message = message;

@@ -21,6 +21,7 @@ using FunctionLibrary = void (*)(sqlite3* db, Missed kind, std::string_view name
 void use_function_library(FunctionLibrary library);
 
 /// sqlite3_prepare_v3(), repeated as long as the library has what SQLite misses. Returns SQLite's code.
+/// An UPDATE or DELETE with a LIMIT is rewritten if SQLite cannot parse it (limited_change.hpp).
 int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqlite3_stmt** statement,
                          const char** tail = nullptr);
 

@@ -34,6 +34,7 @@ bool stays_under(Affinity affinity, const ValueView& value) {
                                       : affinity != Affinity::text && !is_whole_number(*real);
   const auto* text = std::get_if<std::string_view>(&value);
   if (text == nullptr || affinity == Affinity::text) return true;
+  if (text->contains('\0')) return false;  // SQLite 3.53 takes what stands before it for a number
   // Dates and UUIDs have a dash behind a digit, which no number has.
   const size_t dash = text->find('-', 1);
   return (dash != text->npos && is_digit((*text)[dash - 1])) ||

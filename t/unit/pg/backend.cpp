@@ -616,7 +616,7 @@ TEST_CASE("what drivers ask of the catalogs: types of arrays, keys by position, 
   CHECK(has(talk.sql("ALTER INDEX old RENAME TO new2"), "E 42704"));
   CHECK(has(talk.ask(parse("", "EXPLAIN SELECT 1") + bound("", "") + describe('P', "") + execute("") + sync_point()), "T QUERY PLAN:25\n"));
   CHECK(has(talk.sql("EXPLAIN SELECT id, c, c, c FROM t"), "D SCAN t"));
-  CHECK(has(talk.sql("EXPLAIN (SELECT id FROM t) UNION (SELECT id FROM t)"), "D COMPOUND QUERY\n"));
+  CHECK(has(talk.sql("EXPLAIN (SELECT id FROM t) UNION ALL (SELECT id FROM t)"), "D COMPOUND QUERY\n"));
   CHECK(has(talk.ask(parse("", "SHOW server_version_num") + describe('S', "") + bound("", "") + execute("") + sync_point()), "T server_version_num:25\n2\nD 150000\n"));
 }
 

@@ -120,7 +120,8 @@ TEST_CASE("translation ends, whatever comes first and however deep it goes") {
     for (int i = 0; i < 40; ++i) inner.insert(0, before).append(after);
     return inner;
   };
-  CHECK(rows(talk, "SELECT " + wrap("true", "(", " < ANY (SELECT true))")).starts_with("E "));
+  const std::string nested = rows(talk, "SELECT " + wrap("true", "(", " < ANY (SELECT true))"));
+  CHECK((nested.starts_with("E ") || nested == "t"));  // the parser of SQLite 3.46 has room for it
   CHECK(rows(talk, wrap("SELECT 1 AS a", "SELECT DISTINCT ON (a) a FROM (", ") AS t")).starts_with("E "));
 }
 

@@ -1,6 +1,7 @@
 #include "shell/dump.hpp"
 
 #include <doctest/doctest.h>
+#include <sqlite3.h>
 
 #include <bit>
 #include <limits>
@@ -54,7 +55,7 @@ TEST_CASE("reals of any size read back bit by bit, where SQLite misreads its own
     if (literal(value).find_first_of("*/") != std::string::npos) ++products;
     CHECK_MESSAGE(reads_back(value), literal(value));
   }
-  CHECK(products > 0);
+  if (sqlite3_libversion_number() < 3'041'000) CHECK(products > 0);  // later versions misread fewer
 }
 
 TEST_CASE("integers, texts and blobs read back, NUL bytes and line ends too") {

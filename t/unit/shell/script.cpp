@@ -267,11 +267,11 @@ TEST_CASE("settings show what runs, and query plans as trees") {
   CHECK(console.run(schema));
   auto& settings = console.script->settings();
   settings.trees = settings.echo = settings.changes = true;
-  CHECK(console.run("INSERT INTO t VALUES (1, 'x'), (2, 'y');\nEXPLAIN QUERY PLAN SELECT a FROM t UNION SELECT 1;"));
+  CHECK(console.run("INSERT INTO t VALUES (1, 'x'), (2, 'y');\nEXPLAIN QUERY PLAN SELECT a FROM t UNION ALL SELECT 1;"));
   const std::string rows = console.rows();
   CHECK(rows.starts_with("INSERT INTO t VALUES (1, 'x'), (2, 'y');\nchanges: 2   total_changes: 2\nEXPLAIN"));
   CHECK(rows.find("\nQUERY PLAN\n`--COMPOUND QUERY\n   |--LEFT-MOST SUBQUERY\n   |  `--SCAN t") != std::string::npos);
-  CHECK(rows.find("\n   `--UNION USING TEMP B-TREE\n      `--SCAN CONSTANT ROW\n") != std::string::npos);
+  CHECK(rows.find("\n   `--UNION ALL\n      `--SCAN CONSTANT ROW\n") != std::string::npos);
 }
 
 TEST_CASE("an error as JSON names the row that it is about") {

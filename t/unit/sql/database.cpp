@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
 
 namespace ddb::test {
@@ -101,7 +102,7 @@ Stock::~Stock() { sqlite3_close(db_); }
 std::string Stock::run(std::string_view sql) {
   sqlite3_stmt* stmt = nullptr;
   std::string out;
-  int rc = sqlite3_prepare_v2(db_, sql.data(), static_cast<int>(sql.size()), &stmt, nullptr);
+  int rc = sql::prepare_with_library(db_, sql, 0, &stmt);  // not every build has DELETE ... LIMIT
   while (rc == SQLITE_OK && stmt != nullptr && (rc = sqlite3_step(stmt)) == SQLITE_ROW) {
     for (int i = 0; i < sqlite3_column_count(stmt); ++i) {
       if (i > 0) out += "|";

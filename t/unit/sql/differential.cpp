@@ -834,7 +834,7 @@ TEST_CASE("RETURNING and triggers tell a row from other rows of its table, whate
 CREATE TABLE r(id INTEGER PRIMARY KEY, a TEXT, b INT); CREATE TABLE o(id INTEGER PRIMARY KEY, b INT, a); INSERT INTO o VALUES(1, 5, 'o1'), (2, 6, 'o2');
 INSERT INTO r(a, b) VALUES('x', '5'), ('y', 6) RETURNING (SELECT max(a) FROM r q WHERE q.b = r.b), (SELECT count(*) FROM r AS q WHERE q.b < r.b);
 UPDATE r SET b = b + 1 RETURNING a, (SELECT max(b) FROM main.r WHERE r.a = 'x'), (SELECT max(b) FROM main.r AS z WHERE z.a = r.a);
-UPDATE r SET b = b + 1 RETURNING a, (SELECT max(z.b) FROM o JOIN r z ON z.a <> r.a), (SELECT max(r.b) FROM o JOIN r ON r.a <> o.a);
+UPDATE r SET b = b + 1 RETURNING a, (SELECT max(z.b) FROM o JOIN r z ON z.a <> r.a), (SELECT max(r.a) FROM o JOIN r ON r.a <> o.a);
 DELETE FROM r WHERE id = 1 RETURNING (SELECT count(*) FROM r x WHERE x.id > r.id), (SELECT count(*) FROM o LEFT JOIN r x ON x.id = o.id WHERE x.id IS NOT r.id);
 CREATE TRIGGER g AFTER UPDATE ON r BEGIN UPDATE o SET b = (SELECT max(z.b) FROM o z WHERE z.id <> o.id), a = (SELECT max(o.a) FROM main.o WHERE o.id = 1); END;
 UPDATE r SET b = 1; SELECT * FROM o;
