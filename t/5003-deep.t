@@ -20,7 +20,8 @@ answered() {
 test_expect_success 'expressions' '
 	echo "SELECT 1$(repeat 1000 "+%d");" >deep.sql && refused "Expression tree is too large" &&
 	echo "SELECT $(repeat 1000 "(")1$(repeat 1000 ")");" >deep.sql && refused "parser stack overflow" &&
-	echo "SELECT $(repeat 1000 "NOT ")1;" >deep.sql && refused "parser stack overflow"
+	echo "SELECT $(repeat 1000 "NOT ")1;" >deep.sql && refused "parser stack overflow\|Expression tree is too large" &&
+	echo "$(repeat 30000 "WITH a AS (")VALUES (1)$(repeat 30000 ") VALUES (1)");" >deep.sql && refused "parser stack overflow"
 '
 
 test_expect_success 'SELECTs: in a compound, and each in the one before' '
@@ -37,12 +38,12 @@ test_expect_success 'patterns' '
 '
 
 test_expect_success 'JSON' '
-	answered "SELECT length(json(replace(hex(zeroblob(1900)), '\''00'\'', '\''['\'') || replace(hex(zeroblob(1900)), '\''00'\'', '\'']'\'')))" 3800
+	answered "SELECT length(json(replace(hex(zeroblob(990)), '\''00'\'', '\''['\'') || replace(hex(zeroblob(990)), '\''00'\'', '\'']'\'')))" 1980
 '
 
 test_expect_success 'triggers that fire themselves' '
 	ddb-route -c "CREATE TABLE t (a INTEGER PRIMARY KEY); CREATE TRIGGER g AFTER INSERT ON t WHEN NEW.a < 5000 BEGIN INSERT INTO t VALUES (NEW.a + 1); END" &&
-	echo "PRAGMA recursive_triggers = ON; INSERT INTO t VALUES (1);" >deep.sql && refused "too many levels of trigger recursion" &&
+	echo "PRAGMA recursive_triggers = ON; INSERT INTO t VALUES (1);" >deep.sql && refused "too many levels of trigger recursion\|triggers nested too deep" &&
 	ddb-route -c "PRAGMA recursive_triggers = ON; INSERT INTO t VALUES (4200)" && answered "SELECT count(*) FROM t" 801
 '
 

@@ -152,6 +152,7 @@ class TableMatcher {
         index.state = old->state;
         index.moved = old->moved;
         index.readable = old->readable;
+        index.oldest_sqlite = old->oldest_sqlite;
         index.knows_generated = old->knows_generated;
       }
     }

@@ -13,6 +13,7 @@
 #include "sql/parse/statement.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::migrate {
 
@@ -125,7 +126,7 @@ struct Trace::Impl {
     auto db = std::make_unique<PrivateDb>();
     sqlite3_limit(db->get(), SQLITE_LIMIT_EXPR_DEPTH, PrivateDb::expression_depth_max - 20);  // as for all that is stored
     if (auto done = db->run("PRAGMA foreign_keys = OFF"); !done) return std::unexpected(done.error());
-    for (const auto& row : sql::schema_rows(schema))
+    for (const auto& row : sql::declarable_rows(schema))
       if (row.sql)
         if (auto done = db->run(*row.sql); !done) return std::unexpected(done.error());
     return db;

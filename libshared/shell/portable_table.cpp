@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sqlite_features.hpp"
 
 namespace ddb::shell {
 
@@ -23,7 +24,8 @@ class StockSqlite {
 
   /// Runs the statement; true: it fails for want of a function or collation.
   bool lacks_something_for(const std::string& statement) {
-    if (sqlite3_exec(db_, statement.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return false;
+    if (sqlite3_exec(db_, sql::with_postgres_calls_qualified(statement).c_str(), nullptr, nullptr, nullptr) == SQLITE_OK)
+      return false;
     const std::string_view message = sqlite3_errmsg(db_);
     return message.contains("no such function") || message.contains("no such collation") ||
            message.contains("wrong number of arguments");

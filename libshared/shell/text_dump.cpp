@@ -12,6 +12,7 @@
 #include "shell/spool.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/sorter.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sql/row/token_entries.hpp"
 
 namespace ddb::shell {
@@ -62,10 +63,12 @@ Result<void> take_listed_tokens(sqlite3* db, const std::string& name) {
   return fail(Code::failed, "no such module: fts5");
 }
 
-/// Gathers the entries of one row, and inserts it as lists of tokens.
+using TakeLists = std::function<Result<void>(std::span<const sql::ValueView> rowid_and_lists)>;
+
+/// Gathers the entries of one row, and passes it on as lists of tokens.
 class TokenRow {
  public:
-  TokenRow(sql::Query insert, size_t columns) : insert_{std::move(insert)}, columns_{columns} {}
+  TokenRow(TakeLists take, size_t columns) : take_{std::move(take)}, columns_{columns} {}
 
   Result<void> add(int64_t rowid, BytesView answer) {
     if (auto given = rowid_ != rowid ? give() : Result<void>{}; !given) return given;
@@ -90,37 +93,55 @@ class TokenRow {
     for (const Bytes& list : lists) values.emplace_back(codec::BlobView{list});
     tokens_.clear();
     places_.clear();
-    return insert_.run(values);
+    return take_(values);
   }
 
  private:
-  const sql::Query insert_;
+  const TakeLists take_;
   const size_t columns_;
   std::optional<int64_t> rowid_;
   std::vector<std::string> tokens_;
   std::vector<std::pair<sql::TokenPosition, size_t>> places_;  // and which token is there
 };
 
-Result<void> index_in(const Spool& spool, sql::Session& session, const sql::Table& table) {
+Result<void> each_row_as_lists(sql::Session& session, const sql::Table& table, const TakeLists& take) {
   sql::Sorter by_row;
   auto done = each_listed(session, table, "*entries", [&](int64_t rowid, BytesView answer) {
     Bytes key;
     codec::append_key_part(key, rowid);
     return by_row.add(key, answer);
   });
-  if (done) done = take_listed_tokens(spool.get(), table.text->tokenizer.front());
-  if (done) done = spool.run(table.sql);
   if (!done) return done;
-  std::string columns = "rowid";
-  for (const sql::Column& column : table.columns) columns += ", " + sql::quote_name(column.name);
-  auto insert = sql::Query::prepare(
-      spool.get(), with_values("INSERT INTO " + sql::quote_name(table.name) + "(" + columns + ")", table.columns.size() + 1, 1));
-  if (!insert) return std::unexpected(insert.error());
-  TokenRow row{*std::move(insert), table.columns.size()};
+  TokenRow row{take, table.columns.size()};
   auto entry = by_row.next();
   for (; entry && *entry; entry = by_row.next())
     if (auto added = row.add(std::get<int64_t>(*codec::take_key_part((*entry)->key)), (*entry)->value); !added) return added;
   return entry ? row.give() : std::unexpected(entry.error());
+}
+
+Result<void> index_in(const Spool& spool, sql::Session& session, const sql::Table& table) {
+  auto done = take_listed_tokens(spool.get(), table.text->tokenizer.front());
+  if (done) done = spool.run(table.sql);
+  if (!done) return done;
+  const std::string head = fmt::format("INSERT INTO {}(rowid, {})", sql::quote_name(table.name), sql::declared_columns(table));
+  const auto insert = sql::Query::prepare(spool.get(), with_values(head, table.columns.size() + 1, 1));
+  if (!insert) return std::unexpected(insert.error());
+  return each_row_as_lists(session, table, [&](std::span<const sql::ValueView> row) { return insert->run(row); });
+}
+
+/// For a table whose files this SQLite is too old to make. Only ddb has the command 'tokens'.
+Result<void> dump_as_commands(sql::Session& session, const sql::Table& table, DumpSink& sink) {
+  const std::string head =
+      fmt::format("INSERT INTO {0}(rowid, {1}, {0})", cli::sql_name(table.name), sql::declared_columns(table));
+  auto done = sink.statement(table.sql);
+  if (done) done = sink.rows_of(head, table.columns.size() + 2);
+  if (!done) return done;
+  done = each_row_as_lists(session, table, [&](std::span<const sql::ValueView> row) {
+    std::vector<sql::ValueView> command{row.begin(), row.end()};
+    command.emplace_back(std::string_view{"tokens"});
+    return sink.row(command);
+  });
+  return done ? dump_rank(session, table, sink) : done;
 }
 
 Result<void> dump_part(const Spool& spool, const std::string& part, DumpSink& sink) {
@@ -146,6 +167,7 @@ Result<void> dump_rank(sql::Session& session, const sql::Table& table, DumpSink&
 }
 
 Result<void> dump_token_index(sql::Session& session, const sql::Table& table, DumpSink& sink) {
+  if (!sql::can_declare(table)) return dump_as_commands(session, table, sink);
   const auto opened = Spool::open();
   if (!opened) return std::unexpected(opened.error());
   const Spool& spool = **opened;

@@ -116,6 +116,8 @@ SqlResult<void> Executor::give_rowid(const Table& table, Row& row) {
     if (!drawn) return std::unexpected(in_words(drawn.error()));
     rowid = *drawn;
   }
+  const auto* const real = std::get_if<double>(&rowid);
+  if (real != nullptr && *real == -0x1p63 && sqlite3_libversion_number() >= 3'054'000) rowid = int64_t{INT64_MIN};  // BK1
   const auto* const number = std::get_if<int64_t>(&rowid);
   if (number == nullptr) return std::unexpected(to_sql_error({Code::failed, "datatype mismatch", {}, {}}, SQLITE_MISMATCH));
   row.rowid = *number;

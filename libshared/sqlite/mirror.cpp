@@ -6,6 +6,7 @@
 #include "sql/read/generate_series.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -74,11 +75,11 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   });
   const auto run = [&](const std::string& sql) { (void)sql::run_with_library(db_, sql); };
   run("BEGIN");
-  for (const auto& [id, table] : schema->tables) run(table.sql);
+  for (const auto& [id, table] : schema->tables) run(sql::declarable_sql(table));
   for (const auto& [id, table] : schema->tables)
-    for (const sql::Index& index : table.indexes) run(index.sql);
-  for (const auto& [id, view] : schema->views) run(view.sql);
-  for (const auto& [id, trigger] : schema->triggers) run(trigger.sql);
+    for (const sql::Index& index : table.indexes) run(sql::declarable_sql(table, index));
+  for (const auto& [id, view] : schema->views) run(sql::declarable_sql(view));
+  for (const auto& [id, trigger] : schema->triggers) run(sql::declarable_sql(trigger));
   run("PRAGMA writable_schema = ON");  // the sqlite3 shell has a table sqlite_parameters
   // SQLite keeps these without the word TEMP, which an index does not take.
   each_row(inner, "SELECT iif(type = 'index', sql, 'CREATE TEMP' || substr(sql, 7)) FROM sqlite_temp_schema WHERE sql NOT NULL",

@@ -10,6 +10,7 @@
 #include "pg/translate/stored_pattern.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::pg::define {
@@ -137,7 +138,9 @@ bool needs_no_session(std::string_view exact, std::string_view loose) {
 
 std::optional<std::string> constant_value(const std::string& sql) {
   sql::PrivateDb db;
-  if (!db.run(fmt::format("CREATE TABLE t (a, b AS ({}) STORED); INSERT INTO t DEFAULT VALUES", sql))) return std::nullopt;
+  if (!db.run(fmt::format("CREATE TABLE t (a, b AS ({}) STORED); INSERT INTO t DEFAULT VALUES",
+                          sql::with_postgres_calls_qualified(sql))))
+    return std::nullopt;
   const auto select = sql::Query::prepare(db.get(), "SELECT quote(b) FROM t");
   return select && select->next().value_or(false) ? std::optional{select->text(0)} : std::nullopt;
 }

@@ -5,6 +5,7 @@
 
 #include "pg/function/call.hpp"
 #include "pg/query/signatures.hpp"
+#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/function_library.hpp"
 
 namespace ddb::pg {
@@ -26,9 +27,12 @@ std::unique_ptr<Environment> environment_without_client() {
 }
 
 void add_shared_function(sqlite3* db, std::string_view name) {
+  const std::string called{name};
+  if (name.starts_with(sql::postgres_function_prefix)) name.remove_prefix(sql::postgres_function_prefix.size());
   bool is_scalar = false;
-  for (const Function& one : scalar_functions()) {
+  for (Function one : scalar_functions()) {
     if (one.name != name) continue;
+    one.name = called.c_str();
     is_scalar = true;
     if (one.needs == Needs::session) continue;
     (void)add_function(db, one, environment_without_client().release(),

@@ -10,6 +10,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::pg::queries {
 
@@ -59,7 +60,7 @@ std::string default_of(const sql::Table& table, const sql::Column& column, const
   const std::string_view text = column.default_sql;
   const bool is_literal = text.starts_with('\'') && sql::quote_text(sql::unquote(text)) == text;
   if (const auto typed = is_literal ? typed_default(column.type, sql::unquote(text)) : std::nullopt) return *typed;
-  return text.empty() ? "NULL" : fmt::format("({})", text);
+  return text.empty() ? "NULL" : sql::runnable_default(table, column);
 }
 
 /// Of a value that an INSERT gives: whether OVERRIDING USER VALUE has the DEFAULT take its place. 428C9: the column takes none.

@@ -20,6 +20,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -213,7 +214,7 @@ struct Authorizer::Impl final : Examiner {
     db = std::make_unique<PrivateDb>();
     sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 1, nullptr);
     if (auto extended = extend ? extend(db->get()) : Result<void>{}; !extended) return extended;
-    for (const SchemaRow& row : schema_rows(*next)) {
+    for (const SchemaRow& row : declarable_rows(*next)) {
       if (!row.sql || row.type == "trigger") continue;
       if (auto made = row.type == "view" ? make_table_of(row) : db->run(*row.sql); !made) return made;
     }
@@ -229,6 +230,7 @@ struct Authorizer::Impl final : Examiner {
   Result<void> make_table_of(const SchemaRow& view) {
     if (auto made = db->run(*view.sql); !made) return made;
     const auto query = prepare(db->get(), "SELECT * FROM " + quote_name(view.name));
+    if (!query && is_version_error(query.error())) return {};  // it stays a view, and gives that error to whoever names it
     std::string columns;
     for (int i = 0; query && i < query->columns(); ++i)
       columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
@@ -314,7 +316,8 @@ struct Authorizer::Impl final : Examiner {
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
     }
     for (const Trigger* trigger : schema->triggers_of(name)) {
-      const ParsedStatement s = parse_statement(trigger->sql);
+      const std::string sql = runnable_sql(*trigger);
+      const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != right || SecurityNote::of(*trigger)) continue;
       const auto inside = touched_by_trigger(s, *trigger, name);
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
@@ -369,7 +372,8 @@ struct Authorizer::Impl final : Examiner {
 
   SqlResult<void> own_triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
     for (const Trigger* trigger : schema->triggers_of(touch.object)) {
-      const ParsedStatement s = parse_statement(trigger->sql);
+      const std::string sql = runnable_sql(*trigger);
+      const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
       // NEW and OLD count as reads of its table. The rows that a view gives them have met no policy.
       const Table* const table = schema->find_table(trigger->table);

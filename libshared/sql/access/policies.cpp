@@ -12,6 +12,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -230,7 +231,8 @@ class Securer {
   /// As in PostgreSQL, the policies within a view are those for its owner.
   std::string rows_of_view(const View& view, const std::string& columns) {
     const auto owner = judge_.rights_of_owner(view.id);
-    const ParsedStatement create = parse_statement(view.sql);
+    const std::string runnable = runnable_sql(view);
+    const ParsedStatement create = parse_statement(runnable);
     const size_t as = find_word(create, {0, create.tokens.size()}, "AS");
     const std::string query = without_truth_words(in_main(create.cut({as + 1, create.tokens.size()})));
     if (!owner) cannot("view " + view.name, "its owner does not exist any more");

@@ -14,6 +14,7 @@
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -370,6 +371,7 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   const Schema before{.version = schema.version, .next_id = schema.next_id, .tables = {{table->id, *table}}, .views = {}, .triggers = {}};
   Schema changed = before;
   changed.tables.at(table->id).sql = *std::move(text);
+  if (auto can = can_declare(changed.tables.at(table->id)); !can) return std::unexpected(can.error());
   const auto shadow = ShadowCatalog::open(changed);
   if (!shadow) return std::unexpected(shadow.error());
   auto read = read_schema((*shadow)->connection(), before);

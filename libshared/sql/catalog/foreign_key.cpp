@@ -5,6 +5,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -160,7 +161,7 @@ std::string set_list(const ForeignKey& key, KeyAction action) {
   for (const size_t column : key.child_columns) {
     const Column& c = key.child->columns[column];
     const bool fallback = action == KeyAction::set_default && !c.default_sql.empty();
-    out += (out.empty() ? "" : ", ") + quote_name(c.name) + " = " + (fallback ? "(" + c.default_sql + ")" : "NULL");
+    out += (out.empty() ? "" : ", ") + quote_name(c.name) + " = " + (fallback ? runnable_default(*key.child, c) : "NULL");
   }
   return out;
 }

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/partial_index.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -91,7 +92,7 @@ std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, cons
 std::vector<IndexExpression> index_expressions(const Table& table) {
   std::vector<IndexExpression> found;
   for (const Index& index : table.indexes) {
-    const bool narrows = index.tokens != Tokens::none && !table.text && index.state == IndexState::public_;
+    const bool narrows = index.tokens != Tokens::none && !table.text && index.state == IndexState::public_ && can_evaluate(index);
     if (narrows && table.columns.size() + 2 + found.size() < columns_max) found.push_back({index.id, 0, "$x" + std::to_string(index.id), "NULL"});
     if (index.state != IndexState::public_ || !index.has_expressions() || !index.has_entries() || !readable_where(table, index)) continue;
     for (size_t part = 0; part < index.columns.size(); ++part) {

@@ -9,6 +9,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -95,6 +96,7 @@ bool hangs_on_generated(const Table& table, const Index& index) {
 
 std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const Index& index) {
   if (index.tokens != Tokens::none) return std::nullopt;  // its keys are not the values
+  if (!can_evaluate(index)) return std::nullopt;
   if (!index.knows_generated && hangs_on_generated(table, index)) return std::nullopt;
   const ParsedStatement s = parse_statement(index.where);
   std::vector<PartialTerm> terms;

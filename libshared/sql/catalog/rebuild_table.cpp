@@ -6,6 +6,7 @@
 #include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -22,7 +23,7 @@ bool speaks_of(std::string_view sql, const Names& names) {
 }
 
 /// Views and triggers would be in SQLite's way while the table is not there.
-void take_away_what_speaks_of(const Table& table, const Schema& schema, TableRebuild& out) {
+Result<void> take_away_what_speaks_of(const Table& table, const Schema& schema, TableRebuild& out) {
   Names names{to_lower(table.name)};
   std::vector<std::string> back;
   std::vector<std::string> drops;
@@ -36,15 +37,18 @@ void take_away_what_speaks_of(const Table& table, const Schema& schema, TableReb
   for (const auto& [id, view] : schema.views) {
     if (!names.contains(to_lower(view.name))) continue;
     drops.push_back("DROP VIEW main." + quote_name(view.name));
+    if (auto can = can_declare(view); !can) return can;
     back.push_back(view.sql);
   }
   for (const auto& [id, trigger] : schema.triggers) {
     if (!speaks_of(trigger.sql, names)) continue;
     out.before.push_back("DROP TRIGGER main." + quote_name(trigger.name));
+    if (auto can = can_declare(trigger); !can) return can;
     back.push_back(trigger.sql);
   }
   std::ranges::move(drops, std::back_inserter(out.before));
   std::ranges::move(back, std::back_inserter(out.after));
+  return {};
 }
 
 std::string free_name(const Table& table, const Schema& schema) {
@@ -62,10 +66,10 @@ std::string renamed(const ParsedStatement& create, Edits edits, const std::strin
 }
 
 /// Expressions over the old row, by the ids of the columns that get their values.
-using NewValues = std::map<uint32_t, std::string>;
+using ConvertedColumns = std::map<uint32_t, std::string>;
 
 /// Other columns are as they were.
-std::string copying(const Table& table, const std::string& to, const NewValues& changed) {
+std::string copying(const Table& table, const std::string& to, const ConvertedColumns& changed) {
   std::string names;
   std::string values;
   const auto add = [&](const std::string& name, const std::string& from) {
@@ -100,16 +104,16 @@ TokenSpan added_column(const ParsedStatement& s) {
 }
 
 /// What becomes of the table's definition.
-struct Change {
+struct RebuildChange {
   Edits edits;
-  NewValues values = {};
+  ConvertedColumns values = {};
   std::set<uint32_t> generated = {};  // columns that get another expression
   bool new_values = false;
 };
 
 /// ALTER [COLUMN] name TYPE ... USING value, or SET EXPRESSION AS (value), which stands in `part`. False: it is neither.
 Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const ParsedStatement& create, const Table& table,
-                           Change& out) {
+                           RebuildChange& out) {
   const size_t name = part.first + (s.is(part.first + 1, "COLUMN") ? 2 : 1);
   const bool generates = s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
                          s.symbol(name + 4, "(") && skip_parentheses(s, name + 4, part.last) == part.last;
@@ -128,8 +132,8 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
   return true;
 }
 
-Result<std::optional<Change>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
-  Change out{.edits = Edits{create.text}};
+Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
+  RebuildChange out{.edits = Edits{create.text}};
   if (const TokenSpan added = added_column(s); !added.empty()) {
     if (find_word(s, added, "PRIMARY") < added.last && !table.primary_key.empty())
       return std::nullopt;  // SQLite says what is wrong
@@ -169,6 +173,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   auto change = change_of(s, create, *table);
   if (!change) return std::unexpected(change.error());
   if (!*change) return std::nullopt;
+  if (auto can = can_declare(*table); !can) return std::unexpected(can.error());
   TableRebuild out{.table = table->id,
                    .of = table->name,
                    .new_values = (*change)->new_values,
@@ -181,7 +186,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
                "ALTER TABLE main." + quote_name(out.name) + " RENAME TO " + quote_name(table->name)};
   for (const Index& index : table->indexes)
     if (!index.sql.empty()) out.after.push_back(index.sql);
-  take_away_what_speaks_of(*table, schema, out);
+  if (auto taken = take_away_what_speaks_of(*table, schema, out); !taken) return std::unexpected(taken.error());
   out.before.push_back(renamed(create, std::move((*change)->edits), out.name));
   return out;
 }

@@ -1,6 +1,7 @@
 #include "sql/catalog/schema_level.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/exclusion.hpp"
@@ -60,12 +61,29 @@ bool takes_level_9(const Table& table) {
   return table.sql.contains(postgres_words_mark) || std::ranges::any_of(table.indexes, says);
 }
 
+/// Of the tables, views and triggers of a schema or a migration.
+bool records_newer_sqlite(const auto& tables, const auto& views, const auto& triggers) {
+  const auto records = [](const auto& object) { return object.oldest_sqlite != 0; };
+  const auto has_record = [&](const Table& table) { return records(table) || std::ranges::any_of(table.indexes, records); };
+  return std::ranges::any_of(tables, has_record) || std::ranges::any_of(views, records) || std::ranges::any_of(triggers, records);
+}
+
+bool needs_newer_sqlite(const Schema& schema) {
+  using std::views::values;
+  const auto opens = [](const OpenMigration& open) {
+    return records_newer_sqlite(open.next.tables, open.next.views, open.next.triggers);
+  };
+  return records_newer_sqlite(values(schema.tables), values(schema.views), values(schema.triggers)) ||
+         std::ranges::any_of(schema.open, opens);
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  if (needs_newer_sqlite(schema)) return {10, "0.3.0"};
   const auto opens_level_9 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_9); };
   if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.3.0"};
   const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };

@@ -18,7 +18,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 9;
+constexpr uint32_t known_level = 10;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -37,6 +37,7 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///      counts down, or names that differ only in case (twin_names.hpp): an earlier program would misread them. An index on a range, as in 6
 ///   9  a definition computes as PostgreSQL does (`postgres_words_mark`): as in 6, and an earlier program would keep the expression when the
 ///      type of its column changes
+///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

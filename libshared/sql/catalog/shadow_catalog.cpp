@@ -7,12 +7,14 @@
 
 #include "base/assert.hpp"
 #include "sql/catalog/index_words.hpp"
+#include "sql/catalog/placeholders.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/catalog/stand_ins.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -92,7 +94,10 @@ struct ShadowCatalog::Impl {
       if (auto done = insert_row(db.get(), *schema.find_table(name), row); !done) return std::unexpected(done.error());
     const ParsedStatement s = parse_statement(ddl);
     std::optional<StandIns> stand_ins;
+    Result<std::vector<std::string>> set_aside;
     if (s.head.kind == StatementKind::alter) {
+      set_aside = drop_unrelated_placeholders(db.get(), schema, table_defined(s));
+      if (!set_aside) return std::unexpected(set_aside.error());
       add_called_functions(db.get(), ddl);
       stand_ins.emplace(db.get(), schema);
     }
@@ -105,6 +110,8 @@ struct ShadowCatalog::Impl {
       return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);
     }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
+    for (const std::string& create : *set_aside)
+      if (auto done = db.run(create); !done) return std::unexpected(done.error());
     if (auto done = rename_included_columns(db.get(), ddl); !done) return std::unexpected(done.error());
     auto after = read_schema(db.get(), schema, table_made(ddl));
     if (!after) return after;
@@ -127,9 +134,11 @@ Result<std::unique_ptr<ShadowCatalog>> ShadowCatalog::open(const Schema& schema)
   sqlite3_db_config(impl->db.get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
   if (auto done = impl->db.run("PRAGMA foreign_keys = OFF"); !done)
     return std::unexpected(done.error());
-  for (const auto& row : schema_rows(schema))
-    if (row.sql)
-      if (auto done = impl->db.run(*row.sql); !done) return std::unexpected(done.error());
+  for (const auto& row : declarable_rows(schema)) {
+    auto done = row.sql ? impl->db.run(*row.sql) : Result<void>{};
+    if (!done && row.type == "view") done = impl->db.run(placeholder_for(*schema.find_view(row.name), done.error()));
+    if (!done) return std::unexpected(done.error());
+  }
   impl->schema = schema;
   return std::unique_ptr<ShadowCatalog>{new ShadowCatalog{std::move(impl)}};
 }
@@ -164,7 +173,7 @@ Result<void> ShadowCatalog::replace(Schema schema, uint64_t table) {
   // Without SQLite's look at views that read it.
   if (auto done = impl_->db.run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) + "; PRAGMA legacy_alter_table = OFF"); !done)
     return done;
-  for (const auto& row : schema_rows(schema))
+  for (const auto& row : declarable_rows(schema))
     if (row.sql && row.type != "view" && same_name(row.tbl_name, name))
       if (auto done = impl_->db.run(*row.sql); !done) return done;
   impl_->schema = std::move(schema);

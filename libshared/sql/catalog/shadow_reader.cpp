@@ -11,6 +11,7 @@
 
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/partial_index.hpp"
+#include "sql/catalog/placeholders.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -18,6 +19,7 @@
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/query.hpp"
 #include "sql/catalog/stage_ddl.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -116,6 +118,7 @@ class TableReader {
   Result<void> read() {
     if (before_ == nullptr) table_.id = next_id_++;
     if (before_ != nullptr) table_.rows = before_->rows;
+    table_.oldest_sqlite = before_ != nullptr && before_->sql == table_.sql ? before_->oldest_sqlite : oldest_sqlite_for(table_.sql);
     if (const auto text = parse_text_definition(table_.sql)) return read_text(*text);
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
@@ -270,10 +273,12 @@ class TableReader {
       index.readable = old->readable;
       index.knows_generated = old->knows_generated;
       index.tokens = old->tokens;
+      index.oldest_sqlite = old->oldest_sqlite;
     } else {
       index.id = next_id_++;
       index.knows_generated = true;
       index.tokens = tokens_of(index);
+      index.oldest_sqlite = oldest_sqlite_for(index.sql);
       index.readable = index.has_expressions() && readable_where(table_, index).has_value();
     }
     table_.indexes.push_back(std::move(index));
@@ -337,14 +342,21 @@ Result<std::map<std::string, IndexTexts>> index_texts(sqlite3* db) {
 
 /// A descriptor follows from the texts of its table and indexes alone, so equal texts spare reading it back.
 bool same_texts(const Table& before, const NamedSql& table, const IndexTexts& indexes) {
-  if (before.name != table.name || before.sql != table.sql) return false;
+  if (before.name != table.name || declarable_sql(before) != table.sql) return false;
   IndexTexts had;
   for (const auto& index : before.indexes)
-    if (!index.sql.empty()) had[index.name] = index.sql;
+    if (!index.sql.empty()) had[index.name] = declarable_sql(before, index);
   return had == indexes;
 }
 
 bool reserved(std::string_view name) { return name.starts_with('$') || name.ends_with("$w"); }
+
+/// A process may not add a CHECK, generated column or index that it would compute wrongly for the rows that exist.
+Result<void> can_evaluate_additions(const Table& table, const Table* old) {
+  for (const Index& index : table.indexes)
+    if (auto can = old == nullptr || old->index(index.id) == nullptr ? can_evaluate(index) : Result<void>{}; !can) return can;
+  return old != nullptr && old->sql != table.sql ? can_evaluate(table) : Result<void>{};
+}
 
 Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, const NamedSql& object, uint64_t& next_id) {
   Table table{.name = object.name, .sql = object.sql, .columns = {}, .primary_key = {}, .primary_key_index_name = {}, .indexes = {}, .stage_sql = {}, .second = {}};
@@ -354,6 +366,8 @@ Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, co
     table.version = old->version;
   }
   if (auto done = TableReader{db, table, old, next_id}.read(); !done) return std::unexpected(done.error());
+  if (auto done = old != nullptr ? restore_definitions(table, *old) : Result<void>{}; !done) return std::unexpected(done.error());
+  if (auto can = can_evaluate_additions(table, old); !can) return std::unexpected(can.error());
   if (old == nullptr || table != *old) table.version = before.version + 1;
   return table;
 }
@@ -409,6 +423,9 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const std::map<uint6
     object.name = (*found)[i].name;
     object.sql = (*found)[i].sql;
     if constexpr (requires { object.table; }) object.table = (*found)[i].table;
+    const bool is_placeholder = old[i] != nullptr && has_placeholder(object.sql) && !has_placeholder(old[i]->sql);  // SV3
+    if (is_placeholder) object.sql = old[i]->sql;
+    object.oldest_sqlite = old[i] != nullptr && old[i]->sql == object.sql ? old[i]->oldest_sqlite : oldest_sqlite_for(object.sql);
     if (reserved(object.name)) return fail(Code::failed, "object name reserved for internal use: " + object.name);
     objects_after.emplace(object.id, std::move(object));
   }

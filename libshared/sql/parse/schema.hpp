@@ -28,6 +28,9 @@ using codec::Collation;
 /// SQLite's column affinities. Numbers are stored: never reuse.
 enum class Affinity : uint8_t { blob = 0, text = 1, numeric = 2, integer = 3, real = 4 };
 
+/// As sqlite3_libversion_number(): 3'044'000 is 3.44. A definition records the oldest one that evaluates it rightly, or zero if 3.40 does (SV1).
+using SqliteVersion = uint32_t;
+
 enum class Generated : uint8_t { no = 0, virtual_ = 1, stored = 2 };
 
 /// Column id zero is the rowid of a table that is clustered on something else.
@@ -107,6 +110,7 @@ struct Index {
   /// Rows older than a generated column have their entries by what it comes to. What earlier versions built does not, and says NULL.
   bool knows_generated = false;
   Tokens tokens = Tokens::none;   // other than none: a row has an entry for each of its tokens
+  SqliteVersion oldest_sqlite = 0;
 
   bool has_expressions() const;   // in its columns or in WHERE
   /// Keeps entries at all (see above).
@@ -114,7 +118,7 @@ struct Index {
   bool operator==(const Index&) const = default;
   static constexpr auto fields() {
     return FieldList<&Index::id, &Index::name, &Index::sql, &Index::unique, &Index::origin, &Index::state, &Index::columns,
-                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens>{};
+                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens, &Index::oldest_sqlite>{};
   }
 };
 
@@ -219,6 +223,7 @@ struct Table {
   std::vector<Table> other{};
   Upkeep upkeep{};  // the same, of the table in `other` alone
   std::optional<TextOptions> text{};  // of a full-text table, whose only index is its token index
+  SqliteVersion oldest_sqlite = 0;    // of `sql`; each index has its own
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
   const Column* column(uint32_t column_id) const;               // nullptr: no such column
@@ -239,7 +244,7 @@ struct Table {
                      &Table::clustering, &Table::primary_key, &Table::rowid_alias, &Table::primary_key_index,
                      &Table::primary_key_index_name, &Table::autoincrement, &Table::strict, &Table::indexes, &Table::stage_sql,
                      &Table::since, &Table::rows, &Table::second, &Table::second_state, &Table::hidden, &Table::unwritten,
-                     &Table::readable, &Table::text>{};
+                     &Table::readable, &Table::text, &Table::oldest_sqlite>{};
   }
 };
 
@@ -247,8 +252,9 @@ struct View {
   uint64_t id = 0;
   std::string name;
   std::string sql;
+  SqliteVersion oldest_sqlite = 0;
   bool operator==(const View&) const = default;
-  static constexpr auto fields() { return FieldList<&View::id, &View::name, &View::sql>{}; }
+  static constexpr auto fields() { return FieldList<&View::id, &View::name, &View::sql, &View::oldest_sqlite>{}; }
 };
 
 struct Trigger {
@@ -256,8 +262,9 @@ struct Trigger {
   std::string name;
   std::string table;  // or view
   std::string sql;
+  SqliteVersion oldest_sqlite = 0;
   bool operator==(const Trigger&) const = default;
-  static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql>{}; }
+  static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite>{}; }
 };
 
 /// What one schema has that another has not, object by object.

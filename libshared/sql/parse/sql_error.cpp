@@ -48,7 +48,7 @@ std::string_view state_of_message(std::string_view message) {
     std::string_view state;
   };
   static constexpr Known known[] = {
-      {"could not load library", "58P01"},
+      {"could not load library", "58P01"},    {" needs SQLite ", "0A000"},
       {"EXCLUDE constraint failed", "23P01"}, {"reached minimum value of sequence", "2200H"},
       {"malformed range literal", "22P02"},   {"range lower bound must be", "22000"},
       {"UNIQUE constraint failed", "23505"},  {"FOREIGN KEY constraint failed", "23503"},

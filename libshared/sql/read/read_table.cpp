@@ -16,6 +16,7 @@
 #include "sql/read/schema_table.hpp"
 #include "sql/read/text_table.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -167,8 +168,9 @@ struct ReadTables::Impl {
   }
   /// What a view reads without indexes hangs on whether there are any.
   static std::string text_of(const View& view, const Schema& schema) {
-    const ParsedStatement s = parse_statement(view.sql);
-    Edits edits{view.sql};
+    const std::string sql = runnable_sql(view);
+    const ParsedStatement s = parse_statement(sql);
+    Edits edits{sql};
     replace_names(s, schema, edits);
     replace_not_indexed(s, schema, edits);
     keep_row_lists_whole(s, schema, edits);
@@ -233,7 +235,9 @@ struct ReadTables::Impl {
     for (const auto& [id, view] : schema.views) {
       if (views.contains(view.name)) continue;
       std::string text = text_of(view, schema);
-      if (auto done = run(text); !done) return done;
+      auto done = run(text);
+      if (!done && sqlite3_errcode(context.db) == SQLITE_ERROR) done = run(placeholder_for(view, done.error()));
+      if (!done) return done;
       views[view.name] = std::move(text);
     }
     return {};

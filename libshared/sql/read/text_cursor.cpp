@@ -7,6 +7,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sql/text/candidates.hpp"
 #include "sql/text/totals.hpp"
 
@@ -50,6 +51,7 @@ void add_spans_of(const TextQuery& query, BytesView prefix, std::vector<KeyPiece
 Result<void> TextTable::open_helpers() {
   if (scratch != nullptr) return {};
   auto cutter = Tokenizer::open(table.text->tokenizer);
+  if (auto can = cutter ? Result<void>{} : can_evaluate(table); !can) return can;
   if (!cutter) return std::unexpected(cutter.error());
   auto opened = ScratchTable::open(text_definition_of(table));
   if (!opened) return std::unexpected(opened.error());

@@ -2,12 +2,14 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <atomic>
 #include <string>
 
 #include "sql/parse/head.hpp"
 #include "sql/row/limited_change.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -26,6 +28,19 @@ std::string missed_by(std::string_view message) {
   return {};
 }
 
+/// The parser of SQLite 3.46 to 3.51 takes any depth, and what recurses over its tree would overflow a session's stack.
+bool is_nested_too_deeply(std::string_view sql) {
+  constexpr std::ptrdiff_t parentheses_max = 500;
+  if (std::ssize(sql) <= parentheses_max || sqlite3_libversion_number() < 3'046'000 ||
+      std::ranges::count(sql, '(') <= parentheses_max)
+    return false;
+  Lexer lexer{sql};
+  std::ptrdiff_t depth = 0;
+  for (Token token = lexer.next(); token.kind != TokenKind::end && depth <= parentheses_max; token = lexer.next())
+    depth += sql[token.offset] == '(' ? 1 : sql[token.offset] == ')' ? -1 : 0;
+  return depth > parentheses_max;
+}
+
 bool is_about_limit(std::string_view message) {
   return equal_nocase(message, R"(near "ORDER": syntax error)") || equal_nocase(message, R"(near "LIMIT": syntax error)");
 }
@@ -35,6 +50,7 @@ bool is_about_limit(std::string_view message) {
 void use_function_library(FunctionLibrary library) { library_in_use = library; }
 
 int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqlite3_stmt** statement, const char** tail) {
+  if (is_nested_too_deeply(sql)) return prepare_with_library(db, failing_query("parser stack overflow"), flags, statement);
   for (std::string last_message;;) {
     const int code = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), flags, statement, tail);
     if (code == SQLITE_OK) return code;

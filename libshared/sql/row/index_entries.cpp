@@ -11,6 +11,7 @@
 #include "sql/row/dual_write.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sql/row/token_entries.hpp"
 
 namespace ddb::sql {
@@ -176,6 +177,7 @@ Result<RowWriter> RowWriter::open(const Table& table, const Numbering& number) {
   std::vector<std::string> expressions;
   for (const auto& index : table.indexes) {
     if (!index.has_entries()) continue;
+    if (auto can = can_evaluate(index); !can) return std::unexpected(can.error());
     if (!index.where.empty()) expressions.push_back("(" + index.where + ") IS TRUE");
     for (const auto& column : index.columns)
       if (column.column == expression_column) expressions.push_back(column.expression);

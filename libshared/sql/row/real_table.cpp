@@ -2,12 +2,15 @@
 
 #include <utility>
 
+#include "sql/row/sqlite_versions.hpp"
+
 namespace ddb::sql {
 
 Result<std::unique_ptr<RealTable>> RealTable::open(const Table& table, Checks checks) {
+  if (auto can = can_evaluate(table); !can) return std::unexpected(can.error());
   std::unique_ptr<RealTable> real{new RealTable{table}};
   const char* const setting = checks == Checks::on ? "" : "; PRAGMA ignore_check_constraints = ON";
-  if (auto created = real->db_.run(table.sql + setting); !created) return std::unexpected(created.error());
+  if (auto created = real->db_.run(runnable_sql(table, table.sql) + setting); !created) return std::unexpected(created.error());
   std::string names;
   std::string marks;
   std::string all;

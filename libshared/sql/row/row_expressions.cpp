@@ -3,8 +3,10 @@
 #include <optional>
 #include <utility>
 
+#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -68,7 +70,10 @@ Result<std::unique_ptr<RowExpressions>> RowExpressions::open(const Table& table,
   impl->source = {&table, nullptr};
   sqlite3_create_module_v2(impl->db.get(), table.name.c_str(), &table_module<OneRowTable, OneRowCursor>, &impl->source, nullptr);
   std::string list;
-  for (const auto& expression : expressions) list += (list.empty() ? "" : ", ") + expression;
+  for (const auto& expression : expressions) {
+    if (auto can = can_evaluate(table, expression); !can) return std::unexpected(can.error());
+    list += (list.empty() ? "" : ", ") + with_postgres_calls_qualified(expression);
+  }
   auto select = Query::prepare(impl->db.get(), "SELECT " + list + " FROM " + quote_name(table.name));
   if (!select) return std::unexpected(select.error());
   impl->select.emplace(std::move(*select));

@@ -9,6 +9,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sql/row/temporary_files.hpp"
 
 namespace ddb::sql {
@@ -92,7 +93,7 @@ struct ShowValue {
 
 std::string shown(const codec::Value& value) { return std::visit(ShowValue{}, value); }
 
-Error sqlite_error(sqlite3* db) { return Error{Code::failed, without_drawn(sqlite3_errmsg(db)), {}, {}}; }
+Error sqlite_error(sqlite3* db) { return Error{Code::failed, without_drawn(std::string{placeholder_message(sqlite3_errmsg(db))}), {}, {}}; }
 
 std::string_view collation_name(Collation collation) {
   switch (collation) {

@@ -6,6 +6,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
 
@@ -58,7 +59,8 @@ std::vector<NewValues> values_for(const Table& table, const Schema& schema, cons
   std::erase_if(triggers, [](const Trigger* one) { return !to_lower(one->sql).contains(internal::new_values_function); });
   std::ranges::sort(triggers, {}, &Trigger::name);  // PostgreSQL's order
   for (const Trigger* trigger : triggers) {
-    const ParsedStatement s = parse_statement(trigger->sql);
+    const std::string sql = runnable_sql(*trigger);
+    const ParsedStatement s = parse_statement(sql);
     const size_t last = s.tokens.size();
     const size_t on = find_word(s, {0, last}, "ON");
     if (!is_for(s, on, set)) continue;
@@ -106,7 +108,7 @@ std::optional<std::string> rows_of(const ParsedStatement& s, const DmlHead& d, c
         std::ranges::any_of(values, [&](const NewValues& one) { return value_of(one, column.name) != nullptr; });
     const std::string value = at < given.size()            ? "\"$" + std::to_string(at) + "\""
                               : column.default_sql.empty() ? "NULL"
-                                                           : "(" + column.default_sql + ")";
+                                                           : runnable_default(table, column);
     source.append(source.empty() ? "SELECT " : ", ").append(value).append(" AS ").append(name);
     if (at < given.size() || assigned || column.id != table.rowid_alias) columns += (columns.empty() ? "" : ", ") + name;
   }

@@ -9,8 +9,8 @@ namespace ddb::sql {
 
 namespace {
 
-size_t begin_of(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.first].offset; }
-size_t end_of(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.last - 1].end(); }
+size_t first_byte_of(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.first].offset; }
+size_t byte_after(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.last - 1].end(); }
 
 /// SQLite takes the time once for each run of a statement: pieces would tell of several.
 bool tells_time(const ParsedStatement& s) {
@@ -92,14 +92,14 @@ std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& he
   for (size_t i = d.source.last; i < s.tokens.size(); ++i) {
     if (s.tokens[i].kind == TokenKind::parameter) return std::nullopt;  // beside those of a row
   }
-  const std::string with = d.with.empty() ? "" : edits.apply(begin_of(s, d.with), end_of(s, d.with)) + " ";
+  const std::string with = d.with.empty() ? "" : edits.apply(first_byte_of(s, d.with), byte_after(s, d.with)) + " ";
   const std::string rows{internal::source_table};
   SplitInsert out;
-  out.source = with + edits.apply(begin_of(s, d.source), end_of(s, d.source));
+  out.source = with + edits.apply(first_byte_of(s, d.source), byte_after(s, d.source));
   if (!scans_one_table(s, d, table, schema) || !has_plain_stage(table, schema))
     out.source = "WITH " + rows + " AS MATERIALIZED (" + out.source + ") SELECT * FROM " + rows;
-  out.before = s.text.substr(s.tokens[d.verb].offset, begin_of(s, d.source) - s.tokens[d.verb].offset);
-  out.behind = s.text.substr(end_of(s, d.source), s.tail - end_of(s, d.source));
+  out.before = s.text.substr(s.tokens[d.verb].offset, first_byte_of(s, d.source) - s.tokens[d.verb].offset);
+  out.behind = s.text.substr(byte_after(s, d.source), s.tail - byte_after(s, d.source));
   return out;
 }
 

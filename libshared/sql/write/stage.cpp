@@ -10,6 +10,7 @@
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/row/sqlite_versions.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/text_writer.hpp"
 
@@ -92,10 +93,10 @@ Error too_large(size_t bytes, size_t bytes_max) {
 }
 
 /// For a NULL that a column does not take, OR REPLACE puts the default.
-std::string claimed_value(const Column& column) {
+std::string claimed_value(const Table& table, const Column& column) {
   const std::string value = "NEW." + quote_name(column.name);
   if (!column.not_null || column.default_sql.empty()) return value;
-  const std::string fallback = "(" + column.default_sql + ")";
+  const std::string fallback = runnable_default(table, column);
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
@@ -287,13 +288,15 @@ void Stages::use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_m
 Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
   if (const auto found = stages_.find(table_id); found != stages_.end()) return found->second.get();
   const Table& table = schema_->tables.at(table_id);
+  const std::string create = table_text_ ? table_text_(table, table.stage_sql.front()) : table.stage_sql.front();
+  if (auto can = can_stage(table, create); !can) return std::unexpected(can.error());
   auto writer = RowWriter::open(table, row_ids_.numbering(table_id, table.autoincrement));
   if (!writer) return std::unexpected(writer.error());
   auto stage = std::make_unique<Stage>(Stage{.table = &table, .name = stage_name(table.name), .writer = *std::move(writer),
                                              .insert = {}, .claim_columns = columns_in_claims(table), .drawn = {},
                                              .brought = {}, .unnamed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
-    if (auto made = run_once(table_text_ ? table_text_(table, sql) : sql); !made) return std::unexpected(made.error());
+    if (auto made = run_once(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)); !made) return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
     stage->beyond = &schema_->beyond->tables.at(table_id);
@@ -362,7 +365,11 @@ Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
     }
     auto [ready, fresh] = triggers_ready_.try_emplace(name);
     if (fresh) {
-      if (auto done = create_triggers(name, ready->second); !done) return done;
+      if (auto done = create_triggers(name, ready->second); !done) {
+        triggers_ready_.erase(ready);  // or the next statement would run without the rest of them
+        for (const Trigger* trigger : schema_->triggers_of(name)) (void)run_once("DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
+        return done;
+      }
     }
     todo.insert(todo.end(), ready->second.begin(), ready->second.end());
   }
@@ -372,7 +379,7 @@ Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
 
 Result<void> Stages::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
-    const RewrittenTrigger rewritten = rewrite_trigger(trigger->sql, *schema_);
+    const RewrittenTrigger rewritten = rewrite_trigger(runnable_sql(*trigger), *schema_);
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));
@@ -416,7 +423,7 @@ Result<void> Stages::create_claims(Stage& stage) {
   std::string call = std::string{internal::claim_function} + "(" + std::to_string(table.id);
   const std::string rowid = rowid_name(table);
   call += rowid.empty() ? ", 0" : ", NEW." + quote_name(rowid);
-  for (const size_t position : stage.claim_columns) call += ", " + claimed_value(table.columns[position]);
+  for (const size_t position : stage.claim_columns) call += ", " + claimed_value(table, table.columns[position]);
   const bool claims_rowid = table.clustering == Clustering::primary_key && !rowid.empty();
   const std::string guard = " ON " + quote_name(stage.name) + " WHEN " + std::string{internal::live_function} + "() BEGIN ";
   for (const char* event : {"INSERT", "UPDATE"}) {

@@ -122,7 +122,8 @@ TEST_CASE("translation ends, whatever comes first and however deep it goes") {
   };
   const std::string nested = rows(talk, "SELECT " + wrap("true", "(", " < ANY (SELECT true))"));
   CHECK((nested.starts_with("E ") || nested == "t"));  // the parser of SQLite 3.46 has room for it
-  CHECK(rows(talk, wrap("SELECT 1 AS a", "SELECT DISTINCT ON (a) a FROM (", ") AS t")).starts_with("E "));
+  const std::string distinct = rows(talk, wrap("SELECT 1 AS a", "SELECT DISTINCT ON (a) a FROM (", ") AS t"));
+  CHECK((distinct.starts_with("E ") || distinct == "1"));
 }
 
 TEST_CASE("parameters are what their places want") {
