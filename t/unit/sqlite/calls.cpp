@@ -54,6 +54,10 @@ constexpr Group as_they_are[] = {
     {"of a file's log and pages, which an adopted database has not: they succeed, and nothing is to be done",
      "autovacuum_pages snapshot_cmp snapshot_free snapshot_get snapshot_open snapshot_recover "
      "wal_autocheckpoint wal_checkpoint wal_checkpoint_v2 wal_hook"},
+    {"of versions after 3.40, for the reasons above",
+     "carray_bind carray_bind_v2 db_status64 get_clientdata incomplete is_interrupted result_str set_clientdata set_errmsg "
+     "setlk_timeout stmt_scanstatus_v2 str_free str_truncate"},
+    {"it explains the SELECT that stands for the statement, and changes no row", "stmt_explain"},
     {"a write to a blob is reported as the UPDATE that it is here", "preupdate_blobwrite"},
 };
 
