@@ -31,7 +31,7 @@ OracleCall only(OracleCalls& calls) {
 env::MetaRange nodes(int count) {
   env::MetaRange range{Revision{9}, {}};
   for (int i = 1; i <= count; ++i) {
-    const proto::NodeInfo node{NodeId{uint64_t(i)}, StoreId{uint64_t(100 + i)}, Incarnation{1}, "h:1", ""};
+    const proto::NodeInfo node{NodeId{uint64_t(i)}, StoreId{uint64_t(100 + i)}, Incarnation{1}, "h:" + std::to_string(i), ""};
     range.entries.push_back({proto::node_prefix + proto::meta_id(uint64_t(i)), codec::encode(node), {}, {}, 1, {}});
   }
   return range;
