@@ -1,5 +1,6 @@
 #include "client/kv_client.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "client/load.hpp"
@@ -50,6 +51,11 @@ class FiberTxn : public env::KvTxn {
     if (read == nullptr || read->values.size() != 1 || !read->busy.empty())
       return await<Value>(scheduler_, [&](Done<Value> done) { txn().got_now(key, std::move(reply), deadline, std::move(done)); });
     first_ = {key, read->read_ts};
+    if (env::ReadCounts* const counts = options_.counts) {
+      ++counts->requests;
+      ++counts->round_trips;
+      counts->rows_examined += read->values.front() ? 1 : 0;
+    }
     return std::move(read->values.front());
   }
 
@@ -57,6 +63,19 @@ class FiberTxn : public env::KvTxn {
     auto page = await<env::ScanPage>(scheduler_, [&](Done<env::ScanPage> done) { txn().scan(request, std::move(done)); });
     if (page && page->rest && request.ahead > 0) let_requests_leave();
     return page;
+  }
+
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override {
+    return await<env::BatchPage>(scheduler_, [&](Done<env::BatchPage> done) { txn().read_batch(request, std::move(done)); });
+  }
+  void note_read(env::KeySpan span) override { txn().note_read(std::move(span)); }
+
+  Result<bool> get_together(std::span<env::KeyGroup> groups) override {
+    using Groups = std::vector<env::KeyGroup>;
+    auto read = await<Groups>(scheduler_, [&](Done<Groups> done) { txn().get_together({groups.begin(), groups.end()}, std::move(done)); });
+    if (!read) return std::unexpected(std::move(read.error()));
+    std::ranges::move(*read, groups.begin());
+    return !read->empty();
   }
 
   void validate_reads(bool on) override { txn().validate_reads(on); }
@@ -111,6 +130,7 @@ class FiberTxn : public env::KvTxn {
       reply.read_ts = first_->since;
       txn_->got_now(first_->key, std::move(reply), deadline_from_now(), [](const Result<std::optional<Bytes>>&) {});
     }
+    txn_->count_in(options_.counts);
     return *txn_;
   }
 

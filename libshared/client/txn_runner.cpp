@@ -8,6 +8,7 @@
 #include "client/timeout_scaling.hpp"
 #include "client/timeout_error.hpp"
 #include "env/span.hpp"
+#include "txn/parallel_reads.hpp"
 
 namespace ddb::client {
 
@@ -43,6 +44,11 @@ struct Locking {
 
 Error lease_over() {
   return {Code::conflict, "the gateway's lease has run out, or the schema has changed", "restart the transaction", {}};
+}
+
+uint64_t rows_returned(const proto::ReadReply& reply) {
+  const auto present = [](const Values& values) { return static_cast<size_t>(std::ranges::count_if(values, &std::optional<Bytes>::has_value)); };
+  return present(reply.values) + reply.rows.size() + present(reply.followed);
 }
 
 txn::Options with_ranges(txn::Options options, const txn::Ranges& ranges) {
@@ -97,6 +103,8 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   uint64_t read(const Bytes& key, proto::ReadRequest request, ReadCallback callback);
   ReadCallback traced(const Bytes& key, ReadCallback callback);
   void drop(uint64_t read);
+  txn::ReadRunner runner();
+  void count_answer(uint64_t token, const Result<proto::RangeReply>& reply);
   void await_value(uint64_t read, const Bytes& key, Done<std::optional<Bytes>> done);
 
   void with_map(std::function<void()> next, std::function<void(const Error&)> failed);
@@ -117,6 +125,9 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   uint64_t steps = 0;  // that the coordinator had done when it was last looked at
   std::map<uint64_t, ReadCallback> reads;
   std::vector<env::ReadTrace>* trace = nullptr;
+  env::ReadCounts* counts = nullptr;
+  uint64_t last_token = 0;  // that was sent; tokens rise
+  uint64_t trip_token = 0;  // requests up to this one belong to round trips that are counted
   Scans scans;
   Done<Timestamp> committed;
   bool writes = false;  // what is being committed
@@ -230,6 +241,7 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
 }
 
 void Txn::Impl::send(txn::Send wanted) {
+  last_token = wanted.token;
   if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply> reply) {
@@ -237,7 +249,17 @@ void Txn::Impl::send(txn::Send wanted) {
                         }, wanted.errand);
 }
 
+void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& reply) {
+  ++counts->requests;
+  if (token > trip_token) {
+    ++counts->round_trips;
+    trip_token = last_token;
+  }
+  if (const auto* read = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr) counts->rows_examined += rows_returned(*read) + read->skipped;
+}
+
 void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
+  if (counts != nullptr) count_answer(token, reply);
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
   if (!unanswered && token == repeated_token) repeated.reset();
   if (reply) {
@@ -268,18 +290,23 @@ Txn::Impl::ReadCallback Txn::Impl::traced(const Bytes& key, ReadCallback callbac
     if (reply && trace != nullptr) {
       const auto* route = cluster.ranges().map().find(key);
       env::ReadTrace& line = trace->emplace_back(key, route != nullptr ? route->descriptor.id : RangeId{});
-      for (const auto& value : reply->values) {
-        line.rows += value ? 1 : 0;
-        line.bytes += value ? value->size() : 0;
-      }
+      for (const auto& value : reply->values) line.bytes += value ? value->size() : 0;
+      for (const auto& value : reply->followed) line.bytes += value ? value->size() : 0;
       const auto answerer = cluster.router().answerer();
       line.address = answerer.address;
       line.reason = answerer.reason;
-      line.rows += reply->rows.size();
+      line.rows = rows_returned(*reply);
+      line.examined = line.rows + reply->skipped;
       for (const auto& row : reply->rows) line.bytes += row.key.size() + row.value.size();
     }
     callback(std::move(reply));
   };
+}
+
+txn::ReadRunner Txn::Impl::runner() {
+  return {coordinator, cluster.ranges().map(), [this](uint64_t id, const Bytes& key, ReadCallback callback) {
+            reads.emplace(id, trace == nullptr ? std::move(callback) : traced(key, std::move(callback)));
+          }};
 }
 
 void Txn::Impl::drop(uint64_t read) {
@@ -396,6 +423,7 @@ Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* 
 
 Txn::~Txn() {
   impl_->trace = nullptr;
+  impl_->counts = nullptr;
   impl_->interrupted = nullptr;
   if (impl_->waiting != nullptr) *std::exchange(impl_->waiting, nullptr) = false;
   impl_->scans.leave_all();
@@ -480,6 +508,26 @@ void Txn::scan(env::ScanRequest request, Done<env::ScanPage> done) {
                   [waiting](const Error& error) { (*waiting)(std::unexpected(error)); });
   impl_->pump();
 }
+
+void Txn::read_batch(env::BatchRequest request, Done<env::BatchPage> done) {
+  impl_->start_clock();
+  const auto finish = [waiting = std::make_shared<decltype(done)>(std::move(done))](auto page) { (*waiting)(std::move(page)); };
+  impl_->with_map([impl = impl_.get(), request = std::move(request), finish] { txn::read_batch(impl->runner(), request, finish); },
+                  [finish](const Error& error) { finish(std::unexpected(error)); });
+  impl_->pump();
+}
+
+void Txn::note_read(env::KeySpan span) { impl_->coordinator.note_read(std::move(span)); }
+
+void Txn::get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::KeyGroup>> done) {
+  impl_->start_lock_clock();
+  const auto finish = [waiting = std::make_shared<decltype(done)>(std::move(done))](auto read) { (*waiting)(std::move(read)); };
+  impl_->with_map([impl = impl_.get(), groups = std::move(groups), finish] { txn::get_together(impl->runner(), groups, finish); },
+                  [finish](const Error& error) { finish(std::unexpected(error)); });
+  impl_->pump();
+}
+
+void Txn::count_in(env::ReadCounts* counts) { impl_->counts = counts; }
 
 /// What was read ahead was not asked for under that word.
 void Txn::validate_reads(bool on) {

@@ -37,6 +37,12 @@ class Txn {
   /// The same as the first call, when the router has answered its request already. A repetition has until `deadline`.
   void got_now(Bytes key, Result<proto::RangeReply> reply, Instant deadline, Done<std::optional<Bytes>> done);
   void scan(env::ScanRequest request, Done<env::ScanPage> done);
+  void read_batch(env::BatchRequest request, Done<env::BatchPage> done);
+  void note_read(env::KeySpan span);
+  /// As txn::get_together().
+  void get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::KeyGroup>> done);
+  /// As env::TxnOptions::counts.
+  void count_in(env::ReadCounts* counts);
   void validate_reads(bool on);
   void next_statement(bool again);
   void keep(std::span<const Bytes> keys, bool alone);

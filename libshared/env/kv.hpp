@@ -60,6 +60,51 @@ struct ScanPage {
   std::optional<KeySpan> rest;     // what remains to be scanned; nullopt: nothing
 };
 
+/// Asks a range to return the rows that index entries point to, if it has them (R8).
+struct Follow {
+  Bytes row_prefix;
+  uint32_t index_columns = 0;
+  Bytes select{};  // a codec::Selection that only names cells; empty: whole rows
+
+  bool operator==(const Follow&) const = default;
+  static constexpr auto fields() { return FieldList<&Follow::row_prefix, &Follow::index_columns, &Follow::select>{}; }
+};
+
+constexpr size_t batch_spans_max = 8192;
+
+/// Asks for the first page of each of many spans (R7).
+struct BatchRequest {
+  std::vector<KeySpan> spans;  // of one table, none empty; 1 to batch_spans_max, the most urgent first
+  bool reverse = false;
+  uint32_t rows_max = 1024;      // for each span, at least 1
+  uint32_t bytes_max = 1 << 20;  // for all spans together, roughly
+  Bytes select{};                // as in ScanRequest, but without totals or first rows
+  std::optional<Follow> follow{};
+};
+
+/// What a batch returns for one span.
+struct SpanResult {
+  bool is_read = false;
+  uint32_t rows = 0;
+  std::optional<KeySpan> rest{};  // as in ScanPage
+
+  bool operator==(const SpanResult&) const = default;
+  static constexpr auto fields() { return FieldList<&SpanResult::is_read, &SpanResult::rows, &SpanResult::rest>{}; }
+};
+
+struct BatchPage {
+  std::vector<SpanResult> spans;                 // one for each span of the request
+  std::vector<KeyValue> rows{};                  // span after span, each in scan order
+  std::vector<std::optional<Bytes>> followed{};  // with Follow, one for each of `rows`; nullopt: that row was not read
+};
+
+/// The work that transactions have caused. The counts only rise.
+struct ReadCounts {
+  uint64_t requests = 0;       // to ranges, including commits and repetitions
+  uint64_t round_trips = 0;    // requests that are under way together count as one
+  uint64_t rows_examined = 0;  // by nodes, including index entries, deleted rows and rows that a selection drops
+};
+
 /// A range, and who answers for it, as far as that is known.
 struct RangePlace {
   RangeId range;
@@ -76,6 +121,7 @@ struct ReadTrace {
   uint64_t bytes = 0;   // of these
   std::string address = {};  // of the node that answered; empty: unknown
   std::string reason = {};   // why that one, of a read of the past: "nearest", or what kept nearer ones from answering
+  uint64_t examined = 0;     // as ReadCounts::rows_examined
 };
 
 enum class WriteKind : uint8_t {
@@ -104,6 +150,14 @@ struct Lock {
 
   LockMode mode;
   LockMode absent;
+};
+
+/// Keys that KvTxn::get_together() treats alike, and their values.
+struct KeyGroup {
+  std::vector<Bytes> keys;
+  Lock lock = LockMode::none;  // none: they are only read
+  bool validated = false;      // overrides KvTxn::validate_reads()
+  std::vector<std::optional<Bytes>> values{};
 };
 
 /// How many rows a transaction had locked, and kept, at some point; zero: its beginning.
@@ -159,6 +213,14 @@ class KvTxn {
   }
   /// What is read ahead counts as read, and is kept for the scan of the page's rest that it was read for.
   virtual Result<ScanPage> scan(const ScanRequest& request) = 0;
+  /// R7: reads many spans speculatively, with one request for each range, all at once. Any span may stay unread; scan() reads it then.
+  /// The caller may use a result only while read_ts() is unchanged, and must pass what it uses to note_read().
+  virtual Result<BatchPage> read_batch(const BatchRequest& request) { return BatchPage{std::vector<SpanResult>(request.spans.size())}; }
+  /// R7: adds a span, which must not be empty, to the read set.
+  virtual void note_read(KeySpan /*span*/) {}
+  /// K18: locks and reads all groups in one round trip, and fills in their values. False: that was not possible without waiting for a
+  /// row lock or sending more requests. Some keys may be locked even then.
+  virtual Result<bool> get_together(std::span<KeyGroup> /*groups*/) { return false; }
   /// Under snapshot isolation: whether what is read from now on is validated at commit all the same, because more than the
   /// reader's own answer rests on it. Of a foreign key, for one.
   virtual void validate_reads(bool /*on*/) {}
@@ -203,6 +265,7 @@ struct TxnOptions {
   const std::atomic<bool>* interrupted = nullptr;  // ends a wait for locks, soon; must outlive it
   std::atomic<bool>* waiting = nullptr;            // set while it waits for others' locks; must outlive it
   HeldLocks locks{};                               // that it has from the start
+  ReadCounts* counts = nullptr;                    // its work is added there; must outlive it
 };
 
 /// Writes of keys that nobody else reads or writes meanwhile. They become durable in pieces, several at a time; an error, be it of an

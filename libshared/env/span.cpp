@@ -41,4 +41,9 @@ KeySpan intersect(const KeySpan& a, const KeySpan& b) {
   return {std::max(a.start, b.start), a_ends_first ? a.end : b.end};
 }
 
+KeySpan covered(const KeySpan& span, bool reverse, const std::optional<KeySpan>& rest) {
+  if (!rest) return span;
+  return reverse ? KeySpan{rest->end, span.end} : KeySpan{span.start, rest->start};
+}
+
 }  // namespace ddb::env

@@ -19,5 +19,7 @@ bool overlap(const KeySpan& a, const KeySpan& b);
 std::vector<KeySpan> subtract(const KeySpan& a, const KeySpan& b);
 /// What lies in both.
 KeySpan intersect(const KeySpan& a, const KeySpan& b);
+/// The part of `span` that a scan has read, if it has left `rest`.
+KeySpan covered(const KeySpan& span, bool reverse, const std::optional<KeySpan>& rest);
 
 }  // namespace ddb::env

@@ -76,6 +76,7 @@ class Reader::PageWriter {
     if (seen_ > 0 && passed_ != nullptr && passed_->keeps_keys() && decode_key_into(key_, last)) passed_->reach(key_);
     if (gathers_) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
+    page_.examined = seen_;
     runs_.end_run();
     return std::move(page_);
   }

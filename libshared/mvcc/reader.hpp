@@ -26,6 +26,7 @@ struct ScanBounds {
 struct Page {
   std::vector<env::KeyValue> rows;   // in scan order
   std::optional<env::KeySpan> rest;  // nullopt: the span is done
+  uint32_t examined = 0;             // keys, including deleted ones
 };
 
 /// Valid as long as a cursor is: within one callback of a core. All errors are bad_data.

@@ -115,6 +115,8 @@ struct ReadRequest {
   std::vector<Bytes> earlier{};  // with update_id: all keys that the transaction has read before, if they are few. Of any range
   uint32_t parts = 0;            // of an ascending scan: its rest is to be read in up to so many parts, from any replica (X6)
   std::optional<ReadIndex> index{};  // of a scan without keys: one that the leader has given for all of it, at this read_ts
+  std::vector<env::KeySpan> spans{};  // R7, instead of keys and scan; rows_max is for each. Older nodes ignore them
+  std::optional<env::Follow> follow{};  // R8, with spans
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr bool omits_defaults = true;
@@ -123,7 +125,7 @@ struct ReadRequest {
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
                      &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier,
-                     &ReadRequest::parts, &ReadRequest::index>{};
+                     &ReadRequest::parts, &ReadRequest::index, &ReadRequest::spans, &ReadRequest::follow>{};
   }
 };
 
@@ -138,12 +140,16 @@ struct ReadReply {
   bool validated = false;     // the request's earlier keys are at `read_ts` as they were at its own (K16)
   std::vector<Bytes> cuts{};  // where the second and further parts of `rest` begin: ascending, and inside of it
   std::optional<ReadIndex> index{};  // for `rest`
+  uint32_t skipped = 0;              // keys that were examined besides those in `rows`
+  std::vector<env::SpanResult> spans{};  // these two, with `rows`, as in env::BatchPage
+  std::vector<std::optional<Bytes>> followed{};
 
   bool operator==(const ReadReply&) const = default;
   static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
-                     &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index>{};
+                     &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index, &ReadReply::skipped,
+                     &ReadReply::spans, &ReadReply::followed>{};
   }
 };
 

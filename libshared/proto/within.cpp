@@ -26,7 +26,7 @@ struct Within {
 bool is_within(const RangeRequestBody& body, const env::KeySpan& range) {
   const Within within{range};
   return std::visit(
-      Overloaded{[&](const ReadRequest& r) { return within(r.keys) && (!r.scan || within(*r.scan)); },
+      Overloaded{[&](const ReadRequest& r) { return within(r.keys) && within(r.spans) && (!r.scan || within(*r.scan)); },
                  [&](const CommitRequest& r) { return within(r.writes) && within(r.read_spans); },
                  [&](const PrepareRequest& r) {
                    return within(r.writes) && within(r.read_spans) && (r.record == RecordKind::none || within(r.anchor));

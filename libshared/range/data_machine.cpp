@@ -10,6 +10,7 @@
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "proto/within.hpp"
+#include "range/evaluate_batch.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
@@ -43,7 +44,7 @@ const std::vector<Bytes> no_keys;
 /// `moved`: it validates the earlier reads, too (K16).
 std::optional<Reading> reading_of(const proto::RangeRequestBody& body, bool moved) {
   if (const auto* read = std::get_if<proto::ReadRequest>(&body)) {
-    Reading reading{&read->keys, read->scan ? std::vector{*read->scan} : std::vector<env::KeySpan>{}, read->read_ts};
+    Reading reading{&read->keys, read->scan ? std::vector{*read->scan} : read->spans, read->read_ts};
     if (moved) std::ranges::transform(read->earlier, std::back_inserter(reading.spans), env::point_span);
     return reading;
   }
@@ -545,6 +546,8 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
+                   if (!r.spans.empty())
+                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, &floor_, &latches_}, r);
                    return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_);
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },

@@ -2,6 +2,7 @@
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "range/data_machine.hpp"
+#include "range/evaluate_batch.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
@@ -80,7 +81,9 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
 
 proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
   mvcc::KeySampler* passed = tally_.begin();
-  Verdict verdict = evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_);
+  Verdict verdict = read.spans.empty()
+                        ? evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_)
+                        : evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed}, read);
   tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));
 }

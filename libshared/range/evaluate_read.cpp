@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "env/span.hpp"
 #include "mvcc/cuts.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
@@ -50,12 +51,6 @@ Result<void> read_keys(mvcc::Reader& reader, const proto::ReadRequest& request, 
   return {};
 }
 
-/// What the page covered: the span up to what is left.
-env::KeySpan covered(const env::KeySpan& span, bool reverse, const std::optional<env::KeySpan>& rest) {
-  if (!rest) return span;
-  return reverse ? env::KeySpan{rest->end, span.end} : env::KeySpan{span.start, rest->start};
-}
-
 mvcc::ScanBounds bounds_of(const proto::ReadRequest& request, const ReadLimits& limits) {
   return {.rows_max = std::min(request.rows_max, limits.rows_max),
           .bytes_max = std::min(request.bytes_max, limits.bytes_max),
@@ -66,6 +61,7 @@ Result<void> take_page(Result<mvcc::Page> page, const proto::ReadRequest& reques
   if (!page) return std::unexpected(page.error());
   // Gaps included.
   if (floor != nullptr && DDB_KEEPS("R3")) floor->raise(covered(*request.scan, request.reverse, page->rest), request.read_ts);
+  reply.skipped = page->examined - std::min(page->examined, static_cast<uint32_t>(page->rows.size()));
   reply.rows = std::move(page->rows);
   reply.rest = std::move(page->rest);
   return {};
@@ -110,14 +106,6 @@ Result<bool> changed_since(mvcc::Reader& reader, mvcc::RecentWrites* recent, con
     }
   }
   return false;
-}
-
-std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record) {
-  const auto changes = proto::changes_wanted(request.select);
-  const Timestamp oldest = changes ? std::min(changes->since, request.read_ts) : request.read_ts;  // J5
-  if (oldest >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
-  return Error{Code::too_old, "the versions of that time are no longer kept",
-               fmt::format("read at {} or later", record.threshold.value), {}};
 }
 
 Result<void> read_rows(mvcc::Reader reader, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache* floor,
@@ -193,6 +181,14 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 }
 
 }  // namespace
+
+std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record) {
+  const auto changes = proto::changes_wanted(request.select);
+  const Timestamp oldest = changes ? std::min(changes->since, request.read_ts) : request.read_ts;  // J5
+  if (oldest >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
+  return Error{Code::too_old, "the versions of that time are no longer kept",
+               fmt::format("read at {} or later", record.threshold.value), {}};
+}
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
                       Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {

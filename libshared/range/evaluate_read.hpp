@@ -18,6 +18,9 @@ struct ReadLimits {
   uint32_t selected_max = 1 << 15;   // the same of a scan that selects: many more keys than rows, all in one step of the store
 };
 
+/// R5: the error of a read below the threshold.
+std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record);
+
 /// Raises the floor of what it read. Locked: another's lock may commit at or below read_ts (R2). Errors: too_old,
 /// too_long, bad_data.
 ///

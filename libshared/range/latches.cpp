@@ -81,6 +81,15 @@ bool Latches::wait(OwnerId id, const std::vector<Bytes>& keys, const std::vector
   return false;
 }
 
+bool Latches::is_held(const Bytes& key) const {
+  const auto slot = keys_.find(key);
+  if (all_holder_ != 0 || (slot != keys_.end() && slot->second.holder != 0)) return true;
+  return std::ranges::any_of(of_many_, [&](OwnerId id) {
+    const Owner& owner = owners_.at(id);
+    return owner.holds && std::ranges::binary_search(owner.want.keys, key);
+  });
+}
+
 void Latches::block(OwnerId id, Owner& waiter, OwnerId by) {
   if (by == 0 || by == id) return;
   ++waiter.blockers;

@@ -42,6 +42,9 @@ class Latches {
   /// Whether anybody waits for this owner, which has not released its latches.
   bool is_awaited(OwnerId owner) const { return !owners_.at(owner).blocking.empty(); }
 
+  /// Whether a read of the key would have to wait.
+  bool is_held(const Bytes& key) const;
+
   void clear();
   bool idle() const { return owners_.empty(); }
 

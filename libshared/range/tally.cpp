@@ -41,6 +41,7 @@ void Tally::end(const proto::RangeRequestBody& request, const Verdict& verdict) 
 
 uint64_t Tally::count(const proto::ReadRequest& request, const proto::ReadReply& reply) {
   const uint64_t selected = passed_.count();
+  if (!request.spans.empty()) return selected;  // a batch notes its keys itself
   if (sampled_) {
     for (const Bytes& key : request.keys) passed_.note(key);
     for (const env::KeyValue& row : reply.rows) {

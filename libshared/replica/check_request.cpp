@@ -7,6 +7,7 @@
 #include "base/overloaded.hpp"
 #include "env/limits.hpp"
 #include "env/separator.hpp"
+#include "env/span.hpp"
 #include "mvcc/key.hpp"
 
 namespace ddb::replica {
@@ -26,6 +27,18 @@ Result<void> check_span(const env::KeySpan& span) {
   return check_bound(span.end);
 }
 
+/// R7.
+Result<void> check_batch(const proto::ReadRequest& request) {
+  if (request.scan || !request.keys.empty()) return usage("a batch of spans has no keys and no scan");
+  if (request.spans.size() > env::batch_spans_max) return usage("a batch has too many spans");
+  if (request.rows_max == 0) return usage("a batch asks for no rows");
+  for (const env::KeySpan& span : request.spans) {
+    if (env::is_empty(span)) return usage("a span of a batch is empty");
+    if (auto ok = check_span(span); !ok) return ok;
+  }
+  return request.follow ? check_bound(request.follow->row_prefix) : Result<void>{};
+}
+
 Result<void> check(const proto::ReadRequest& request, size_t) {
   for (const Bytes& key : request.keys) {
     if (auto ok = mvcc::check_key(key); !ok) return ok;
@@ -41,6 +54,7 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
   if (!request.read_ts && !request.select.empty()) return usage("a selection takes a timestamp");
   const bool only_scans = request.scan && request.keys.empty();
   if ((request.parts > 0 || request.index) && !only_scans) return usage("only a scan without keys is read in parts");
+  if (!request.spans.empty()) return check_batch(request);
   if (!request.scan) return {};
   if (request.rows_max == 0) return usage("a scan asks for no rows");
   return check_span(*request.scan);
@@ -227,6 +241,7 @@ Timestamp highest_timestamp(const proto::RangeRequestBody& body) {
 BytesView first_key(const proto::RangeRequestBody& body) {
   return std::visit(Overloaded{[](const proto::ReadRequest& r) -> BytesView {
                                  if (!r.keys.empty()) return r.keys.front();
+                                 if (!r.spans.empty()) return r.spans.front().start;
                                  return r.scan ? BytesView{r.scan->start} : BytesView{};
                                },
                                [](const proto::CommitRequest& r) -> BytesView { return r.writes.front().key; },

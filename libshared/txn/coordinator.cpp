@@ -160,6 +160,12 @@ void Coordinator::give_up() {
 
 uint64_t Coordinator::read(Bytes key, proto::ReadRequest request) { return add_read(std::move(key), std::move(request), env::LockMode::none); }
 
+uint64_t Coordinator::read_speculatively(Bytes key, proto::ReadRequest request) {
+  const ReadId id = read(std::move(key), std::move(request));
+  reads_.at(id).speculative = true;
+  return id;
+}
+
 uint64_t Coordinator::read_now(Bytes key, bool asked) {
   proto::ReadRequest request;
   request.keys = {key};
@@ -383,6 +389,10 @@ void Coordinator::finish_read(ReadId id, Result<proto::ReadReply> reply) {
 /// What was read, empty gaps included: all of it is validated at commit (P4, P12).
 void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
   const proto::ReadRequest& request = read.request;
+  if (read.speculative) {
+    if (reply.rows.size() >= options_.step_rows) steps_.add(reply.rows.back().key);
+    return;
+  }
   for (size_t i = 0; i < request.keys.size(); ++i) {
     if (i + reply.busy.size() >= request.keys.size()) break;  // the busy ones are the last, and are read once they are locked
     const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i] && there_.size() < there_max;

@@ -83,6 +83,9 @@ class Coordinator {
   /// Reads keys, then a page of a scan, all within the range that holds `key`. request.read_ts is filled in. Returns an id.
   /// Errors of reads: conflict, too_old, unavailable, try_again, and what the range says.
   uint64_t read(Bytes key, proto::ReadRequest request);
+  /// R7: the same, but nothing joins the read set before note_read().
+  uint64_t read_speculatively(Bytes key, proto::ReadRequest request);
+  void note_read(env::KeySpan span) { note_span(std::move(span), validates_); }
   /// Reads one key as it is now, without a timestamp: the first read of a transaction that is likely to read and write nothing
   /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2). `asked`: the caller has sent this request
   /// already, as the transaction's first, and will answer the one that is to be sent with what came.
@@ -106,6 +109,7 @@ class Coordinator {
   void stop_waiting(const Error& why);
   /// P12: as env::KvTxn::validate_reads().
   void validate_reads(bool on) { validates_ = on; }
+  bool validates_reads() const { return validates_; }
   /// P13: as env::KvTxn. No read may be under way.
   void next_statement(bool again);
   void keep(std::span<const Bytes> keys, bool alone);
@@ -176,6 +180,7 @@ class Coordinator {
     bool validated = false;  // P12
     Calls::CallId call = 0;  // zero: waits for read_ts
     std::optional<Obstacle> obstacle{};  // that its last answer named
+    bool speculative = false;            // R7
   };
   using ReadId = uint64_t;
 

@@ -116,6 +116,9 @@ class NamedKv::Txn final : public env::KvTxn {
   Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override { return txn_->lock(keys, mode); }
   void lock_timeout(std::optional<Duration> most) override { txn_->lock_timeout(most); }
   Result<env::ScanPage> scan(const env::ScanRequest& request) override { return txn_->scan(request); }
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override { return txn_->read_batch(request); }
+  void note_read(env::KeySpan span) override { txn_->note_read(std::move(span)); }
+  Result<bool> get_together(std::span<env::KeyGroup> groups) override { return txn_->get_together(groups); }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
   env::LockMark lock_mark() const override { return txn_->lock_mark(); }

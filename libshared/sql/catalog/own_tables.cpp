@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "codec/key.hpp"
+#include "env/span.hpp"
 
 namespace ddb::sql {
 
@@ -108,6 +109,34 @@ Result<env::ScanPage> OwnTables::scan(const env::ScanRequest& request) {
   if (!placed()) return env::ScanPage{};
   const auto from = own();
   return from ? (*from)->scan(request) : std::unexpected(from.error());
+}
+
+Result<env::BatchPage> OwnTables::read_batch(const env::BatchRequest& request) {
+  const Bytes& first = request.spans.front().start;
+  touch(first);
+  if (!owns(first)) {
+    auto page = shared_.read_batch(request);
+    const bool scans = !samples_ && !std::ranges::all_of(request.spans, env::is_point);
+    if (page && scans && shared_.read_ts()) scanned_.try_emplace(table_of(first), shared_.read_ts());
+    return page;
+  }
+  if (!placed()) return env::BatchPage{std::vector(request.spans.size(), env::SpanResult{.is_read = true})};
+  const auto from = own();
+  return from ? (*from)->read_batch(request) : std::unexpected(from.error());
+}
+
+void OwnTables::note_read(env::KeySpan span) {
+  if (!owns(span.start)) shared_.note_read(std::move(span));
+}
+
+Result<bool> OwnTables::get_together(std::span<env::KeyGroup> groups) {
+  for (const env::KeyGroup& group : groups) {
+    for (const Bytes& key : group.keys) {
+      if (owns(key)) return false;
+      touch(key);
+    }
+  }
+  return shared_.get_together(groups);
 }
 
 void OwnTables::leave(const env::KeySpan& rest) {

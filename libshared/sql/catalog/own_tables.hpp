@@ -59,6 +59,9 @@ class OwnTables final : public env::KvTxn {
   void unlock_since(env::LockMark mark) override { shared_.unlock_since(mark); }
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override;
+  void note_read(env::KeySpan span) override;
+  Result<bool> get_together(std::span<env::KeyGroup> groups) override;
   void validate_reads(bool on) override { shared_.validate_reads(on); }
   void next_statement(bool again) override { shared_.next_statement(again); }
   void keep(std::span<const Bytes> keys, bool alone) override;

@@ -62,7 +62,19 @@ void WriteBuffer::set(Map::iterator at, Entry entry) {
   log(at, std::exchange(at->second, std::move(entry)));
 }
 
+uint64_t WriteBuffer::generation(BytesView prefix) const {
+  auto watched = watched_.find(prefix);
+  if (watched == watched_.end()) watched = watched_.emplace(prefix, 0).first;
+  return watched->second + undos_;
+}
+
+void WriteBuffer::count_change(BytesView key) {
+  const auto next = watched_.upper_bound(key);
+  if (next != watched_.begin() && key.starts_with(std::prev(next)->first)) ++std::prev(next)->second;
+}
+
 void WriteBuffer::log(Map::iterator at, std::optional<Entry> before) {
+  if (!watched_.empty()) count_change(at->first);
   if (!marked_ && unlogged_) return;
   undo_.push_back({at, std::move(before)});
   if (marked_ || undo_.size() <= needless_log_max) return;
@@ -157,6 +169,7 @@ std::vector<env::Write> WriteBuffer::take(const std::function<bool(BytesView key
       continue;
     }
     bytes_ -= at->first.size() + at->second.value.size();
+    count_change(at->first);
     auto entry = entries_.extract(at++);
     taken.push_back({entry.mapped().kind, std::move(entry.key()), std::move(entry.mapped().value), entry.mapped().since});
   }
@@ -170,6 +183,7 @@ void WriteBuffer::clear() {
   forget_marks();
   clash_.reset();
   bytes_ = 0;
+  for (auto& [prefix, changes] : watched_) ++changes;
   ++generation_;
 }
 

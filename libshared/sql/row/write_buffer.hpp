@@ -46,6 +46,8 @@ class WriteBuffer {
   size_t bytes() const { return bytes_; }
   /// Rises with every change, undo included: what was derived from the buffer is stale when it differs.
   uint64_t generation() const { return generation_; }
+  /// The same, but writes only count if their key has this prefix. No prefix that is asked for may begin with another.
+  uint64_t generation(BytesView prefix) const;
 
   /// The first key that was inserted although the buffer held it; forgets it.
   std::optional<Bytes> take_clash() { return std::exchange(clash_, std::nullopt); }
@@ -88,6 +90,7 @@ class WriteBuffer {
   void put(Map::iterator at, BytesView key, Bytes value);
   void set(Map::iterator at, Entry entry);
   void add(Map::iterator next, BytesView key, Entry entry);
+  void count_change(BytesView key);
   void log(Map::iterator at, std::optional<Entry> before);
 
   Map entries_;
@@ -98,6 +101,7 @@ class WriteBuffer {
   size_t bytes_ = 0;
   uint64_t generation_ = 0;
   uint64_t undos_ = 0;
+  mutable std::map<Bytes, uint64_t, std::less<>> watched_;  // writes by prefix, since generation() was first asked for it
   const env::KvTxn* read_by_ = nullptr;
 };
 

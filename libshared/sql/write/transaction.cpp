@@ -42,6 +42,7 @@ std::vector<std::array<uint64_t, 4>> kept_beyond(const Schema& schema, uint64_t 
 
 constexpr int renewals_max = 4;  // of the version, before one commit: it may move on during each wait
 constexpr size_t locked_absent_max = 10'000;
+constexpr size_t claimed_together_max = 1'024;
 const env::Lock claiming{env::LockMode::key_share, env::LockMode::update};  // K5: the locks of an INSERT
 constexpr size_t placed_bytes = 2 << 20;                                    // of own tables' rows: worth a request
 // The same of rows in key order, which gain nothing by sorting. These stay in the processor's cache, and nodes store them while more are made.
@@ -58,7 +59,8 @@ Result<void> LazyTxn::begin(env::HeldLocks locks) {
                         .session = limits_.session,
                         .interrupted = &limits_.interrupted,
                         .waiting = &limits_.waiting,
-                        .locks = std::move(locks)});
+                        .locks = std::move(locks),
+                        .counts = &limits_.counts});
   if (!txn) return std::unexpected(txn.error());
   txn_ = *std::move(txn);
   txn_->trace(trace_);
@@ -116,6 +118,18 @@ Result<std::optional<Bytes>> LazyTxn::get_now(const Bytes& key) {
 Result<env::ScanPage> LazyTxn::scan(const env::ScanRequest& request) {
   if (auto begun = begin(); !begun) return std::unexpected(begun.error());
   return vouched(txn_->scan(request));
+}
+
+Result<env::BatchPage> LazyTxn::read_batch(const env::BatchRequest& request) {
+  if (auto begun = begin(); !begun) return std::unexpected(begun.error());
+  return vouched(txn_->read_batch(request));
+}
+
+void LazyTxn::note_read(env::KeySpan span) { txn_->note_read(std::move(span)); }
+
+Result<bool> LazyTxn::get_together(std::span<env::KeyGroup> groups) {
+  if (auto begun = begin(); !begun) return std::unexpected(begun.error());
+  return vouched(txn_->get_together(groups));
 }
 
 void LazyTxn::leave(const env::KeySpan& rest) {
@@ -312,6 +326,34 @@ Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inse
   if (!absent) return absent;
   for (const Bytes& key : keys) buffer_.set_checked(key);
   return {};
+}
+
+Result<bool> Transaction::check_together(std::vector<Bytes> parent_rows, std::vector<Bytes> parent_entries,
+                                         std::vector<Bytes> inserted) {
+  for (std::vector<Bytes>* parents : {&parent_rows, &parent_entries}) {
+    for (const Bytes& key : *parents) {
+      if (buffer_.find(key) == nullptr) continue;
+      if (const auto own = reader_.get(key); !own || !*own) return false;
+    }
+    std::erase_if(*parents, [&](const Bytes& key) { return buffer_.find(key) != nullptr; });
+  }
+  if (parent_rows.empty() && parent_entries.empty()) return true;
+  if (inserted.size() > claimed_together_max || locked_absent_ + inserted.size() > locked_absent_max) inserted.clear();
+  std::array<env::KeyGroup, 3> groups{{{.keys = std::move(parent_rows), .lock = env::LockMode::key_share, .validated = true},
+                                       {.keys = std::move(parent_entries), .validated = true},
+                                       {.keys = std::move(inserted), .lock = claiming}}};
+  const auto& [rows, entries, claims] = groups;
+  const env::LockMark mark = txn_.lock_mark();
+  const auto is_read = reads_.get_together(groups);
+  const auto exists = &std::optional<Bytes>::has_value;
+  if (!is_read || !*is_read || !std::ranges::all_of(rows.values, exists) || !std::ranges::all_of(entries.values, exists) ||
+      std::ranges::any_of(claims.values, exists)) {
+    txn_.unlock_since(mark);
+    return is_read ? Result<bool>{false} : is_read;
+  }
+  locked_absent_ += claims.keys.size();
+  for (const Bytes& key : claims.keys) buffer_.set_checked(key);
+  return true;
 }
 
 /// K5: who frees a unique value has locked its row, not its entry.

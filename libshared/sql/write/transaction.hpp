@@ -27,6 +27,7 @@ struct LockLimits {
   std::optional<Duration> timeout{};
   std::atomic<bool> interrupted = false;
   mutable std::atomic<bool> waiting = false;
+  mutable env::ReadCounts counts{};  // of all transactions of the session
 };
 
 /// A transaction that begins with its first request: what reads nothing and writes nothing asks nobody.
@@ -48,6 +49,9 @@ class LazyTxn final : public env::KvTxn {
   Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, env::Lock mode) override;
   Result<std::optional<Bytes>> get_now(const Bytes& key) override;
   Result<env::ScanPage> scan(const env::ScanRequest& request) override;
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override;
+  void note_read(env::KeySpan span) override;
+  Result<bool> get_together(std::span<env::KeyGroup> groups) override;
   /// Until it is nullopt again, this counts for lock() instead of the session's limit.
   void lock_timeout(std::optional<Duration> most) override { timeout_ = most; }
   void validate_reads(bool on) override;
@@ -195,6 +199,11 @@ class Transaction {
   /// insert them as well wait until the transaction ends (K5), and so does this one for them, and for those that free one. Of
   /// many thousands only the first are locked.
   Result<void> check_absent(const std::vector<Bytes>& keys, bool inserts = false);
+
+  /// K18: checks in one round trip that the parents exist, as rows or as entries of unique indexes, and marks the `inserted` keys as
+  /// checked if it has done check_absent(inserted, true) on the way.
+  /// False: it cannot confirm all that without waiting, and has kept no new lock; the caller then checks one after the other.
+  Result<bool> check_together(std::vector<Bytes> parent_rows, std::vector<Bytes> parent_entries, std::vector<Bytes> inserted);
 
   /// Over, either way. Code::exists: a key that an INSERT believed absent is there; detail = key. `marker`: is written with the rest.
   Result<void> commit(std::optional<env::Write> marker = {});

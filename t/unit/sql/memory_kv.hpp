@@ -11,8 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "codec/index_entry.hpp"
 #include "codec/selector.hpp"
 #include "env/kv.hpp"
+#include "env/span.hpp"
 
 namespace ddb::test {
 
@@ -27,7 +29,8 @@ class MemoryKv final : public env::Kv {
     uint64_t rows = 0;     // given out by gets and scans
     uint64_t ahead = 0;    // pages that scans allowed to be read ahead
     uint64_t left = 0;     // rests of scans
-    uint64_t reads() const { return gets + scans; }
+    uint64_t batches = 0;  // requests, not spans
+    uint64_t reads() const { return gets + scans + batches; }
   };
 
   Result<std::unique_ptr<env::KvTxn>> begin(const env::TxnOptions& options) override {
@@ -72,6 +75,9 @@ class MemoryKv final : public env::Kv {
   /// Transactions take their time with their first request, as in a cluster, and not when they begin.
   bool late = false;
 
+  /// Batches leave a span or a followed row unread if this returns true for its first key, as they do at a lock.
+  std::function<bool(const Bytes& key)> leaves_unread;
+
   /// How far near replicas are, for who asks for the newest that they have.
   Timestamp near{};
 
@@ -94,7 +100,7 @@ class MemoryKv final : public env::Kv {
   class Txn final : public env::KvTxn {
    public:
     Txn(MemoryKv& kv, Timestamp read_ts, const env::TxnOptions& options)
-        : kv_{kv}, read_ts_{read_ts}, given_{options.read_ts}, isolation_{options.isolation}, lease_{options.lease} {}
+        : kv_{kv}, read_ts_{read_ts}, given_{options.read_ts}, isolation_{options.isolation}, lease_{options.lease}, counts_{options.counts} {}
 
     Timestamp read_ts() const override { return read_ts_; }
     /// As late as may be: others come before it.
@@ -116,7 +122,7 @@ class MemoryKv final : public env::Kv {
         kv_.counters_.rows += value != nullptr;
         values.push_back(value == nullptr ? std::nullopt : std::optional{*value});
       }
-      if (trace_ != nullptr) trace_->push_back({keys.front(), RangeId{1}, values.size(), 0});
+      count(keys.front(), values.size(), values.size());
       return values;
     }
 
@@ -189,8 +195,51 @@ class MemoryKv final : public env::Kv {
       env::ScanPage page = given.take();
       kv_.counters_.rows += page.rows.size();
       if (is_validated()) read_spans_.push_back({covered(request, page), read_ts_});
-      if (trace_ != nullptr) trace_->push_back({request.span.start, RangeId{1}, page.rows.size(), 0});
+      count(request.span.start, page.rows.size(), given.examined);
       return page;
+    }
+
+    Result<env::BatchPage> read_batch(const env::BatchRequest& request) override {
+      if (request.rows_max == 0 || request.spans.size() > env::batch_spans_max) return fail(Code::usage, "a bad batch");
+      if (auto gate = enter("batch"); !gate) return std::unexpected(gate.error());
+      const std::lock_guard lock{kv_.mutex_};
+      ++kv_.counters_.batches;
+      const uint64_t rows_before = kv_.counters_.rows;
+      uint64_t examined = 0;
+      env::BatchPage batch;
+      for (const env::KeySpan& span : request.spans) {
+        const auto page = read_in_batch({.span = span, .reverse = request.reverse, .rows_max = request.rows_max, .select = request.select}, examined);
+        batch.spans.push_back(page ? env::SpanResult{true, static_cast<uint32_t>(page->rows.size()), page->rest} : env::SpanResult{});
+        if (page) batch.rows.insert(batch.rows.end(), page->rows.begin(), page->rows.end());
+      }
+      for (size_t i = 0; request.follow && i < batch.rows.size(); ++i) {
+        const Bytes parts{codec::row_parts_of_entry(batch.rows[i].key, batch.rows[i].value, request.follow->index_columns)};
+        const auto row = read_in_batch({.span = env::point_span(request.follow->row_prefix + parts), .select = request.follow->select}, examined);
+        batch.followed.push_back(row && !row->rows.empty() ? std::optional{row->rows.front().value} : std::nullopt);
+      }
+      count(request.spans.front().start, kv_.counters_.rows - rows_before, examined);
+      return batch;
+    }
+    void note_read(env::KeySpan span) override {
+      if (is_validated()) read_spans_.push_back({std::move(span), read_ts_});
+    }
+
+    Result<bool> get_together(std::span<env::KeyGroup> groups) override {
+      const auto most = std::exchange(most_, Duration{});
+      const bool validates = validates_;
+      Result<std::vector<std::optional<Bytes>>> values;
+      for (env::KeyGroup& group : groups) {
+        if (group.keys.empty() || !values) continue;
+        validates_ = group.validated;
+        values = group.lock.mode == env::LockMode::none ? get(group.keys) : lock(group.keys, group.lock);
+        if (values) group.values = *values;
+        in_round_trip_ = true;
+      }
+      most_ = most;
+      validates_ = validates;
+      in_round_trip_ = false;
+      if (!values && values.error().code != Code::busy) return std::unexpected(values.error());
+      return values.has_value();
     }
 
     void validate_reads(bool on) override { validates_ = on; }
@@ -238,8 +287,23 @@ class MemoryKv final : public env::Kv {
     }
 
    private:
+    void count(const Bytes& key, uint64_t rows, uint64_t examined) {
+      if (trace_ != nullptr) trace_->push_back({.key = key, .range = RangeId{1}, .rows = rows, .examined = examined});
+      if (counts_ != nullptr) counts_->rows_examined += examined;
+    }
+    /// Nullopt: it stays unread.
+    std::optional<env::ScanPage> read_in_batch(const env::ScanRequest& request, uint64_t& examined) const {
+      if (kv_.leaves_unread && kv_.leaves_unread(request.span.start)) return std::nullopt;
+      Given given{request};
+      if (!request.select.empty()) given.selector = codec::Selector::open(request.select).value();
+      request.reverse ? kv_.scan_down(request, read_ts_, given) : kv_.scan_up(request, read_ts_, given);
+      examined += given.examined;
+      kv_.counters_.rows += given.page.rows.size();
+      return given.take();
+    }
     Result<void> enter(const char* request) {
       if (over_) return fail(Code::internal, "the transaction is over");
+      if (counts_ != nullptr) ++counts_->requests, counts_->round_trips += in_round_trip_ ? 0 : 1;
       auto may = kv_.on_request ? kv_.on_request(request) : Result<void>{};
       const std::lock_guard lock{kv_.mutex_};
       if (!read_ts_) read_ts_ = Timestamp{kv_.clock_};
@@ -267,6 +331,8 @@ class MemoryKv final : public env::Kv {
     const bool given_;
     const env::Isolation isolation_;
     const env::Lease* const lease_;
+    env::ReadCounts* const counts_;
+    bool in_round_trip_ = false;  // of get_together()
     bool validates_ = false;
     std::vector<Read> read_spans_;
     std::map<Bytes, Timestamp> locks_;
@@ -295,12 +361,14 @@ class MemoryKv final : public env::Kv {
     std::optional<codec::Selector> selector = {};
     env::ScanPage page = {};
     size_t bytes = 0;
+    size_t examined = 0;
 
     bool totals() const { return selector && selector->gathers(); }
     bool full() const {
       return (totals() ? selector->gathered() : page.rows.size()) >= request.rows_max || bytes >= request.bytes_max;
     }
     void give(const Bytes& key, BytesView value) {
+      ++examined;
       if (selector) {
         const auto wanted = selector->take(key, value);
         if (!wanted || !*wanted) return;
