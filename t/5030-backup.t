@@ -205,6 +205,7 @@ has_merged() {
 test_expect_success 'follow merges its small files' '
 	test_stop follow KILL
 	test_start follow ddb-backup follow --every 1ms live && sql "DELETE FROM note" && moment=$(now) && test_within 60 has_merged live &&
+	test_within 60 has_saved live "$moment" &&
 	{ test_stop follow KILL; test $? -eq 137; } && ddb-backup verify live && ddb-backup restore --data seventh live --to "$moment" && same_as_of seventh "$moment"
 '
 
