@@ -27,6 +27,9 @@ class Collection {
   void tick(Instant now, bool short_of_room = false);
   Instant due() const { return asking_ || looked_last_ ? Instant::max() : looks_last_ ? Instant{} : next_; }
 
+  /// The next look comes at once.
+  void look_soon() { next_ = {}; }
+  bool is_looking() const { return asking_ || next_ == Instant{}; }
   /// For a store that is about to stop: one more look, at once, and then none.
   void look_last() { looks_last_ = true; }
   bool has_ended() const { return looked_last_ && !asking_; }

@@ -234,8 +234,11 @@ void Store::space(Space left, Instant now) {
 
 bool Store::is_making_room() const {
   if (!collection_.has_ended()) return true;
-  return std::ranges::any_of(replicas_, [](const auto& at) { return at.second->has_refused_writes(); }) &&
-         std::ranges::any_of(replicas_, [](const auto& at) { return at.second->is_collecting(); });
+  return std::ranges::any_of(replicas_, [](const auto& at) { return at.second->has_refused_writes(); }) && is_collecting();
+}
+
+bool Store::is_collecting() const {
+  return std::ranges::any_of(replicas_, [](const auto& at) { return at.second->is_collecting(); });
 }
 
 void Store::tell_space(bool full) {

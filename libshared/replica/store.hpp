@@ -144,6 +144,10 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void collect_last() { collection_.look_last(); }
   /// That look is under way, or a write was refused and there is garbage to remove.
   bool is_making_room() const;
+  /// A11, for a write that waits for space: looks at once at what may be collected.
+  void collect_soon() { collection_.look_soon(); }
+  bool is_looking_for_garbage() const { return collection_.is_looking(); }
+  bool is_collecting() const;
 
   bool has_unflushed() const { return turn_.unflushed; }
   bool wants_flush() const { return turn_.wants_flush; }  // now, rather than in its time

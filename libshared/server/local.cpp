@@ -95,7 +95,7 @@ Result<std::unique_ptr<Local>> Local::open(net::Loop& loop, const std::string& d
   if (!oracle) return std::unexpected(oracle.error());
   local->oracle_ = *std::move(oracle);
   auto node = NodeServer::open(loop, {.directory = top / "node-1/data", .listen = *node_socket, .advertise = {}, .locality = {},
-                                      .oracles = local->oracles(), .disk = small_disk(), .is_watched = false}, watched);
+                                      .oracles = local->oracles(), .disk = small_disk(), .is_watched = false, .is_embedded = true}, watched);
   if (!node) return std::unexpected(node.error());
   local->node_ = *std::move(node);
   if (auto registered = local->await_registration(loop); !registered) return std::unexpected(registered.error());

@@ -19,6 +19,7 @@
 #include "proto/process.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
+#include "server/first_writes.hpp"
 #include "server/incoming.hpp"
 #include "server/known_level.hpp"
 #include "server/mend_store.hpp"
@@ -157,6 +158,8 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
     const Error starting{Code::try_again, "this node is starting", "try again in a moment", {}};
     return incoming_->reply({from, codec::encode(proto::RangeReply{starting})});
   }
+  if (options_.is_embedded && !first_writes_) first_writes_ = std::make_unique<FirstWrites>(loop_, *host_, *queue_);
+  if (first_writes_ && first_writes_->hold(from, request)) return;
   if (queue_->push(from, std::move(request))) return;
   const Error full{Code::try_again, "too many requests wait for this node", "try again in a moment", {}};
   incoming_->reply({from, codec::encode(proto::RangeReply{full})});

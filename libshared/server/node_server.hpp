@@ -33,6 +33,7 @@ struct RequestToken;
 
 namespace ddb::server {
 
+class FirstWrites;
 class Incoming;
 class Peers;
 class RequestQueue;
@@ -50,6 +51,7 @@ struct NodeServerOptions {
   net::MetricsOptions metrics = {};
   bool has_gateway = false;  // on its loop, which reaches it without system calls
   bool is_watched = true;    // whoever runs the loop catches Failure; otherwise a state that cannot be read ends the process, with 74
+  bool is_embedded = false;  // it runs only as long as its client (first_writes.hpp)
 };
 
 /// Belongs to one loop and its thread. Listens from open() on, and refuses requests until the oracle has taken its registration.
@@ -115,6 +117,7 @@ class NodeServer {
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<StoreHost> host_;  // from start() on
   std::unique_ptr<RequestQueue> queue_;
+  std::unique_ptr<FirstWrites> first_writes_;  // from the first request on, if it is embedded
   net::Identity to_oracle_;          // names no cluster: the oracle says whether it goes on from the store's
   std::unique_ptr<client::OracleClient> oracle_;
   std::unique_ptr<client::ClusterClient> cluster_;  // when there was something to clear away
