@@ -97,6 +97,22 @@ test_expect_success 'SQL with a byte order mark, in UTF-16, joined from several 
 	printf -- "-- a comment\rCREATE TABLE never(a);\r" >mac.sql && test_expect_code 65 route mac.sql 2>err && grep "its lines end in CR alone" err
 '
 
+# strftime() has %F from SQLite 3.44 on.
+cat >later.sql <<'EOF'
+CREATE TABLE day (id INTEGER PRIMARY KEY, at, next AS (id + 1), date TEXT GENERATED ALWAYS AS (strftime('%Y-%m-%d', at)) STORED NOT NULL, note);
+CREATE UNIQUE INDEX by_date ON day (date);
+INSERT INTO day VALUES (1, '2020-01-02 03:04', 'a'), (2, '2021-01-02 03:04', 'b');
+PRAGMA writable_schema = ON;
+UPDATE sqlite_schema SET sql = replace(sql, '%Y-%m-%d', '%F');
+EOF
+
+test_expect_success 'stored values that only a newer SQLite computes come in and go out as they are' '
+	query="SELECT * FROM day WHERE date > 2021; SELECT sql FROM sqlite_schema ORDER BY 1" &&
+	sqlite3 later.db <later.sql && sqlite3 -tabs later.db "$query" >expected && ddb-route import --data later later.db &&
+	ddb-route --data later --no-header -c "$query" >actual && test_cmp expected actual &&
+	ddb-dump --data later --sqlite later-again.db && sqlite3 -tabs later-again.db "$query" >actual && test_cmp expected actual
+'
+
 test_expect_success 'a table whose stored generated values would change is refused' '
 	sqlite3 newer.db "CREATE TABLE sum (a, b AS (a + 1) STORED); INSERT INTO sum VALUES (1)" && cp newer.db same.db &&
 	sqlite3 newer.db "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 1, 2)" &&

@@ -6,12 +6,14 @@
 #include <utility>
 
 #include "shell/many_rows.hpp"
+#include "shell/portable_table.hpp"
 #include "shell/row_columns.hpp"
 #include "shell/same_rows.hpp"
 #include "shell/text_import.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::shell {
 
@@ -51,7 +53,20 @@ Result<void> check_collation(const SqliteTable& table, const std::string& substi
   return {};
 }
 
+/// Only a newer SQLite can compute its STORED columns, and so only that will change its rows. Their values are copied.
+bool keeps_stored_values(const sql::Table& table) { return has_stored_columns(table) && !sql::can_evaluate(table); }
+
 }  // namespace
+
+sql::SessionOptions import_session_options() {
+  sql::SessionOptions options;
+  options.foreign_keys = false;  // the rows fit together as they are, and come in any order
+  options.unique_check = sql::UniqueCheck::at_commit;
+  options.table_text = [](const sql::Table& table, std::string_view create) {
+    return keeps_stored_values(table) ? without_stored_expressions(table, create) : std::string{create};
+  };
+  return options;
+}
 
 bool DatabaseImport::wanted(std::string_view name) const {
   return options_.tables.empty() ||
@@ -197,7 +212,8 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
     return stopped_ ? fail(Code::failed, "interrupted") : Result<void>{};
   };
   if (made->text) return import_text(file_.connection(), sql::text_definition_of(*made), session, went_in);
-  const RowColumns columns = row_columns(*made);
+  const bool copies_stored = !options_.is_remote && keeps_stored_values(*made);
+  const RowColumns columns = copies_stored ? row_columns(with_stored_values(*made), true) : row_columns(*made);
   auto from = file_.query(columns.select);
   if (!from) return std::unexpected(from.error());
   ManyRows to{columns.insert, columns.count};

@@ -20,7 +20,11 @@ struct DatabaseImportOptions {
   std::function<void(const Amount& done, const Amount& all)> progress = {};
   Existing existing = Existing::bad;  // what becomes of a table that is there, and differs from the file's
   bool module_tables = false;         // virtual tables that only programs can use come along (sql::ModuleTable)
+  bool is_remote = false;             // sessions run at another gateway, which computes all generated values
 };
+
+/// Of the sessions that a DatabaseImport is given.
+sql::SessionOptions import_session_options();
 
 /// plan(), then import_next() until it has nothing more, by as many sessions as are wanted, in turns or in fibers of one thread;
 /// then finish(). What an interrupted run has done the next one finds, and leaves as it is.

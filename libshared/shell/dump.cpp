@@ -6,6 +6,7 @@
 
 #include "shell/portable_table.hpp"
 #include "shell/row_columns.hpp"
+#include "shell/same_rows.hpp"
 #include "shell/text_dump.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -27,7 +28,8 @@ class Dump {
     if (auto found = find_all(); !found) return found;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      if (auto told = whole(as_dumped(table)); !told) return told;
+      const sql::Table& dumped = as_dumped(table);
+      if (auto told = sink_.is_sqlite_file() && has_stored_columns(dumped) ? as_stored(dumped) : whole(dumped); !told) return told;
     }
     if (auto told = sequences(); !told) return told;
     for (const char* name : {"user_version", "application_id"})
@@ -47,6 +49,17 @@ class Dump {
       for (const std::string& step : steps)
         if (auto told = sink_.statement(step); !told) return told;
     }
+    return {};
+  }
+
+  /// This program's SQLite may compute other values than the one that wrote them, so the expressions come after the rows.
+  Result<void> as_stored(const sql::Table& table) {
+    if (auto told = whole(with_stored_values(table)); !told) return told;
+    const std::string steps[] = {"PRAGMA writable_schema=ON",
+                                 "UPDATE sqlite_schema SET sql=" + sql::quote_text(table.sql) + " WHERE type='table' AND name=" + sql::quote_text(table.name),
+                                 "PRAGMA writable_schema=RESET"};
+    for (const std::string& step : steps)
+      if (auto told = sink_.statement(step); !told) return told;
     return {};
   }
 

@@ -22,6 +22,8 @@ class DumpSink {
   /// `insert`: "INSERT INTO t(rowid,a)" or "INSERT INTO t", for the rows that follow.
   virtual Result<void> rows_of(std::string_view insert, size_t columns) = 0;
   virtual Result<void> row(std::span<const sql::ValueView> values) = 0;
+  /// SQLite itself runs the statements, so they may edit sqlite_schema.
+  virtual bool is_sqlite_file() const { return false; }
 };
 
 struct DumpOptions {

@@ -22,6 +22,7 @@ class DumpFile final : public DumpSink {
   Result<void> statement(std::string_view sql) override;
   Result<void> rows_of(std::string_view insert, size_t columns) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
+  bool is_sqlite_file() const override { return true; }
   /// Puts the database in place of whatever was at `path`. Errors: io.
   Result<void> commit();
 

@@ -35,6 +35,20 @@ class StockSqlite {
   sqlite3* db_ = nullptr;
 };
 
+/// Of CREATE TABLE: its columns, then its constraints.
+std::vector<sql::TokenSpan> table_elements(const sql::ParsedStatement& s) {
+  size_t open = 0;
+  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
+  return sql::split_row(s, {open + 1, sql::skip_parentheses(s, open, s.tokens.size()) - 1});
+}
+
+/// "AS (...)" with the words around it.
+sql::TokenSpan generated_clause(const sql::ParsedStatement& s, sql::TokenSpan as) {
+  if (s.is(as.first - 1, "ALWAYS")) as.first -= 2;
+  if (s.is(as.last, "STORED") || s.is(as.last, "VIRTUAL")) ++as.last;
+  return as;
+}
+
 /// Cuts out of CREATE TABLE what stock SQLite lacks.
 class TableCutter {
  public:
@@ -44,9 +58,7 @@ class TableCutter {
   }
 
   std::string run() {
-    size_t open = 0;
-    while (open < s_.tokens.size() && !s_.symbol(open, "(")) ++open;
-    const auto elements = sql::split_row(s_, {open + 1, sql::skip_parentheses(s_, open, s_.tokens.size()) - 1});
+    const auto elements = table_elements(s_);
     for (size_t i = 0; i < elements.size(); ++i) cut_element(elements[i], i);
     return edits_.apply();
   }
@@ -73,9 +85,7 @@ class TableCutter {
   void cut_expression(sql::TokenSpan span, size_t position) {
     if (s_.is(span.first, "CHECK")) return cut(span, position, "CHECK (1)");  // it may have a name, or be all of its element
     if (s_.is(span.first, "DEFAULT")) return cut(span, position, "DEFAULT NULL");
-    if (s_.is(span.first - 1, "ALWAYS")) span.first -= 2;
-    if (s_.is(span.last, "STORED") || s_.is(span.last, "VIRTUAL")) ++span.last;
-    cut(span, position, "");
+    cut(generated_clause(s_, span), position, "");
     out_.table.columns[position].generated = sql::Generated::no;
   }
 
@@ -113,6 +123,26 @@ PortableTable portable_table(const sql::Table& table, Defaults defaults) {
     return goes;
   });
   return portable;
+}
+
+std::string without_stored_expressions(const sql::Table& table, std::string_view create) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  sql::Edits edits{create};
+  const auto elements = s.is(1, "TABLE") ? table_elements(s) : std::vector<sql::TokenSpan>{};
+  for (size_t i = 0; i < std::min(elements.size(), table.columns.size()); ++i) {
+    if (table.columns[i].generated != sql::Generated::stored) continue;
+    const size_t as = sql::find_word(s, elements[i], "AS");
+    const sql::TokenSpan clause = generated_clause(s, {as, sql::skip_parentheses(s, as + 1, elements[i].last)});
+    edits.replace(s.tokens[clause.first].offset, s.tokens[clause.last - 1].end(), "");
+  }
+  return edits.apply();
+}
+
+sql::Table with_stored_values(sql::Table table) {
+  table.sql = without_stored_expressions(table, table.sql);
+  for (sql::Column& column : table.columns)
+    if (column.generated == sql::Generated::stored) column.generated = sql::Generated::no;
+  return table;
 }
 
 }  // namespace ddb::shell

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sql/parse/schema.hpp"
@@ -22,5 +23,10 @@ enum class Defaults : uint8_t { kept, left_out };
 
 /// Asks the SQLite library that this program is linked with.
 PortableTable portable_table(const sql::Table& table, Defaults defaults);
+
+/// CREATE TABLE of the table or of its stage, in which its STORED generated columns are ordinary ones. SQLite stores the rows of both alike.
+std::string without_stored_expressions(const sql::Table& table, std::string_view create);
+/// The table with this text, for copying those values instead of computing them. As above, it cannot decode stored rows.
+sql::Table with_stored_values(sql::Table table);
 
 }  // namespace ddb::shell

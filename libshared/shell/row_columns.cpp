@@ -5,11 +5,11 @@
 
 namespace ddb::shell {
 
-RowColumns row_columns(const sql::Table& table) {
+RowColumns row_columns(const sql::Table& table, bool always_named) {
   RowColumns out;
   std::string names = table.rowid_alias == 0 ? sql::rowid_name(table) : "";
   out.count = names.empty() ? 0 : 1;
-  const bool named = !names.empty();
+  const bool named = always_named || !names.empty();
   for (const sql::Column& column : table.columns) {
     if (column.generated != sql::Generated::no) continue;
     names += (out.count++ == 0 ? "" : ",") + cli::sql_name(column.name);

@@ -14,6 +14,7 @@ struct RowColumns {
 };
 
 /// A rowid that is no column of its own is given by name, if any name is left for it; generated columns are left out.
-RowColumns row_columns(const sql::Table& table);
+/// `always_named`: INSERT lists the columns even if it has no rowid.
+RowColumns row_columns(const sql::Table& table, bool always_named = false);
 
 }  // namespace ddb::shell

@@ -53,10 +53,7 @@ class DatabaseRun {
   }
 
   Result<sql::Session*> session() {
-    sql::SessionOptions options;
-    options.foreign_keys = false;  // the rows fit together as they are, and come in any order
-    options.unique_check = sql::UniqueCheck::at_commit;
-    auto opened = source_.session(options);
+    auto opened = source_.session(shell::import_session_options());
     if (!opened) return std::unexpected(opened.error());
     sessions_.push_back(*std::move(opened));
     return sessions_.back().get();
@@ -71,7 +68,8 @@ class DatabaseRun {
                                   .progress = [this](const auto& done, const auto& all) { meter_.update(done, all); },
                                   .existing = arguments_.existing == "replace" ? shell::Existing::replace
                                               : arguments_.existing == "skip"  ? shell::Existing::skip
-                                                                               : shell::Existing::bad}};
+                                                                               : shell::Existing::bad,
+                                  .is_remote = source_.own() == nullptr}};
     import_ = &import;
     const auto planned = import.plan(**first);
     auto done = planned ? fill(import, **first) : planned;

@@ -100,10 +100,7 @@ class Adoption {
     const auto database = gateway.others().find(stub_.database, is_new);
     if (!database) return std::unexpected(database.error());
     const auto open = [&]() -> Result<std::unique_ptr<sql::Session>> {
-      sql::SessionOptions options;
-      options.foreign_keys = false;  // the rows fit together as they are, and come in any order
-      options.unique_check = sql::UniqueCheck::at_commit;
-      return gateway.session_in(**database, options);
+      return gateway.session_in(**database, shell::import_session_options());
     };
     auto first = open();
     if (!first) return std::unexpected(first.error());
