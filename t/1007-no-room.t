@@ -42,21 +42,17 @@ collect_after() {
 		ddb-oracle put config/collect_age "$1" -o "unix:$small/db/oracle-1/socket" && test_stop server
 }
 
-# After many starts the oracle's time is ahead of the clock, and each further start adds its window of 3 seconds (O1).
-outlast_age() {
-	sleep 6 && sql "SELECT count(*) FROM note" && sql "SELECT count(*) FROM note"
-}
-
 test_expect_success 'a database in a directory is full' '
 	where="--data $small/db" && collect_after 5 && fill 500
 '
 
+# After many starts the oracle's time is ahead of the clock. Then the age passes by two more starts, which add 3 seconds each (O1).
 test_expect_success 'its rows are deleted, and the first write after config/collect_age succeeds' '
-	sql "DELETE FROM log" && test "$(sql "SELECT count(*) FROM log")" = 0 && outlast_age && writes 500 && fill 500
+	sql "DELETE FROM log" && test "$(sql "SELECT count(*) FROM log")" = 0 && sleep 6 && writes 500 && fill 500
 '
 
 test_expect_success 'the same by DROP TABLE, when another file has taken the last byte' '
-	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && outlast_age && writes 500
+	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && sql "SELECT count(*) FROM note" && sleep 6 && writes 500
 '
 
 # Their tombstones would split all pages, and do not fit. Each start of the program needs a segment of the log.
