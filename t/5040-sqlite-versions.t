@@ -64,7 +64,7 @@ test_expect_success 'the older process fails only the statements that need a new
 '
 
 test_expect_success 'so do its clients of PostgreSQL, whose catalogs still work' '
-	for statement in "SELECT every FROM listed" "INSERT INTO bill VALUES (2, DEFAULT)"; do
+	for statement in "SELECT every FROM listed" "INSERT INTO bill VALUES (2, DEFAULT)" "UPDATE dated SET a = 0 WHERE day IS NULL"; do
 		! sql -v VERBOSITY=verbose -c "$statement" 2>err && cat err && grep "0A000.* needs SQLite 3" err || return 1
 	done &&
 	sql -c "\d" -c "\d doc" -c "SELECT count(*) FROM information_schema.columns"

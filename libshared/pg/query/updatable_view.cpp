@@ -8,6 +8,7 @@
 #include "pg/query/query.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::pg::queries {
 
@@ -36,6 +37,7 @@ bool shows_one_relation(const Node& query) {
 /// nullopt: it cannot be changed. Throws a Refusal for an aggregate.
 std::optional<UpdatableView> table_behind(const sql::View& view, std::string_view verb, const Context& context, size_t depth) {
   constexpr size_t depth_max = 16;
+  if (const auto can = sql::can_evaluate(view); !can) stop("0A000", can.error().message);  // SV2
   const auto tree = context.query_of_view(view);
   if (!tree || depth == depth_max || !shows_one_relation(tree->root())) return std::nullopt;
   const Node &query = tree->root(), &relation = query["fromClause"].at(0);

@@ -163,6 +163,10 @@ SqliteVersion oldest_sqlite_for(std::string_view create) {
   return oldest;
 }
 
+Result<void> can_evaluate(const View& view) {
+  return check_features("view " + view.name, view.sql, view.oldest_sqlite, TextUsage::run);
+}
+
 Result<void> can_evaluate(const Table& table) { return check_table_features(table, table.sql, TextUsage::run); }
 Result<void> can_stage(const Table& table, std::string_view create) {
   return check_table_features(table, create, TextUsage::run);

@@ -22,7 +22,8 @@ namespace ddb::sql {
 /// What to record for a CREATE statement that this process has accepted.
 SqliteVersion oldest_sqlite_for(std::string_view create);
 
-/// Whether this process computes the table's CHECKs, generated columns and tokens, or the index's entries.
+/// Whether this process computes the table's CHECKs, generated columns and tokens, the index's entries, or the view's rows.
+Result<void> can_evaluate(const View& view);
 Result<void> can_evaluate(const Table& table);
 Result<void> can_evaluate(const Index& index);
 /// The same by the CREATE TABLE of its stage, from which a session may have left expressions out.
