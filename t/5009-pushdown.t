@@ -101,6 +101,9 @@ test_expect_success 'the replicas of one range add it up together, at one timest
 '
 
 if command -v sqlite3 >/dev/null; then
+	# Versions of SQLite disagree on a sum that overflows before its first REAL.
+	sum=total
+	[ "$(ddb-route --no-header -c 'SELECT sqlite_version()')" != "$(sqlite3 :memory: 'SELECT sqlite_version()')" ] || sum=sum
 	test_expect_success 'the same conditions and totals by stock sqlite3' '
 		ddb-route -c "CREATE TABLE v (id INTEGER PRIMARY KEY, a INTEGER, b TEXT, c REAL, d NUMERIC, e, f TEXT COLLATE NOCASE)" &&
 		awk "BEGIN {
@@ -118,7 +121,7 @@ if command -v sqlite3 >/dev/null; then
 				c = column[int(rand() * m) + 1]; e = column[int(rand() * m) + 1]
 				w = sprintf(\"%s %s %s %s %s IN (%s, %s)\", c, op[int(rand() * k) + 1], value[int(rand() * n) + 1],
 					rand() < 0.5 ? \"AND\" : \"OR NOT\", e, value[int(rand() * n) + 1], value[int(rand() * n) + 1])
-				printf \"SELECT count(*), count(a), min(b), max(f), typeof(sum(a)), sum(id), avg(id), total(id) FROM v WHERE %s;\\n\", w
+				printf \"SELECT count(*), count(a), min(b), max(f), typeof($sum(a)), sum(id), avg(id), total(id) FROM v WHERE %s;\\n\", w
 				printf \"SELECT id FROM v WHERE %s ORDER BY id;\\n\", w
 				printf \"SELECT a, count(*), max(c) FROM v WHERE %s GROUP BY a;\\n\", w
 			}
