@@ -52,7 +52,7 @@ test_expect_success 'its rows are deleted, and the first write after config/coll
 '
 
 test_expect_success 'the same by DROP TABLE, when another file has taken the last byte' '
-	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && sql "SELECT count(*) FROM note" && sleep 6 && writes 500
+	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && test_within 65 writes 500
 '
 
 # Their tombstones would split all pages, and do not fit. Each start of the program needs a segment of the log.

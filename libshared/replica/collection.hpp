@@ -29,7 +29,6 @@ class Collection {
 
   /// The next look comes at once.
   void look_soon() { next_ = {}; }
-  bool is_looking() const { return asking_ || next_ == Instant{}; }
   /// For a store that is about to stop: one more look, at once, and then none.
   void look_last() { looks_last_ = true; }
   bool has_ended() const { return looked_last_ && !asking_; }

@@ -146,7 +146,6 @@ class Store final : private ReplicaContext, private SnapshotHost {
   bool is_making_room() const;
   /// A11, for a write that waits for space: looks at once at what may be collected.
   void collect_soon() { collection_.look_soon(); }
-  bool is_looking_for_garbage() const { return collection_.is_looking(); }
   bool is_collecting() const;
 
   bool has_unflushed() const { return turn_.unflushed; }

@@ -9,7 +9,7 @@ namespace ddb::server {
 namespace {
 
 constexpr Duration first_write_wait_max = std::chrono::seconds{7};  // less than a client's default timeout
-constexpr Duration first_write_poll = std::chrono::milliseconds{10};
+constexpr Duration first_write_poll = std::chrono::milliseconds{100};
 constexpr Duration freeing_time =
     std::chrono::seconds{2};  // a full store flushes and measures once a second, and frees pages in steps
 
@@ -29,22 +29,22 @@ bool FirstWrites::hold(replica::RequestToken from, proto::ClientRequest& request
   held_.emplace_back(from, std::move(request));
   if (held_.size() > 1) return true;
   deadline_ = net::Loop::now() + first_write_wait_max;
-  // A blind write may come before the ranges have leaders, which alone know of garbage.
-  timer_.after(10 * first_write_poll, [this] {
-    host_.feed([](replica::Store& core, Instant) { core.collect_soon(); });
-    poll();
-  });
+  freed_by_ = net::Loop::now() + freeing_time;
+  poll();
   return true;
 }
 
 void FirstWrites::poll() {
   const Instant now = net::Loop::now();
   if (host_.core().is_collecting() || host_.core().has_unflushed()) freed_by_ = now + freeing_time;
-  if (host_.is_short_of_space() && now < deadline_ && (host_.core().is_looking_for_garbage() || now < freed_by_)) {
+  if (host_.is_short_of_space() && now < deadline_ && now < freed_by_) {
+    // One look is not enough: only leaders know of garbage, and a range may have none yet.
+    host_.feed([](replica::Store& core, Instant) { core.collect_soon(); });
     timer_.after(first_write_poll, [this] { poll(); });
     return;
   }
-  is_over_ = true;
+  is_over_ = host_.is_short_of_space();  // a store may seem to have room only until it has restored its reserve
+  bytes_ = 0;
   for (auto& [from, request] : std::exchange(held_, {})) (void)queue_.push(from, std::move(request));  // or the client repeats it
 }
 
