@@ -49,7 +49,8 @@ Result<void> Tokenizer::cut(std::string_view text, const Take& take) {
     (*static_cast<const Take*>(to))({token, std::min(static_cast<size_t>(size), token_bytes_max)});
     return SQLITE_OK;
   };
-  const int rc = impl_->methods.xTokenize(impl_->instance, const_cast<Take*>(&take), FTS5_TOKENIZE_DOCUMENT, text.data(),
+  const std::string ended{text};  // the trigram tokenizer of SQLite 3.46 ignores the size, and reads up to a NUL
+  const int rc = impl_->methods.xTokenize(impl_->instance, const_cast<Take*>(&take), FTS5_TOKENIZE_DOCUMENT, ended.c_str(),
                                           static_cast<int>(text.size()), found);
   return rc == SQLITE_OK ? Result<void>{} : fail(Code::failed, sqlite3_errstr(rc));
 }
