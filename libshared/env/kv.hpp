@@ -78,7 +78,7 @@ struct BatchRequest {
   bool reverse = false;
   uint32_t rows_max = 1024;      // for each span, at least 1
   uint32_t bytes_max = 1 << 20;  // for all spans together, roughly
-  Bytes select{};                // as in ScanRequest, but without totals or first rows
+  Bytes select{};                // as in ScanRequest; no totals or first rows if a span is a single key
   std::optional<Follow> follow{};
 };
 

@@ -547,7 +547,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
                    if (!r.spans.empty())
-                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, &floor_, &latches_}, r);
+                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, recent_.tombstones(), &floor_, &latches_}, r);
                    return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_);
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },

@@ -81,9 +81,10 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
 
 proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
   mvcc::KeySampler* passed = tally_.begin();
-  Verdict verdict = read.spans.empty()
-                        ? evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_)
-                        : evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed}, read);
+  Verdict verdict =
+      read.spans.empty()
+          ? evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_)
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, recent_.tombstones()}, read);
   tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));
 }

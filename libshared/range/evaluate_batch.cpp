@@ -19,7 +19,6 @@ Result<std::optional<codec::Selector>> open_batch_selector(const Bytes& select) 
   if (select.empty()) return std::nullopt;
   auto selector = codec::Selector::open(select);
   if (!selector) return fail(Code::usage, selector.error().message);
-  if (selector->gathers()) return fail(Code::usage, "a batch cannot select totals or first rows");
   return *std::move(selector);
 }
 
@@ -28,7 +27,7 @@ class BatchEvaluation {
   BatchEvaluation(const BatchContext& context, const proto::ReadRequest& request)
       : context_{context},
         request_{request},
-        reader_{reader_of(context.state, context.record, request.read_ts, context.sampler)},
+        reader_{reader_of(context.state, context.record, request.read_ts, context.sampler).skipping(context.tombstones)},
         locks_{locks_of(context.state, context.record)},
         bytes_max_{std::clamp(request.bytes_max, 1U, context.limits.bytes_max)},
         examined_max_{std::min(context.limits.versions_max, context.limits.selected_max)} {}
@@ -58,6 +57,7 @@ class BatchEvaluation {
 
   /// False: a lock is in the way. `value` stays empty if there is no row, or the selector drops it.
   Result<bool> read_key(const Bytes& key, std::optional<codec::Selector>& selector, std::optional<Bytes>& value) {
+    if (selector && selector->gathers()) return fail(Code::usage, "a batch cannot add up single keys");
     ++examined_;
     if (checks_locks()) {
       const auto lock = locks_.at(key);

@@ -11,7 +11,8 @@ struct BatchContext {
   const replica::DataRecord& record;
   const env::KeySpan& range;
   const ReadLimits& limits;
-  mvcc::KeySampler* sampler = nullptr;  // gets the keys that are examined; may be null
+  mvcc::KeySampler* sampler = nullptr;        // gets the keys that are examined; may be null
+  mvcc::TombstoneRuns* tombstones = nullptr;  // R9; may be null
   // Both are null for a read at a closed timestamp (F13).
   mvcc::TimestampCache* floor = nullptr;
   const Latches* latches = nullptr;

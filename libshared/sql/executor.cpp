@@ -120,6 +120,10 @@ Result<void> Executor::open() {
   DDB_ASSERT(register_list_table(db_.get(), "$sequence", "name, seq", [this] { return sequences(); }) == SQLITE_OK);
   DDB_ASSERT(add_generate_series(db_.get()) == SQLITE_OK);
   if (auto added = add_pragma_tables(*this); !added) return added;
+  read_tables_->yield_by([this]() -> Result<void> {
+    if (options_.yield) options_.yield();
+    return lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{};
+  });
   stages_.use_texts(options_.table_text);
   stages_.watch_by(options_.watcher);
   checks_.refer_by([this](bool on) {
@@ -361,7 +365,7 @@ Result<void> Executor::while_validating(const Check& check) {
 /// Foreign keys and UNIQUE.
 Result<void> Executor::check_waiting() {
   return while_validating([&] {
-    auto checked = checks_.check_deferred();
+    auto checked = checks_.check_deferred(0, find_parents(nullptr));
     if (checked) checked = temporary_keys_.check_deferred();
     return checked ? deferred_unique_.check() : checked;
   });
@@ -715,7 +719,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
 SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_unique) {
   const auto run = [&](const ForeignKeyChecks::Change& change) { return run_action(change); };
   const bool defer = defer_foreign_keys || options_.unique_check == UniqueCheck::at_commit;
-  auto done = foreign_keys ? while_validating([&] { return checks_.end_statement(run, defer); }) : Result<void>{};
+  auto done = foreign_keys ? while_validating([&] { return checks_.end_statement(run, defer, find_parents(check_unique ? &mark : nullptr)); }) : Result<void>{};
   if (!done) {
     const auto of_read = read_tables_->take_error();
     checks_.abandon_statement();
@@ -728,12 +732,13 @@ SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_uniqu
     return std::unexpected(in_words({Code::exists, "the key exists", {}, *std::move(clash)}));
   }
   done = stages_.lock_freed();
-  if (done && check_unique) done = check_unique_now(mark);
+  if (done && check_unique) done = txn_->check_absent(unchecked_keys(mark), true);
   if (!done) return std::unexpected(in_words(done.error()));
   return {};
 }
 
-Result<void> Executor::check_unique_now(WriteBuffer::Mark mark) {
+/// The keys that the statement has inserted, and that nobody has looked up yet.
+std::vector<Bytes> Executor::unchecked_keys(WriteBuffer::Mark mark) {
   std::vector<Bytes> keys;
   for (Bytes& key : txn_->buffer().unchecked_since(mark)) {
     if (stages_.known_absent(key)) {
@@ -742,7 +747,16 @@ Result<void> Executor::check_unique_now(WriteBuffer::Mark mark) {
       keys.push_back(std::move(key));
     }
   }
-  return txn_->check_absent(keys, true);
+  return keys;
+}
+
+/// K18. The keys that were inserted since `mark` are checked along, unless rows have to be locked before them (K5). Null: none are.
+ForeignKeyChecks::FindParents Executor::find_parents(const WriteBuffer::Mark* mark) {
+  return [this, mark](std::vector<Bytes> rows, std::vector<Bytes> entries) -> Result<bool> {
+    if (!read_tables_->mechanisms().has(Mechanism::batch_checks)) return false;
+    auto inserted = mark != nullptr && !stages_.has_freed() ? unchecked_keys(*mark) : std::vector<Bytes>{};
+    return txn_->check_together(std::move(rows), std::move(entries), std::move(inserted));
+  };
 }
 
 /// Nobody asks whether the user may do it: it is what the table's owner has asked for. `within`: a statement runs, and the stage has other

@@ -296,7 +296,8 @@ class Executor {
   SqlResult<void> step_to_end(const Query& query, std::vector<std::vector<Value>>* rows);
   template <class Check>
   Result<void> while_validating(const Check& check);
-  Result<void> check_unique_now(WriteBuffer::Mark mark);
+  std::vector<Bytes> unchecked_keys(WriteBuffer::Mark mark);
+  ForeignKeyChecks::FindParents find_parents(const WriteBuffer::Mark* mark);
   Result<std::shared_ptr<Plan>> plan_action(const ForeignKeyChecks::Change& change, bool within);
   Result<void> run_action(const ForeignKeyChecks::Change& change);
   Result<void> run_within(const ForeignKeyChecks::Change& change);

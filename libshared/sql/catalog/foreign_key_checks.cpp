@@ -9,15 +9,17 @@
 
 #include "codec/row.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/index_entries.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql {
 namespace {
 
-constexpr size_t together_max = 500;      // parents of one query
-constexpr int depth_max = 12;             // of actions that run within each other, each on the stack of the one before
-constexpr int scans_max = 8;              // of one child table for one statement
-constexpr size_t looked_up_max = 10'000;  // keys of one query by an index, which reads all of the table for many more
+constexpr size_t together_max = 500;         // parents of one query
+constexpr size_t found_together_max = 4096;  // parents of one round trip
+constexpr int depth_max = 12;                // of actions that run within each other, each on the stack of the one before
+constexpr int scans_max = 8;                 // of one child table for one statement
+constexpr size_t looked_up_max = 10'000;     // keys of one query by an index, which reads all of the table for many more
 
 std::vector<ValueView> pick(const RowView& row, const std::vector<size_t>& columns) {
   std::vector<ValueView> out;
@@ -114,6 +116,34 @@ bool refers_to_rows(const ForeignKey& key) {
   return !key.beyond && parts.size() == key.parent_columns.size() && std::ranges::all_of(parts, [&](const KeyColumn& part) {
     return std::ranges::any_of(key.parent_columns, [&](size_t at) { return key.parent->columns[at].id == part.column; });
   });
+}
+
+/// `prefix`, and the child's values as these parts of a key. Nullopt: the parts are not the parent's columns, or SQLite would convert a value.
+std::optional<Bytes> parent_key(const ForeignKey& key, Bytes prefix, const std::vector<KeyColumn>& parts,
+                                const std::vector<ValueView>& values) {
+  if (parts.size() != values.size()) return std::nullopt;
+  std::vector<ValueView> ordered(parts.size());
+  for (size_t i = 0; i < values.size(); ++i) {
+    const Column& column = key.parent->columns[key.parent_columns[i]];
+    const auto part = std::ranges::find(parts, column.id, &KeyColumn::column);
+    const bool is_text = std::holds_alternative<std::string_view>(values[i]);
+    const bool converts = is_text ? column.affinity >= Affinity::numeric : column.affinity == Affinity::text;
+    if (part == parts.end() || part->collation != column.collation || converts) return std::nullopt;
+    ordered[static_cast<size_t>(part - parts.begin())] = values[i];
+  }
+  if (append_parts(prefix, parts, ordered) || prefix.size() > env::user_key_bytes_max) return std::nullopt;
+  return prefix;
+}
+
+/// The key of the parent's row if refers_to_rows(), else of its entry in a unique index.
+std::optional<Bytes> parent_key(const ForeignKey& key, const std::vector<ValueView>& values) {
+  if (key.parent == nullptr || key.mismatch || key.beyond) return std::nullopt;
+  if (refers_to_rows(key)) return parent_key(key, row_prefix(*key.parent), key.parent->key_columns(), values);
+  for (const Index& index : key.parent->indexes) {
+    if (!index.unique || index.state != IndexState::public_ || !index.has_entries() || index.has_expressions()) continue;
+    if (auto entry = parent_key(key, index_prefix(*key.parent, index), index.columns, values)) return entry;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -228,7 +258,7 @@ void ForeignKeyChecks::leave_parent(KeyId id, const ForeignKey& key, const RowVi
 
 void ForeignKeyChecks::demand(KeyId key, std::vector<ValueView> values) { demands_.emplace(key, codec::encode_row(0, values)); }
 
-Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_all) {
+Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_all, const FindParents& find) {
   defers_all_ = defer_all;
   if (auto free = end_run(); !free) return free;
   if (auto acted = act_on_gone(run); !acted) return acted;
@@ -240,7 +270,7 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
     const ForeignKey& key = keys_.at(demand.first);
     (defer_all || key.deferred || (defers_ && key.deferrable) ? deferred_ : now).insert(demand);
   }
-  return check(now);
+  return check_together(now, find);
 }
 
 Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
@@ -452,8 +482,8 @@ void ForeignKeyChecks::abandon_statement() {
   restrained_ = {};
 }
 
-Result<void> ForeignKeyChecks::check_deferred(uint64_t child) {
-  if (child == 0) return check(deferred_);
+Result<void> ForeignKeyChecks::check_deferred(uint64_t child, const FindParents& find) {
+  if (child == 0) return check_together(deferred_, find);
   std::set<Demand> own;
   std::ranges::copy_if(deferred_, std::inserter(own, own.end()),
                        [&](const Demand& demand) { return demand.first.child == child; });
@@ -464,6 +494,26 @@ void ForeignKeyChecks::end_transaction() {
   abandon_statement();
   deferred_.clear();
   defers_ = false;
+}
+
+/// K18: usually all parents exist, and one round trip proves it.
+Result<void> ForeignKeyChecks::check_together(const std::set<Demand>& demands, const FindParents& find) {
+  if (!find || demands.empty() || demands.size() > found_together_max) return check(demands);
+  read_keys();
+  std::vector<Bytes> rows;
+  std::vector<Bytes> entries;
+  std::set<Demand> others;
+  for (const Demand& demand : demands) {
+    const auto known = keys_.find(demand.first);
+    const auto values = unpack(demand.second);
+    auto key = known != keys_.end() && values ? parent_key(known->second, *values) : std::nullopt;
+    if (key) (refers_to_rows(known->second) ? rows : entries).push_back(*std::move(key));
+    else others.insert(demand);
+  }
+  if (auto checked = check(others); !checked) return checked;  // first, because it may wait
+  const auto found = find(std::move(rows), std::move(entries));
+  if (!found) return std::unexpected(found.error());
+  return *found ? Result<void>{} : check(demands);
 }
 
 Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands) {

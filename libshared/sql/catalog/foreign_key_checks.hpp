@@ -42,6 +42,9 @@ class ForeignKeyChecks {
   };
   using RunAction = std::function<Result<void>(const Change& change)>;
 
+  /// K18: whether all these keys of rows and of unique index entries exist. False: unknown. May be empty.
+  using FindParents = std::function<Result<bool>(std::vector<Bytes> rows, std::vector<Bytes> entries)>;
+
   /// `place`: SQLite's name of the schema that the tables are in, main or temp.
   explicit ForeignKeyChecks(sqlite3* db, std::string place = "main") : db_{db}, place_{std::move(place)}, parents_{db, place_} {}
 
@@ -74,14 +77,14 @@ class ForeignKeyChecks {
 
   /// The statement is over: runs the actions, then checks what is not deferred (`defer_all`: the rest too is left for
   /// the commit). failed: "FOREIGN KEY constraint failed" and its like.
-  Result<void> end_statement(const RunAction& run, bool defer_all);
+  Result<void> end_statement(const RunAction& run, bool defer_all, const FindParents& find = {});
   /// The statement failed: what it demanded is forgotten.
   void abandon_statement();
   /// SET CONSTRAINTS ... DEFERRED: what may wait for the commit does, until the transaction ends.
   void defer(bool all) { defers_ = all; }
   bool defers() const { return defers_; }
   /// Before the commit, or before the table `child` goes; zero: all.
-  Result<void> check_deferred(uint64_t child = 0);
+  Result<void> check_deferred(uint64_t child = 0, const FindParents& find = {});
   bool has_deferred() const { return !deferred_.empty(); }
   void end_transaction();
 
@@ -116,6 +119,7 @@ class ForeignKeyChecks {
   Result<void> act(std::span<const Gone> all, const NewerRows& newer, const RunAction& run);
   Result<void> act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run);
   Result<void> act_together(std::span<const Gone> all, const NewerRows& newer, const RunAction& run);
+  Result<void> check_together(const std::set<Demand>& demands, const FindParents& find);
   Result<void> check(const std::set<Demand>& demands);
   Result<std::vector<std::vector<Value>>> without_parent(const ForeignKey& key, DemandIterator first, DemandIterator last);
   Result<void> check_children(const ForeignKey& key, const std::vector<std::vector<Value>>& orphaned);

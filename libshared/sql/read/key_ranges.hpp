@@ -12,6 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "env/kv.hpp"
 #include "sql/read/read_plan.hpp"
 
 struct sqlite3_value;
@@ -23,6 +24,7 @@ struct KeyPiece {
   Bytes start;
   Bytes end;
   bool point() const { return end.empty(); }
+  env::KeySpan span() const { return {start, point() ? start + '\0' : end}; }
 };
 
 struct RangeContext {

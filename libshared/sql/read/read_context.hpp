@@ -13,11 +13,13 @@
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/join_window.hpp"
+#include "sql/read/lookup_batcher.hpp"
 #include "sql/read/read_page.hpp"
 #include "sql/read/read_plan.hpp"
 #include "sql/read/route.hpp"
 #include "sql/read/table_cache.hpp"
 #include "sql/read/totals_query.hpp"
+#include "sql/row/mechanisms.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/row_expressions.hpp"
@@ -47,19 +49,13 @@ struct ReadTable {
   size_t intern(ReadPlan plan);
 };
 
-/// Where the parts of an inner table's key seem to come from, learned over successive reads.
-struct JoinGuess {
-  struct Source {
-    uint64_t cursor = 0;  // zero: the same value as before
-    uint32_t column = 0;
-    int64_t offset = 0;   // added to the column's integer, as in a.id + 1
-    bool operator==(const Source&) const = default;
-  };
-  std::vector<std::vector<Source>> parts;
-  std::vector<Bytes> values;  // of the last read
-  bool loads_rows = false;    // rows were wanted, not only index entries
-  size_t rows = 0;            // that the last read of several pages went through
-  bool foresees = false;      // the last time, the outer page told the keys that were to come
+/// What a statement has learned about one of its nested loops. One cursor has it at a time.
+struct JoinLoop {
+  JoinLoop(const Table& table, const ReadPlan& plan, uint64_t number) : id{number}, batcher{table, plan} {}
+
+  const uint64_t id;
+  size_t rows = 0;     // that the last read of several pages went through
+  LookupBatcher batcher;
   JoinWindow window;
   Bytes prefix;  // of the path's keys, once the window is open
 };
@@ -72,6 +68,7 @@ struct ReadContext {
   Reader* reader = nullptr;
   Timestamp as_of{};  // what it reads at, when that is in the past
   std::optional<Error> error;
+  Mechanisms mechanisms;
   bool one_query = false;            // is all of the transaction
   bool outer_joins = true;           // the statement in hand may have some
   bool other_values = false;         // it has columns that no read table gives: of the row that it changes, of temporary tables
@@ -85,10 +82,11 @@ struct ReadContext {
   std::vector<ReadCursor*> cursors;  // open ones, in order of opening
   bool reopens = false;              // the statement has closed some, and goes on: a recursive one does at every step
   std::map<const Table*, TableCache> caches;            // by table, which the other side of a migration has once more
-  std::map<const ReadPlan*, JoinGuess> guesses;
+  CacheResources cache_resources;
+  std::multimap<const ReadPlan*, std::shared_ptr<JoinLoop>> loops;
   Lookups lookups;
   bool older_nodes = false;          // some take no selection of columns for keys
-  uint64_t next_cursor = 1;
+  uint64_t next_loop = 1;
 
   /// There is a transaction, and the table was as it is at the time that it reads.
   Result<void> check_readable(const Table& table) const;
@@ -97,7 +95,8 @@ struct ReadContext {
   /// nullptr: it learns nothing.
   TableCache* cache(const Table& table, bool again) {
     if (!learns(again)) return nullptr;
-    return &caches.try_emplace(&table, table).first->second;
+    cache_resources.in_memory = mechanisms.has(Mechanism::cache_in_memory);
+    return &caches.try_emplace(&table, table, cache_resources).first->second;
   }
   /// What a column of a read table is compared with may have come from a column, whose affinity SQLite applies to both.
   bool columns_meet() const { return other_values || cursors.size() > 1; }
@@ -109,14 +108,15 @@ struct ReadContext {
   }
   void forget_joins() {
     if (reader != nullptr) {
-      for (auto& [plan, guess] : guesses) guess.window.close(*reader);
+      for (auto& [plan, loop] : loops) loop->window.close(*reader);
       reader->drop_prefetched();
     }
-    guesses.clear();
+    loops.clear();
   }
   void forget() {
     reopens = false;
     caches.clear();
+    cache_resources.bytes = 0;
     lookups.forget();
     forget_joins();
   }

@@ -1,6 +1,7 @@
 #include "sql/read/read_cursor.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -21,7 +22,7 @@ constexpr uint32_t growth = 4;
 constexpr uint32_t rows_max = 8192;
 constexpr uint32_t pages_ahead = 4;     // once a scan without a LIMIT has gone beyond its first page
 constexpr size_t points_max = 4096;     // of one multi-get
-constexpr size_t keys_like_a_page = 512;  // a multi-get of so many costs as much as a page of a TableCache
+constexpr uint32_t first_spilled_rows = 16;
 constexpr uint32_t totals_page = 4096;  // groups
 constexpr uint32_t totals_ahead = 16;   // pages, of a few hundred bytes mostly
 constexpr size_t totals_pieces_max = 64;
@@ -52,10 +53,36 @@ Result<std::vector<std::optional<Bytes>>> one(Result<std::optional<Bytes>> value
   return std::vector{*std::move(value)};
 }
 
+/// Adds up the beginning of all pieces by one batch, and leaves in `pieces` what is still to be read.
+Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, TotalsRead& totals) {
+  env::BatchRequest request{.spans = {}, .rows_max = totals_page, .select = totals.select};
+  std::ranges::transform(pieces, std::back_inserter(request.spans), &KeyPiece::span);
+  if (std::ranges::any_of(request.spans, env::is_point)) return {};
+  const auto batch = reader.read_batch(request);
+  if (!batch) return std::unexpected(batch.error());
+  // Totals are merged in key order, so everything after the first incomplete piece is read again.
+  auto piece = pieces.begin();
+  auto answer = batch->rows.begin();
+  for (const env::SpanResult& result : batch->spans) {
+    if (!result.is_read) break;
+    reader.note_read(piece->span());
+    for (const auto end = answer + result.rows; answer != end; ++answer)
+      if (auto merged = totals.groups.merge(*answer); !merged) return merged;
+    if (result.rest) {
+      piece->start = result.rest->start;
+      break;
+    }
+    ++piece;
+  }
+  totals.declined = totals.is_too_large();
+  pieces.erase(pieces.begin(), totals.declined ? pieces.end() : piece);
+  return {};
+}
+
 }  // namespace
 
 ReadCursor::ReadCursor(ReadContext& context, ReadTable& table)
-    : sqlite3_vtab_cursor{}, context_{context}, table_{table}, id_{context.next_cursor++} {
+    : sqlite3_vtab_cursor{}, context_{context}, table_{table} {
   context_.opened(this);
 }
 
@@ -67,7 +94,7 @@ ReadCursor::~ReadCursor() {
 
 /// What was read ahead of it goes.
 void ReadCursor::leave_rest() {
-  if (rest_ && context_.reader != nullptr) reader().leave(*rest_);
+  if (rest_ && !spilled_ && context_.reader != nullptr) reader().leave(*rest_);
   rest_.reset();
 }
 
@@ -92,7 +119,7 @@ void ReadCursor::reset_row() {
 
 /// The page at hand may be wanted again, and as many rows as were read.
 void ReadCursor::remember() {
-  if (passed_ > 0) context_.guesses[plan_].rows = passed_ + position_;
+  if (loop_) end_lookup();
   const bool whole_lookup = !lookup_.empty() && pieces_.empty();
   if (!whole_lookup || is_remembered_ || reader().own().generation() != generation_) return;
   context_.lookups.keep(*plan_, std::move(lookup_), {page_, rest_}, generation_);
@@ -134,20 +161,24 @@ Result<void> ReadContext::check_readable(const Table& table) const {
 Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> arguments) {
   if (auto readable = context_.check_readable(table()); !readable) return readable;
   remember();
+  if (plan_ != &plan) loop_.reset();
   plan_ = &plan;
   ++filters_;
+  if (loop_) loop_->batcher.begin_lookup();
   const bool by_index = plan.path.kind == KeyPath::Kind::index;
   lacks_entries_ = by_index && context_.as_of && context_.as_of < table().readable_since(plan.path.index);
   index_ = by_index && !lacks_entries_ ? table().index(plan.path.index) : nullptr;
   leave_rest();
   pieces_.clear();
+  spilled_.reset();
+  selects_first_ = false;
   page_rows_ = first_rows;
   ahead_ = 0;
   limited_ = false;
   select_.clear();
   selects_columns_ = false;
   sorts_ = false;
-  position_ = 0;
+  position_ = begin_ = 0;
   end_ = SIZE_MAX;
   passed_ = 0;
   adds_up_ = false;
@@ -172,7 +203,7 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
     if (auto narrowed = narrow(arguments[plan.narrowing->argument]); !narrowed || pieces_.empty()) return narrowed;
   }
   sorts_ = (ambiguous || lacks_entries_) && !plan.order.empty();
-  if (!sorts_ && !(locks_page())) {
+  if (!sorts_ && (!locks_page() || goes_through_all())) {
     const auto served = filter_at_hand();
     if (!served) return std::unexpected(served.error());
     if (*served) return {};
@@ -180,8 +211,8 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
   if (goes_through_all()) pieces_ = all_rows();
   page_rows_ = page_size(plan, index_ != nullptr, arguments);
   limited_ = is_limited(plan, arguments);
-  if (const auto guess = context_.guesses.find(plan_); !limited_ && guess != context_.guesses.end())
-    page_rows_ = static_cast<uint32_t>(std::clamp<size_t>(guess->second.rows + guess->second.rows / 4, page_rows_, rows_max));
+  if (!limited_ && loop_)
+    page_rows_ = static_cast<uint32_t>(std::clamp<size_t>(loop_->rows + loop_->rows / 4, page_rows_, rows_max));
   const bool spans = index_ == nullptr && !sorts_ && std::ranges::any_of(pieces_, [](const KeyPiece& piece) { return !piece.point(); });
   select_ = spans ? selection_of(table(), plan, arguments, context_.columns_meet()) : Bytes{};
   selects_columns_ = spans && plan.columns;
@@ -196,44 +227,71 @@ void ReadCursor::select_first(codec::Selection selection) {
   if (!plan_->order.empty() || locks_page() || for_update() || !can_be_added_up()) return;
   if (plan_->columns) selection.cells = cells_of(table(), *plan_->columns);
   select_ = codec::encode(selection);
+  selects_first_ = true;
   static_assert(rows_max > codec::Selection::first_max);  // or a page would end as soon as it has them
   page_rows_ = rows_max;
   ahead_ = pages_ahead;
 }
 
-void ReadCursor::spent_since(uint64_t requests) {
-  if (TableCache* const cache = this->cache()) cache->spent(reader().requests() - requests);
+void ReadCursor::spent_since(uint64_t requests, size_t rows) {
+  if (TableCache* const cache = this->cache()) cache->spent(reader().requests() - requests, rows);
 }
 
-/// Serves the statement from memory, once it has come back often enough, or sees to it that what it will ask for next
-/// is read along. False: the pieces are to be read.
+/// Serves the statement from what it has read ahead, or loads the table once it has come back often enough. False: the pieces are to be read.
 Result<bool> ReadCursor::filter_at_hand() {
   TableCache* const cache = this->cache();
   const bool computes = plan_->path.kind == KeyPath::Kind::index && std::ranges::any_of(plan_->path.parts, [](const KeyColumn& part) { return !part.expression.empty(); });
   if (cache == nullptr || computes) return false;
   cache->want(*plan_);
-  const bool one_point = !lacks_entries_ && pieces_.size() == 1 && pieces_.front().point();
   if (!cache->loaded(reader())) {
     if (const auto served = filter_by_window(); !served || *served) return served;
+    if (auto slice = pieces_.size() == 1 && may_batch() ? loop().batcher.take(reader(), pieces_.front()) : std::nullopt; slice && !slice->rest) {
+      show(*std::move(slice));
+      return true;
+    }
+    const bool stops_early = plan_->rows_wanted > 0 || plan_->limit >= 0;
+    const auto loaded = cache->load(reader(), *plan_, (plan_->whole() && !plan_->narrowing && !stops_early) || goes_through_all());
+    if (!loaded || !*loaded) return loaded;
   }
-  if (one_point && reader().knows(pieces_.front().start)) return false;
-  if ((plan_->whole() && !plan_->narrowing) || goes_through_all()) cache->scanned();
-  if (one_point && !cache->loaded(reader())) {
-    const auto prefetched = prefetch_join(pieces_.front().start);
-    if (!prefetched) return std::unexpected(prefetched.error());
-    if (*prefetched < keys_like_a_page && reader().knows(pieces_.front().start)) return false;
-    if (*prefetched >= keys_like_a_page) cache->spent(1);
+  if (auto found = filter_by_cache(*cache); !found) return std::unexpected(found.error());
+  return true;
+}
+
+Result<void> ReadCursor::filter_by_cache(TableCache& cache) {
+  if (cache.is_spilled()) {
+    auto file = cache.file(reader(), plan_->path);
+    if (!file) return std::unexpected(file.error());
+    spilled_ = *std::move(file);
+    selects_columns_ = cache.some_columns();
+    page_rows_ = first_spilled_rows;
+    lookup_.clear();  // its rest would be a span of the file
+    if (!plan_->reverse) std::ranges::reverse(pieces_);
+    return next_page();
   }
-  const auto loaded = cache->load(reader());
-  if (!loaded || !*loaded) return loaded;
-  auto picks = cache->find(plan_->path, pieces_);
+  auto picks = cache.find(reader(), plan_->path, pieces_);
   if (!picks) return std::unexpected(picks.error());
   page_->picks = std::move(*picks);
   if (plan_->reverse) std::ranges::reverse(page_->picks);
-  page_->cached = cache->rows();
-  page_->some_columns = cache->some_columns();
+  page_->cached = cache.rows();
+  page_->some_columns = cache.some_columns();
   pieces_.clear();
-  return true;
+  return locks_page() ? lock_page() : Result<void>{};
+}
+
+Result<void> ReadCursor::read_spilled() {
+  if (!rest_) {
+    rest_ = TableCache::span_in_file(plan_->path, pieces_.back());
+    pieces_.pop_back();
+  }
+  auto page = TableCache::read_file(*spilled_, plan_->path, {.span = *std::exchange(rest_, {}), .reverse = plan_->reverse, .rows_max = page_rows_});
+  if (!page) return std::unexpected(page.error());
+  page_->picks.resize(page->rows.size());
+  std::iota(page_->picks.begin(), page_->picks.end(), 0);
+  page_->cached = std::make_shared<TableCache::Rows>(std::move(page->rows));
+  page_->some_columns = selects_columns_;
+  rest_ = std::move(page->rest);
+  grow_pages();
+  return {};
 }
 
 Result<void> ReadCursor::next() {
@@ -242,27 +300,33 @@ Result<void> ReadCursor::next() {
   reset_row();
   if (position_ < size() || (!rest_ && pieces_.empty())) return {};
   lookup_.clear();
-  passed_ += size();
+  passed_ += size() - begin_;
   return next_page();
 }
 
 /// Reads until a page has a row, or nothing is left.
 Result<void> ReadCursor::next_page() {
-  const ReadPage& page = new_page();
-  position_ = 0;
-  while (page.read.empty() && (rest_ || !pieces_.empty())) {
-    const uint64_t before = reader().requests();
-    const bool points = !rest_ && pieces_.back().point();
-    if (auto done = points ? read_points() : read_span(); !done) return done;
-    spent_since(before);
-  }
+  new_page();
+  position_ = begin_ = 0;
+  end_ = SIZE_MAX;
+  while (size() == 0 && (rest_ || !pieces_.empty()))
+    if (auto done = spilled_ ? read_spilled() : read_piece(); !done) return done;
   return locks_page() ? lock_page() : Result<void>{};
+}
+
+Result<void> ReadCursor::read_piece() {
+  if (const auto batched = rest_ ? false : read_batched(); !batched || *batched) return batched ? Result<void>{} : std::unexpected(batched.error());
+  const uint64_t before = reader().requests();
+  auto done = !rest_ && pieces_.back().point() ? read_points() : read_span();
+  spent_since(before, size());
+  return done;
 }
 
 /// K5, P13.
 Result<void> ReadCursor::lock_page() {
   std::vector<Bytes> rows;
-  for (const env::KeyValue& read : page_->read) {
+  for (size_t i = 0; i < size(); ++i) {
+    const env::KeyValue& read = at(i);
     auto key = index_ == nullptr ? Result<Bytes>{read.key} : row_key_of_entry(table(), *index_, read.key, read.value);
     if (!key) return std::unexpected(key.error());
     rows.push_back(*std::move(key));
@@ -343,9 +407,13 @@ Result<void> ReadCursor::read_span() {
   page_->read = std::move(page->rows);
   page_->some_columns = selects_columns_;
   rest_ = std::move(page->rest);
+  grow_pages();
+  return {};
+}
+
+void ReadCursor::grow_pages() {
   page_rows_ = std::min(page_rows_ * growth, rows_max);
   if (!limited_) ahead_ = pages_ahead;
-  return {};
 }
 
 /// False: nothing is to be read.
@@ -379,6 +447,8 @@ Result<void> ReadCursor::filter_totals() {
   if (plan_->path.kind == KeyPath::Kind::column && !pieces_.empty()) pieces_ = all_rows();
   totals.declined |= std::exchange(totals.asked, true) || !can_be_added_up();
   if (totals.declined || !tell(true)) pieces_.clear();
+  if (pieces_.size() > 1 && context_.mechanisms.has(Mechanism::batch_lookups))
+    if (auto added = add_first_pages(reader(), pieces_, totals); !added) return added;
   std::ranges::reverse(pieces_);
   adds_up_ = true;
   return add_page();
@@ -421,7 +491,7 @@ Result<void> ReadCursor::load_rows() {
   page_->row_keys.resize(entries.size());
   page_->row_values.resize(entries.size());
   std::vector<Bytes> keys;
-  for (size_t i = position_; i < entries.size(); ++i) {
+  for (size_t i = position_; i < (page_->is_batch ? size() : entries.size()); ++i) {
     auto key = row_key_of_entry(table(), *index_, entries[i].key, entries[i].value);
     if (!key) return std::unexpected(key.error());
     keys.push_back(std::move(*key));
@@ -429,7 +499,7 @@ Result<void> ReadCursor::load_rows() {
   const uint64_t before = reader().requests();
   auto values = read_rows(keys);
   if (!values) return std::unexpected(values.error());
-  spent_since(before);
+  spent_since(before, keys.size());
   for (size_t i = 0; i < keys.size(); ++i) {
     if (!(*values)[i])
       return fail(Code::bad_data, "index " + index_->name + " of table " + table().name + " has an entry without a row");
@@ -437,7 +507,7 @@ Result<void> ReadCursor::load_rows() {
     page_->row_values[position_ + i] = std::move((*values)[i]);
   }
   is_remembered_ = false;  // as it is now
-  if (const auto at = context_.guesses.find(plan_); at != context_.guesses.end()) at->second.loads_rows = true;
+  if (loop_) loop_->batcher.expect_rows();
   return {};
 }
 

@@ -64,13 +64,17 @@ class ReadCursor : public sqlite3_vtab_cursor {
   ReadPage& new_page();
   Result<bool> filter_at_hand();
   TableCache* cache() { return context_.cache(table(), filters_ > 1); }
-  void spent_since(uint64_t requests);
+  void spent_since(uint64_t requests, size_t rows);
+  Result<void> filter_by_cache(TableCache& cache);
+  Result<void> read_spilled();
+  Result<void> read_piece();
   Result<void> next_page();
   Result<void> read_sorted();
   Result<Bytes> order_key(size_t i);
   Result<void> lock_page();
   Result<void> read_points();
   Result<void> read_span();
+  void grow_pages();
   Result<void> load_rows();
   Result<void> load_columns();
   bool tell(bool totals) const;
@@ -102,14 +106,16 @@ class ReadCursor : public sqlite3_vtab_cursor {
   bool take_from(JoinWindow& window, const KeyPiece& piece);
   bool finds_in_window(sqlite3_value** arguments);
   Result<bool> filter_by_window();
-  Result<size_t> prefetch_join(const Bytes& key);
-  std::vector<std::vector<JoinGuess::Source>> sources_of(const std::vector<Bytes>& values) const;
-  std::vector<Bytes> join_keys(const JoinGuess& guess) const;
-  ReadCursor* cursor_by_id(uint64_t id) const;
+  JoinLoop& loop();
+  void end_lookup();
+  OuterRows rows_in_memory();
+  bool may_batch() const;
+  Result<bool> read_batched();
+  void show(SpanCache::Slice slice);
 
   ReadContext& context_;
   ReadTable& table_;
-  uint64_t id_;
+  std::shared_ptr<JoinLoop> loop_;  // of plan_; null until it is needed
   const ReadPlan* plan_ = nullptr;
   uint64_t filters_ = 0;          // calls of filter()
   const Index* index_ = nullptr;  // entries of it are read; nullptr: rows
@@ -117,6 +123,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
 
   std::vector<KeyPiece> pieces_;  // still to be read, the next one last
   std::optional<env::KeySpan> rest_;  // of the span being read
+  std::shared_ptr<SortedFile> spilled_;  // of a TableCache: the pieces are read from there
   uint32_t page_rows_ = 0;
   size_t passed_ = 0;     // rows, in pages before
   uint32_t ahead_ = 0;    // pages
@@ -124,6 +131,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   bool adds_up_ = false;  // see TotalsRead
   Bytes select_;          // what is asked of spans
   bool selects_columns_ = false;  // not all
+  bool selects_first_ = false;    // only the first rows in some order
   bool sorts_ = false;    // rows by columns that SQLite need not have asked for
 
   std::shared_ptr<ReadPage> page_ = ReadPage::none();  // shared with what the statement remembers, or a JoinWindow
@@ -131,7 +139,8 @@ class ReadCursor : public sqlite3_vtab_cursor {
   uint64_t generation_ = 0;     // of the write buffer, then
   bool is_remembered_ = false;  // as it is
   size_t position_ = 0;
-  size_t end_ = SIZE_MAX;  // of the lookup's rows, in the page of a JoinWindow
+  size_t begin_ = 0;
+  size_t end_ = SIZE_MAX;  // of the lookup's rows, in the page of a JoinWindow or a SpanCache
   KeyPiece looked_up_;     // there; kept for its memory
 
   // The current row.

@@ -41,6 +41,7 @@ void ReadPage::clear() {
   cached.reset();
   picks.clear();
   some_columns = false;
+  is_batch = false;
   decoded.row = SIZE_MAX;
 }
 

@@ -25,6 +25,7 @@ struct ReadPage {
   std::shared_ptr<const TableCache::Rows> cached;  // in place of all these: rows of the statement's cache
   std::vector<uint32_t> picks;
   bool some_columns = false;  // the rows have those of the plan, perhaps not others
+  bool is_batch = false;      // of a SpanCache: most rows belong to other look-ups, and are not in the read set
 
   /// As far as one row is decoded: who finds the page again goes on from there.
   struct Decoded {

@@ -71,6 +71,8 @@ struct ReadPlan {
   bool point = false;                // every part is equal to something: keys can be made
   int limit = -1;                    // arguments that size the first page, never more (BI2)
   int offset = -1;
+  uint32_t rows_wanted = 0;          // the same where SQLite passes no LIMIT: a power of two; zero: all
+  uint64_t table_rows = 0;           // by statistics, rounded to a power of two; zero: unknown
   std::vector<FilterTerm> filter;    // a row that fails any of these is not asked for; SQLite checks the others again
   std::optional<std::vector<uint32_t>> columns;  // ids of those that the statement uses, where that is not all
   std::optional<Narrowing> narrowing;  // only on the path of rows

@@ -293,6 +293,10 @@ void ReadTables::expect_outer_joins(bool any) { impl_->context.outer_joins = any
 
 void ReadTables::expect_other_values(bool any) { impl_->context.other_values = any; }
 
+void ReadTables::yield_by(std::function<Result<void>()> yield) { impl_->context.cache_resources.yield = std::move(yield); }
+
+Mechanisms& ReadTables::mechanisms() { return impl_->context.mechanisms; }
+
 void ReadTables::end_statement() { impl_->context.forget(); }
 
 TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }

@@ -17,6 +17,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/mechanisms.hpp"
 #include "sql/row/reader.hpp"
 
 struct sqlite3;
@@ -67,6 +68,9 @@ class ReadTables {
   /// temporary tables. Between statements only.
   void expect_other_values(bool any);
 
+  /// Those that are on. Changed between statements only.
+  Mechanisms& mechanisms();
+
   /// The user's statement is over: what was learned for it goes.
   void end_statement();
 
@@ -75,6 +79,9 @@ class ReadTables {
   TotalsRead* read_totals(TotalsRead* read);
   /// Of the statement that is about to run.
   void read_first(std::optional<FirstRead> read);
+
+  /// Is called during long work outside of SQLite, such as a sort. An error ends the statement.
+  void yield_by(std::function<Result<void>()> yield);
 
   /// Cursors say there what they read; nullptr: nowhere. Between statements only.
   void tell(RouteLog* log);

@@ -1,12 +1,13 @@
 #include "sql/read/table_cache.hpp"
 
 #include <algorithm>
-#include <numeric>
+#include <cstring>
 #include <utility>
 
 #include "sql/read/row_selection.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/sorter.hpp"
 
 namespace ddb::sql {
 
@@ -14,6 +15,15 @@ namespace {
 
 constexpr uint32_t page_rows = 8192;
 constexpr int restarts_max = 3;
+constexpr uint32_t first_cached_rows = 256;
+constexpr uint64_t requests_before_load = 16;
+constexpr uint64_t scans_before_spill = 4;       // a sort on disk costs as much as several scans that nodes filter
+constexpr size_t cached_bytes_max = 96 << 20;    // of all tables of a statement
+constexpr size_t never_spilled_bytes = 4 << 20;  // of one table
+constexpr size_t cached_row_overhead = 128;      // including its place in one sorted path
+constexpr size_t exactly_noted_max = 2048;
+constexpr size_t rows_between_yields = 4096;
+constexpr size_t comparisons_between_yields = 32768;
 
 bool has_stored_parts(const Table& table, const KeyPath& path) {
   return std::ranges::all_of(path.parts, [&](const KeyColumn& part) { return is_stored(table, part.column); });
@@ -23,6 +33,25 @@ bool has_stored_parts(const Table& table, const KeyPath& path) {
 
 Bytes path_prefix(const Table& table, const KeyPath& path) {
   return path.kind == KeyPath::Kind::index ? index_prefix(table, *table.index(path.index)) : row_prefix(table);
+}
+
+TableCache::TableCache(const Table& table, CacheResources& resources)
+    : table_{table},
+      resources_{resources},
+      span_{row_prefix(table), prefix_end(row_prefix(table))},
+      decoder_{table},
+      stored_{table} {}
+
+void TableCache::spent(uint64_t requests, uint64_t rows) {
+  requests_spent_ += requests;
+  rows_spent_ += rows;
+}
+
+/// In rows of a scan. A request takes the processor time of 100 rows, and over a network the latency of thousands. A statement that
+/// has made many is likely to make many more, so their price rises. Rows count little, because a loaded table has to be searched too.
+uint64_t TableCache::credit() const {
+  if (requests_spent_ < requests_before_load) return 0;
+  return requests_spent_ * std::clamp<uint64_t>(2 * requests_spent_, 100, 2048) + rows_spent_ / 4;
 }
 
 void TableCache::want(const ReadPlan& plan) {
@@ -46,42 +75,133 @@ void TableCache::want(const ReadPlan& plan) {
 void TableCache::start_anew(uint64_t generation) {
   rows_ = std::make_shared<Rows>();  // cursors may still walk the old ones
   paths_.clear();
-  const Bytes prefix = row_prefix(table_);
-  rest_ = env::KeySpan{prefix, prefix_end(prefix)};
+  files_.clear();
+  spilled_.reset();
+  noted_era_.reset();
+  rest_ = span_;
+  if (started_ && !widened_) requests_spent_ = rows_spent_ = 0;
   if (std::exchange(started_, true) && generation_ != generation) given_up_ = ++restarts_ > restarts_max;
   generation_ = generation;
   widened_ = false;
   select_ = columns_ ? selection_of_columns(table_, *columns_) : Bytes{};
-  pages_ = 0;
-  bytes_ = 0;
+  rows_loaded_ = 0;
+  resources_.bytes -= std::exchange(bytes_, 0);
 }
 
-Result<bool> TableCache::load(Reader& reader) {
-  if (given_up_) return false;
-  const bool again = scans_ > 1;
-  if (!started_ && !again && spent_ < requests_min) return false;
-  if (!started_ || widened_ || generation_ != reader.own().generation()) start_anew(reader.own().generation());
-  while (rest_ && !given_up_ && (again || pages_ < spent_))
-    if (auto done = load_page(reader); !done) return std::unexpected(done.error());
+Result<bool> TableCache::load(Reader& reader, const ReadPlan& plan, bool scans_all) {
+  if (given_up_ || loaded(reader)) return !given_up_;
+  const uint64_t scans = scans_all ? ++scans_[&plan] : 0;
+  if (scans < 2 && credit() <= plan.table_rows) return false;
+  if (!is_current(reader)) start_anew(reader.own().generation(span_.start));
+  const bool must_sort = plan.path.kind == KeyPath::Kind::column && scans >= scans_before_spill;
+  while (rest_ && !given_up_) {
+    const auto rows =
+        scans > 1 ? page_rows : static_cast<uint32_t>(std::clamp<uint64_t>(4 * rows_loaded_, first_cached_rows, page_rows));
+    const bool spills = is_spilled() || is_over_memory();
+    if (!must_sort && (scans < 2 || spills) && credit() < rows_loaded_ + rows) break;
+    auto done = load_page(reader, rows);
+    if (done && (spills || !resources_.in_memory)) done = spill();
+    if (done) done = resources_.yield();
+    given_up_ = !done;
+    if (!done) return std::unexpected(done.error());
+  }
   return loaded(reader);
 }
 
-bool TableCache::loaded(const Reader& reader) const {
-  return started_ && !rest_ && !given_up_ && !widened_ && generation_ == reader.own().generation();
+bool TableCache::is_over_memory() const { return resources_.bytes > cached_bytes_max && bytes_ > never_spilled_bytes; }
+
+/// R7: rows outside the read set do not survive a change of read_ts.
+bool TableCache::is_current(const Reader& reader) const {
+  return started_ && !widened_ && generation_ == reader.own().generation(span_.start) &&
+         (noted_era_ || read_ts_ == reader.read_ts());
 }
 
-Result<void> TableCache::load_page(Reader& reader) {
-  auto page = reader.scan({.span = *rest_, .reverse = false, .rows_max = page_rows, .select = select_});
+bool TableCache::loaded(const Reader& reader) const { return !rest_ && !given_up_ && is_current(reader); }
+
+Result<void> TableCache::load_page(Reader& reader, uint32_t rows) {
+  auto page = reader.scan_speculatively({.span = *rest_, .reverse = false, .rows_max = rows, .select = select_});
   if (!page) return std::unexpected(page.error());
-  ++pages_;
-  for (const auto& row : page->rows) bytes_ += row.key.size() + row.value.size() + sizeof(env::KeyValue);
+  read_ts_ = reader.read_ts();
+  rows_loaded_ += std::max<size_t>(page->rows.size(), first_cached_rows);  // a page of deleted rows costs something too
+  size_t bytes = 0;
+  for (const auto& row : page->rows) bytes += row.key.size() + row.value.size() + cached_row_overhead;
+  bytes_ += bytes;
+  resources_.bytes += bytes;
   std::ranges::move(page->rows, std::back_inserter(*rows_));
   rest_ = page->rest;
-  if (bytes_ > bytes_max) {
-    given_up_ = true;
-    rows_ = std::make_shared<Rows>();
-  }
   return {};
+}
+
+/// Moves the rows in memory to the end of the file.
+Result<void> TableCache::spill() {
+  if (!is_spilled()) {
+    auto created = SortedFile::create();
+    if (!created) return std::unexpected(created.error());
+    spilled_ = *std::move(created);
+  }
+  size_t rows = 0;
+  for (const env::KeyValue& row : std::exchange(*rows_, {})) {
+    auto done = spilled_->append(row.key, row.value);
+    if (done && ++rows % rows_between_yields == 0) done = resources_.yield();
+    if (!done) return done;
+  }
+  resources_.bytes -= std::exchange(bytes_, 0);
+  return {};
+}
+
+Result<std::shared_ptr<SortedFile>> TableCache::file(Reader& reader, const KeyPath& path) {
+  note_table(reader);
+  if (path.kind == KeyPath::Kind::rows) return spilled_;
+  for (const auto& [known, file] : files_)
+    if (known == path) return file;
+  auto sorted = sort_file(path);
+  if (sorted) files_.emplace_back(path, *sorted);
+  return sorted;
+}
+
+/// Each key in the file ends with the row's key, and each value with the size of that.
+Result<std::shared_ptr<SortedFile>> TableCache::sort_file(const KeyPath& path) {
+  Sorter sorter{{.runs_max = 256}};  // it cannot yield while it merges a full level
+  const Bytes prefix = path_prefix(table_, path);
+  for (std::optional rest = span_; rest;) {
+    auto page = spilled_->scan({.span = *rest, .rows_max = rows_between_yields});
+    if (!page) return std::unexpected(page.error());
+    for (env::KeyValue& row : page->rows) {
+      const auto key = path_key(path, prefix, row);
+      if (!key) return std::unexpected(key.error());
+      const auto size = static_cast<uint32_t>(row.key.size());
+      row.value.append(reinterpret_cast<const char*>(&size), sizeof size);
+      if (auto added = sorter.add(*key, row.value); !added) return std::unexpected(added.error());
+    }
+    if (auto may = resources_.yield(); !may) return std::unexpected(may.error());
+    rest = std::move(page->rest);
+  }
+  auto file = SortedFile::create();
+  for (size_t rows = 1; file; ++rows) {
+    const auto pair = sorter.next();
+    if (!pair) return std::unexpected(pair.error());
+    if (!*pair) break;
+    auto done = (*file)->append((*pair)->key, (*pair)->value);
+    if (done && rows % rows_between_yields == 0) done = resources_.yield();
+    if (!done) return std::unexpected(done.error());
+  }
+  return file;
+}
+
+env::KeySpan TableCache::span_in_file(const KeyPath& path, const KeyPiece& piece) {
+  return piece.point() && path.kind != KeyPath::Kind::rows ? env::KeySpan{piece.start, prefix_end(piece.start)} : piece.span();
+}
+
+Result<env::ScanPage> TableCache::read_file(SortedFile& file, const KeyPath& path, const env::ScanRequest& request) {
+  auto page = file.scan(request);
+  if (!page || path.kind == KeyPath::Kind::rows) return page;
+  for (auto& [key, value] : page->rows) {
+    uint32_t size = 0;
+    std::memcpy(&size, value.data() + value.size() - sizeof size, sizeof size);
+    value.resize(value.size() - sizeof size);
+    key.erase(0, key.size() - size);
+  }
+  return page;
 }
 
 /// As an index would have it.
@@ -105,7 +225,8 @@ Result<void> TableCache::append_computed(Bytes& key, const KeyPath& path, const 
   const auto decoded = decoder_.decode(row.key, row.value);
   if (!decoded) return std::unexpected(decoded.error());
   const auto values = views(*decoded);
-  for (const auto& part : path.parts) codec::append_key_part(key, column_value(table_, {decoded->rowid, values}, part.column), part.order());
+  for (const auto& part : path.parts)
+    codec::append_key_part(key, column_value(table_, {decoded->rowid, values}, part.column), part.order());
   return {};
 }
 
@@ -119,8 +240,14 @@ Result<const TableCache::Sorted*> TableCache::sorted(const KeyPath& path) {
     auto key = path_key(path, prefix, (*rows_)[i]);
     if (!key) return std::unexpected(key.error());
     sorted.emplace_back(*std::move(key), i);
+    if (auto may = (i + 1) % rows_between_yields == 0 ? resources_.yield() : Result<void>{}; !may)
+      return std::unexpected(may.error());
   }
-  std::ranges::sort(sorted);
+  size_t comparisons = 0;
+  std::ranges::sort(sorted, [&](const auto& a, const auto& b) {
+    if (++comparisons % comparisons_between_yields == 0) (void)resources_.yield();  // SQLite reports an interrupt afterwards
+    return a.first < b.first;
+  });
   return &paths_.emplace_back(path, std::move(sorted)).second;
 }
 
@@ -138,8 +265,27 @@ std::vector<uint32_t> TableCache::find_rows(const std::vector<KeyPiece>& pieces)
   return found;
 }
 
-Result<std::vector<uint32_t>> TableCache::find(const KeyPath& path, const std::vector<KeyPiece>& pieces) {
-  if (path.kind == KeyPath::Kind::rows) return find_rows(pieces);
+Result<std::vector<uint32_t>> TableCache::find(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces) {
+  auto found = path.kind == KeyPath::Kind::rows ? find_rows(pieces) : find_sorted(path, pieces);
+  if (found) note_found(reader, path, pieces, *found);
+  return found;
+}
+
+void TableCache::note_table(Reader& reader) {
+  if (std::exchange(noted_era_, reader.era()) != reader.era()) reader.note_read(span_);
+}
+
+/// Notes what the look-up would have read without the cache.
+void TableCache::note_found(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces,
+                            const std::vector<uint32_t>& found) {
+  noted_ += pieces.size() + found.size();
+  if (noted_era_ || noted_ > exactly_noted_max || path.kind == KeyPath::Kind::column) return note_table(reader);
+  for (const KeyPiece& piece : pieces) reader.note_read(piece.span());
+  if (path.kind == KeyPath::Kind::rows) return;
+  for (const uint32_t row : found) reader.note_read(env::point_span((*rows_)[row].key));
+}
+
+Result<std::vector<uint32_t>> TableCache::find_sorted(const KeyPath& path, const std::vector<KeyPiece>& pieces) {
   const auto rows = sorted(path);
   if (!rows) return std::unexpected(rows.error());
   std::vector<uint32_t> found;

@@ -1,11 +1,13 @@
-// Rows of a table that one statement keeps coming back to: read once, then sorted in memory by whatever path is asked for.
+// Rows of a table that one statement keeps coming back to: read once, then sorted by whatever path is asked for.
 //
 // SQLite asks for the inner table of a join once for every outer row, and builds no index for a virtual table.
-// Loading is ski rental: it never costs more requests than the statement has spent on the table before. What it costs is
-// a wider read set: the whole table is validated at commit.
+// Loading is ski rental: it never costs more than the statement has spent on the table before. A table that does not fit in memory
+// is sorted in temporary files. The rows are read speculatively (R7): the whole table joins the read set only if it is searched without
+// an index, or for many rows.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <vector>
@@ -13,65 +15,93 @@
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/key_ranges.hpp"
-#include "sql/row/stored_columns.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/row/sorted_file.hpp"
+#include "sql/row/stored_columns.hpp"
 
 namespace ddb::sql {
+
+/// What the table caches of one statement share.
+struct CacheResources {
+  size_t bytes = 0;       // of rows in memory
+  bool in_memory = true;  // false: every table spills
+  /// Lets other sessions run. An error ends the statement.
+  std::function<Result<void>()> yield = [] { return Result<void>{}; };
+};
 
 class TableCache {
  public:
   using Rows = std::vector<env::KeyValue>;  // ascending by key
 
-  static constexpr size_t bytes_max = 64u << 20;   // then the table is left where it is
-  static constexpr uint64_t requests_min = 16;     // before a table is loaded for the sake of lookups
+  TableCache(const Table& table, CacheResources& resources);
 
-  explicit TableCache(const Table& table) : table_{table}, decoder_{table}, stored_{table} {}
-
-  /// The statement has made so many requests for this table.
-  void spent(uint64_t requests) { spent_ += requests; }
+  /// The statement has made so many requests for this table, which have returned so many rows.
+  void spent(uint64_t requests, uint64_t rows);
   /// What the plan uses of the rows will be there once loaded() says so.
   void want(const ReadPlan& plan);
-  /// Counts a read of the whole table: the second one loads it.
-  void scanned() { ++scans_; }
   /// All rows are here, own writes included, as of now.
   bool loaded(const Reader& reader) const;
-  /// Loads as much as has been earned; as loaded().
-  Result<bool> load(Reader& reader);
+  /// Loads as much as has been earned; as loaded(). `scans_all`: the plan is about to read the whole table; the second time loads it.
+  Result<bool> load(Reader& reader, const ReadPlan& plan, bool scans_all);
+
+  /// Then file() has the rows, instead of rows() and find().
+  bool is_spilled() const { return spilled_ != nullptr; }
+  /// The rows in the order of a path, for read_file(). Only when loaded().
+  Result<std::shared_ptr<SortedFile>> file(Reader& reader, const KeyPath& path);
+  /// One page of rows. The request's span is the rest of the previous page, or span_in_file().
+  static Result<env::ScanPage> read_file(SortedFile& file, const KeyPath& path, const env::ScanRequest& request);
+  static env::KeySpan span_in_file(const KeyPath& path, const KeyPiece& piece);
 
   std::shared_ptr<const Rows> rows() const { return rows_; }
   /// They lack columns that no plan had wanted.
   bool some_columns() const { return !select_.empty(); }
   /// Numbers of the rows in these pieces of a path, ascending in its order. Only when loaded().
-  Result<std::vector<uint32_t>> find(const KeyPath& path, const std::vector<KeyPiece>& pieces);
+  Result<std::vector<uint32_t>> find(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces);
 
  private:
   using Sorted = std::vector<std::pair<Bytes, uint32_t>>;
 
+  bool is_current(const Reader& reader) const;
+  bool is_over_memory() const;
+  uint64_t credit() const;
   void start_anew(uint64_t generation);
-  Result<void> load_page(Reader& reader);
+  Result<void> load_page(Reader& reader, uint32_t rows);
+  Result<void> spill();
+  Result<std::shared_ptr<SortedFile>> sort_file(const KeyPath& path);
+  void note_table(Reader& reader);
+  void note_found(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces, const std::vector<uint32_t>& found);
+  Result<std::vector<uint32_t>> find_sorted(const KeyPath& path, const std::vector<KeyPiece>& pieces);
   Result<const Sorted*> sorted(const KeyPath& path);
   Result<Bytes> path_key(const KeyPath& path, const Bytes& prefix, const env::KeyValue& row);
   Result<void> append_computed(Bytes& key, const KeyPath& path, const env::KeyValue& row);
   std::vector<uint32_t> find_rows(const std::vector<KeyPiece>& pieces) const;
 
   const Table& table_;
+  CacheResources& resources_;
+  const env::KeySpan span_;  // of all rows
   RowDecoder decoder_;
   StoredColumns stored_;
-  std::vector<const ReadPlan*> plans_;                      // that had their say in want()
+  std::vector<const ReadPlan*> plans_;                           // that had their say in want()
   std::optional<std::vector<uint32_t>> columns_{std::in_place};  // wanted, ascending; nullopt: all
-  bool widened_ = false;                                    // since rows_ were asked for
-  Bytes select_;                                            // of rows_
+  bool widened_ = false;                                         // since rows_ were asked for
+  Bytes select_;                                                 // of rows_
   std::shared_ptr<Rows> rows_ = std::make_shared<Rows>();
   std::optional<env::KeySpan> rest_;  // what is still to be loaded
   bool started_ = false;
-  bool given_up_ = false;             // too large, or changed under the statement's hands again and again
-  uint64_t generation_ = 0;           // of the write buffer
+  bool given_up_ = false;    // changed under the statement's hands again and again
+  uint64_t generation_ = 0;  // of the table in the write buffer
   int restarts_ = 0;
-  uint64_t spent_ = 0;
-  uint64_t scans_ = 0;
-  uint64_t pages_ = 0;
-  size_t bytes_ = 0;
+  uint64_t requests_spent_ = 0;
+  uint64_t rows_spent_ = 0;
+  uint64_t rows_loaded_ = 0;
+  std::map<const ReadPlan*, uint64_t> scans_;
+  size_t bytes_ = 0;                     // of rows_
+  Timestamp read_ts_;                    // of the rows
+  size_t noted_ = 0;                     // spans that were added to the read set one by one
+  std::optional<uint64_t> noted_era_;    // of the reader, when the whole table was added
+  std::shared_ptr<SortedFile> spilled_;  // by key
+  std::vector<std::pair<KeyPath, std::shared_ptr<SortedFile>>> files_;
   std::vector<std::pair<KeyPath, Sorted>> paths_;
 };
 

@@ -10,22 +10,8 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t prefetched_bytes_max = 16u << 20;
-constexpr size_t prefetched_keys_max = 8192;  // more would not stay in the processor's cache
 constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
 constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
-
-/// What the page covers of the span it was asked for.
-env::KeySpan covered(const env::ScanRequest& request, const env::ScanPage& page) {
-  if (!page.rest) return request.span;
-  if (request.reverse) return {page.rest->end, request.span.end};
-  return {request.span.start, page.rest->start};
-}
-
-bool has_any(const WriteBuffer& own, const env::KeySpan& span) {
-  const auto first = own.lower_bound(span.start);
-  return first != own.entries().end() && (span.end.empty() || first->first < span.end);
-}
 
 /// Merges own writes into snapshot rows, both in scan order.
 template <class Iterator, class Before>
@@ -85,8 +71,6 @@ Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> key
     if (const auto* own = own_.find(keys[i])) {
       saw_own_ = true;
       if (own->kind != env::WriteKind::erase) values[i] = own->value;
-    } else if (const auto at = prefetched_.find(keys[i]); at != prefetched_.end()) {
-      values[i] = at->second;
     } else {
       unknown.push_back(keys[i]);
       where.push_back(i);
@@ -195,47 +179,37 @@ Result<std::optional<Bytes>> Reader::get_now(const Bytes& key) {
 
 Result<env::ScanPage> Reader::scan(env::ScanRequest request) {
   ++requests_;
-  if (!has_any(own_, request.span)) return txn_.scan(request);
+  if (!has_own(request.span)) return txn_.scan(request);
   request.ahead = 0;  // own writes may end a page early
   auto page = txn_.scan(request);
-  if (!page) return page;
-  const env::KeySpan span = covered(request, *page);
-  if (!span.end.empty() && span.end <= span.start) return page;
-  saw_own_ = saw_own_ || has_any(own_, span);
-  if (request.reverse) {
-    merge_down(request, span, own_, *page);
-  } else {
-    merge_up(request, span, own_, *page);
-  }
+  if (page) add_own_writes(request, *page);
   return page;
 }
 
-Result<void> Reader::prefetch(std::span<const Bytes> keys) {
-  std::vector<Bytes> unknown;
-  for (const auto& key : keys)
-    if (own_.find(key) == nullptr && !prefetched_.contains(key)) unknown.push_back(key);
-  std::ranges::sort(unknown);
-  unknown.erase(std::ranges::unique(unknown).begin(), unknown.end());
-  if (unknown.empty()) return {};
-  auto fetched = fetch(unknown);
-  if (!fetched) return std::unexpected(fetched.error());
-  if (prefetched_bytes_ > prefetched_bytes_max || prefetched_.size() > prefetched_keys_max) empty_prefetched();
-  for (size_t i = 0; i < unknown.size(); ++i) {
-    prefetched_bytes_ += unknown[i].size() + ((*fetched)[i] ? (*fetched)[i]->size() : 0);
-    prefetched_.emplace(std::move(unknown[i]), std::move((*fetched)[i]));
-  }
-  return {};
+bool Reader::has_own(const env::KeySpan& span) const {
+  const auto first = own_.lower_bound(span.start);
+  return first != own_.entries().end() && (span.end.empty() || first->first < span.end);
 }
 
-void Reader::drop_prefetched() {
-  ++era_;
-  empty_prefetched();
+void Reader::add_own_writes(const env::ScanRequest& request, env::ScanPage& page) {
+  const env::KeySpan span = env::covered(request.span, request.reverse, page.rest);
+  if (!has_own(span)) return;
+  saw_own_ = true;
+  request.reverse ? merge_down(request, span, own_, page) : merge_up(request, span, own_, page);
 }
 
-/// Not clear(), which would pass over all buckets of a large join at every later statement.
-void Reader::empty_prefetched() {
-  if (!prefetched_.empty()) decltype(prefetched_){}.swap(prefetched_);
-  prefetched_bytes_ = 0;
+Result<env::BatchPage> Reader::read_batch(const env::BatchRequest& request) {
+  ++requests_;
+  return txn_.read_batch(request);
+}
+
+Result<env::ScanPage> Reader::scan_speculatively(const env::ScanRequest& request) {
+  auto batch = read_batch({{request.span}, request.reverse, request.rows_max, request.bytes_max, request.select});
+  if (!batch) return std::unexpected(batch.error());
+  if (!batch->spans.front().is_read) return scan(request);
+  env::ScanPage page{std::move(batch->rows), std::move(batch->spans.front().rest)};
+  add_own_writes(request, page);
+  return page;
 }
 
 Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> keys, const Bytes& select) {

@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -22,7 +21,7 @@ class Reader {
  public:
   Reader(env::KvTxn& txn, const WriteBuffer& own) : txn_{txn}, own_{own} {}
 
-  /// One answer per key, in order. No request when own writes and prefetched keys answer them all, else one.
+  /// One answer per key, in order. No request when own writes answer them all, else one.
   /// `select`: as env::KvTxn::get_columns; empty: all is wanted.
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys, const Bytes& select = {});
   Result<std::optional<Bytes>> get(const Bytes& key);
@@ -65,11 +64,18 @@ class Reader {
   /// As env::KvTxn::leave.
   void leave(const env::KeySpan& rest) { txn_.leave(rest); }
 
-  /// Reads keys that will be wanted soon into memory, in one request. Bounded: a full cache starts anew.
-  Result<void> prefetch(std::span<const Bytes> keys);
+  /// R7: as env::KvTxn, without own writes.
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request);
+  void note_read(env::KeySpan span) { txn_.note_read(std::move(span)); }
+  /// R7: as scan(), but the page need not be in the read set before note_read().
+  Result<env::ScanPage> scan_speculatively(const env::ScanRequest& request);
+  /// Turns the snapshot's page for this request into the one that scan() returns.
+  void add_own_writes(const env::ScanRequest& request, env::ScanPage& page);
+  bool has_own(const env::KeySpan& span) const;
+
   /// get() would answer without a request.
-  bool knows(const Bytes& key) const { return own_.find(key) != nullptr || prefetched_.contains(key); }
-  void drop_prefetched();
+  bool knows(const Bytes& key) const { return own_.find(key) != nullptr; }
+  void drop_prefetched() { ++era_; }
   /// Changes with each drop_prefetched(): what others have read in advance must be read again, too.
   uint64_t era() const { return era_; }
   /// Reads by key lock their rows: see refer().
@@ -83,18 +89,15 @@ class Reader {
 
  private:
   Result<std::vector<std::optional<Bytes>>> fetch(std::span<const Bytes> keys, const Bytes& select = {});
-  void empty_prefetched();
 
   env::KvTxn& txn_;
   const WriteBuffer& own_;
-  std::unordered_map<Bytes, std::optional<Bytes>> prefetched_;  // the snapshot's answers: true as long as it lasts. Never iterated
   uint64_t era_ = 0;
-  size_t prefetched_bytes_ = 0;
   uint64_t requests_ = 0;
   void note_locked(const Bytes& key, env::LockMode mode);
 
   std::map<Bytes, env::LockMode, std::less<>> locked_;  // the statement may not want that row in the end
-  size_t claimed_ = 0;  // keys
+  size_t claimed_ = 0;                                  // keys
   bool refers_ = false;
   bool keeps_rows_ = false;
   bool saw_own_ = false;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 
 #include "base/assert.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -38,6 +39,13 @@ struct Stages::Stage {
   Query remove = {};                       // of that: takes a row off the stage
   /// Where rows are stored by another key: the first and last of each run of rowids that the statement has drawn, which nobody else has.
   std::vector<std::pair<int64_t, int64_t>> fresh = {};
+  struct Reserved {
+    int64_t rowid;
+    bool is_earlier;  // an earlier attempt has drawn it
+  };
+  std::deque<Reserved> reserved = {};  // for the next rows that draw one
+  size_t dry_rows = 0;                 // of the dry pass
+  size_t dry_draws = 0;
 
   void add_drawn(int64_t rowid) {
     if (fresh.empty() || fresh.back().second != rowid - 1) fresh.emplace_back(rowid, rowid);
@@ -90,6 +98,26 @@ std::string page_in_text(const Table& table) {
 Error too_large(size_t bytes, size_t bytes_max) {
   return {Code::too_long, "transaction too large: " + std::to_string(bytes) + " bytes, over the limit of " + std::to_string(bytes_max),
           "use smaller transactions", {}};
+}
+
+/// The unique keys of a stored row. Empty if they cannot be told from what is stored.
+std::vector<IndexEntry> claims_of_stored(const Table& table, RowWriter& writer, BytesView key, BytesView value) {
+  if (std::ranges::none_of(table.indexes, &Index::unique)) return {};
+  uint32_t cells = 0;
+  const auto row = decode_stored(table, key, value, &cells);
+  if (!row || std::ranges::any_of(table.columns, [&](const Column& column) { return lacks(column, cells, true); })) return {};
+  const auto values = views(*row);
+  return writer.claims({row->rowid, values}).value_or(std::vector<IndexEntry>{});
+}
+
+/// Copies the values of `holders` to `rows`, if all of them are among the keys.
+bool take_holders(std::span<const Bytes> keys, const std::vector<std::optional<Bytes>>& values, const std::vector<Bytes>& holders,
+                  std::vector<std::optional<Bytes>>& rows) {
+  std::map<BytesView, size_t> places;
+  for (size_t i = 0; i < keys.size() && !holders.empty(); ++i) places.emplace(keys[i], i);
+  if (!std::ranges::all_of(holders, [&](const Bytes& key) { return places.contains(key); })) return false;
+  for (const Bytes& key : holders) rows.push_back(values[places.at(key)]);
+  return true;
 }
 
 /// For a NULL that a column does not take, OR REPLACE puts the default.
@@ -165,6 +193,7 @@ struct Stages::Hooks {
 
   static void rowid(sqlite3_context* context, int, sqlite3_value** arguments) {
     Stage* at = stage(context, arguments);
+    if (at != nullptr && self(context).pass_ == Pass::dry) ++at->dry_draws;
     if (at == nullptr || self(context).pass_ != Pass::real) return;  // NULL
     const auto drawn = draw_free(self(context), *at);
     if (drawn) {
@@ -543,6 +572,8 @@ bool Stages::end_run() {
   for (auto& [id, stage] : stages_) {
     stage->rowids.clear();
     stage->paged.clear();
+    stage->reserved.clear();
+    stage->dry_rows = stage->dry_draws = 0;
   }
   paged_bytes_ = 0;
   claimed_.clear();
@@ -582,10 +613,11 @@ void Stages::begin_row(bool alone) {
   for (const auto& [id, stage] : stages_) stage->sole.reset();
 }
 
-Result<int64_t> Stages::draw_rowid(Stage& stage) {
-  if (alone_ && stage.sole) return *stage.sole;
+/// Until the stage has so many.
+Result<void> Stages::reserve_rowids(Stage& stage, size_t count) {
   if (stage.brought) {  // the next one is above what this statement's rows have brought
-    if (auto told = used_rowids_.observe(*stage.table, *stage.brought); !told) return std::unexpected(told.error());
+    if (auto told = used_rowids_.observe(*stage.table, *stage.brought); !told) return told;
+    while (!stage.reserved.empty() && stage.reserved.front().rowid <= *stage.brought) stage.reserved.pop_front();
     stage.brought.reset();
   }
   const bool has_other_key = stage.table->clustering == Clustering::primary_key;
@@ -593,18 +625,29 @@ Result<int64_t> Stages::draw_rowid(Stage& stage) {
     if (auto may = used_rowids_.before_drawing(*stage.table); !may) return std::unexpected(may.error());
   }
   const auto fresh = [&] { return row_ids_.next(stage.table->id, stage.table->autoincrement); };
-  const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
-  // A watcher remembers rowids itself, and two records of them would give one twice.
-  const auto drawn = earlier ? Result<int64_t>{*earlier} : watcher_ != nullptr ? fresh() : numbers_.draw(stage.table->id, fresh);
-  if (!drawn) return drawn;
-  if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
-  if (has_other_key) {
-    stage.add_drawn(*drawn);
-    used_rowids_.drew(*stage.table, *drawn);
+  while (stage.reserved.size() < count) {
+    const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
+    // A watcher remembers rowids itself, and two records of them would give one twice.
+    const auto drawn = earlier ? Result<int64_t>{*earlier} : watcher_ != nullptr ? fresh() : numbers_.draw(stage.table->id, fresh);
+    if (!drawn) return std::unexpected(drawn.error());
+    if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
+    stage.reserved.push_back({*drawn, earlier.has_value()});
   }
-  stage.sole = *drawn;
-  stage.drawn = earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
-  numbers_.note(stage.table->id, *drawn);
+  return {};
+}
+
+Result<int64_t> Stages::draw_rowid(Stage& stage) {
+  if (alone_ && stage.sole) return *stage.sole;
+  if (auto reserved = reserve_rowids(stage, 1); !reserved) return std::unexpected(reserved.error());
+  const auto [drawn, is_earlier] = stage.reserved.front();
+  stage.reserved.pop_front();
+  if (stage.table->clustering == Clustering::primary_key) {
+    stage.add_drawn(drawn);
+    used_rowids_.drew(*stage.table, drawn);
+  }
+  stage.sole = drawn;
+  stage.drawn = is_earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
+  numbers_.note(stage.table->id, drawn);
   return drawn;
 }
 
@@ -656,6 +699,7 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   }
   if (pass_ == Pass::real) return look_up(fresh);
   std::ranges::move(fresh, std::back_inserter(claimed_));
+  ++stage.dry_rows;
   return {};
 }
 
@@ -684,8 +728,24 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
   return {};
 }
 
+/// If every row is going to draw a rowid, these are drawn now, so that their keys are looked up with the other claims.
+Result<void> Stages::claim_new_rowids(Stage& stage) {
+  if (stage.dry_rows == 0 || stage.dry_draws != stage.dry_rows || stage.table->clustering != Clustering::rowid) return {};
+  if (auto reserved = reserve_rowids(stage, stage.dry_rows); !reserved) return reserved;
+  std::erase_if(claimed_, [&](const auto& claim) { return claim.first == &stage && claim.second.index == nullptr; });  // of rowid -1
+  for (const Stage::Reserved& reserved : stage.reserved) {
+    const ValueView id = reserved.rowid;
+    auto key = row_key_of(*stage.table, {&id, 1});
+    if (!key) return std::unexpected(key.error());
+    claimed_.emplace_back(&stage, IndexEntry{.key = *std::move(key), .value = {}});
+  }
+  return {};
+}
+
 Result<void> Stages::resolve_claims() {
   pass_ = Pass::paging;
+  for (const auto& [id, stage] : stages_)
+    if (auto claimed = claim_new_rowids(*stage); !claimed) return claimed;
   return look_up(std::exchange(claimed_, {}));
 }
 
@@ -715,6 +775,7 @@ Result<void> Stages::get_claimed(const std::vector<std::pair<Stage*, IndexEntry>
     out.holders.push_back(*std::move(key));
   }
   left.insert(left.begin(), out.holders.begin(), out.holders.end());
+  if (locks && take_holders(keys, out.values, left, out.rows)) return {};
   if (left.empty()) return {};
   auto rows = reader_->get_locked(left, claim_lock_);
   if (!rows) return std::unexpected(rows.error());
@@ -731,6 +792,11 @@ Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& c
   const bool locks_entries = (claims.size() == 1 || locks_claims_) &&
                              std::ranges::any_of(claims, [](const auto& claim) { return claim.second.index != nullptr; });
   if (auto got = locks_entries ? reader_->lock_together(keys, {claim_lock_, env::LockMode::update}, get) : get(); !got) return got;
+  // DO UPDATE claims the other unique keys of the row in its way. Their holder is that row, so they need no look-up.
+  const auto page_holder = [&](Stage& stage, const Bytes& key, const Bytes& value) {
+    for (IndexEntry& held : claims_of_stored(*stage.table, stage.writer, key, value)) looked_up_.insert(std::move(held.key));
+    return page_in(stage, key, value);
+  };
   size_t holder = 0;
   for (size_t i = 0; i < claims.size(); ++i) {
     const auto& [stage, entry] = claims[i];
@@ -739,11 +805,11 @@ Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& c
     if (!value) {
       if (buffer_->find(entry.key) == nullptr) absent_.insert(entry.key);
     } else if (entry.index == nullptr) {
-      if (auto paged = page_in(*stage, entry.key, *value); !paged) return paged;
+      if (auto paged = page_holder(*stage, entry.key, *value); !paged) return paged;
     } else {
       const auto& row = found.rows[holder];
       if (!row) return fail(Code::bad_data, "an index of " + stage->table->name + " names a row that is not there");
-      if (auto paged = page_in(*stage, found.holders[holder++], *row); !paged) return paged;
+      if (auto paged = page_holder(*stage, found.holders[holder++], *row); !paged) return paged;
     }
   }
   return {};

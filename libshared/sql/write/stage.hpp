@@ -95,6 +95,7 @@ class Stages {
   Result<void> lock_now();
   /// K5: locks the rows that the statement has deleted, or whose unique values it has changed, so that an INSERT of these values waits.
   Result<void> lock_freed();
+  bool has_freed() const { return !freed_.empty(); }
   /// Of the rows that a load finds from now on, so many are paged in, and the others noted.
   void page_at_most(size_t rows) { rows_left_ = rows; }
   /// Some were. They are those of one table.
@@ -159,6 +160,8 @@ class Stages {
   Result<bool> erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value);
   void note_drawn(Stage& stage, const RowView& row);
   Result<int64_t> draw_rowid(Stage& stage);
+  Result<void> reserve_rowids(Stage& stage, size_t count);
+  Result<void> claim_new_rowids(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
   Result<void> claim_rowid(Stage& stage, const RowView& row);
   Result<void> check_rowid(Stage& stage, const RowView* before, const RowView& after);

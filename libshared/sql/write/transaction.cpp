@@ -331,6 +331,8 @@ Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inse
 Result<bool> Transaction::check_together(std::vector<Bytes> parent_rows, std::vector<Bytes> parent_entries,
                                          std::vector<Bytes> inserted) {
   for (std::vector<Bytes>* parents : {&parent_rows, &parent_entries}) {
+    std::ranges::sort(*parents);
+    parents->erase(std::ranges::unique(*parents).begin(), parents->end());
     for (const Bytes& key : *parents) {
       if (buffer_.find(key) == nullptr) continue;
       if (const auto own = reader_.get(key); !own || !*own) return false;

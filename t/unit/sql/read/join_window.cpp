@@ -49,7 +49,7 @@ TEST_CASE("a join of one row to many costs requests by the page, by a key or an 
     twin.check_same(text);
   }
   twin.begin();
-  CHECK(twin.requests(order_joins[0]) == 1 + 7 + 2);  // the orders, the first lookups, and pages of 64 and 256 rows
+  CHECK(twin.requests(order_joins[0]) == 1 + 1 + 3);  // the orders, the first lookup, and growing batches
   twin.check_same("SELECT o.id, a.v, b.w FROM o CROSS JOIN line a ON a.o = o.id CROSS JOIN line b ON b.o = o.id + 20");
   twin.check_same("SELECT o.id, a.v, b.v FROM o CROSS JOIN line a ON a.o = o.id CROSS JOIN line b ON b.o = o.id - 20");
   twin.check_same("SELECT o.id, v FROM o CROSS JOIN line ON line.o = o.id % 60");

@@ -107,12 +107,4 @@ TEST_CASE("what is known costs no request") {
   CHECK(**reader.get(key(1)) == "new");
   CHECK_FALSE(*reader.get(key(2)));
   CHECK(reader.requests() == 0);
-  const std::vector<Bytes> keys{key(3), key(4), key(3), key(1)};
-  REQUIRE(reader.prefetch(keys));
-  CHECK(reader.requests() == 1);
-  CHECK_FALSE(*reader.get(key(3)));
-  CHECK(reader.knows(key(4)));
-  CHECK(reader.requests() == 1);
-  buffer.put(key(3), "newer");  // an own write after the prefetch wins
-  CHECK(**reader.get(key(3)) == "newer");
 }
