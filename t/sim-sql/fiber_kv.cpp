@@ -64,6 +64,25 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
     if (!kv_.fibers_.stopping()) client_->coordinator().read_anew();
   }
 
+  ddb::Result<ddb::env::BatchPage> read_batch(const ddb::env::BatchRequest& request) override {
+    auto page = kv_.fibers_.await<ddb::Result<ddb::env::BatchPage>>([&](const auto& done) {
+      client_->read_in_parallel([&](const auto& runner) { ddb::txn::read_batch(runner, request, done); });
+    });
+    return page ? std::move(*page) : std::unexpected(the_program_ends());
+  }
+  void note_read(ddb::env::KeySpan span) override { client_->coordinator().note_read(std::move(span)); }
+
+  ddb::Result<bool> get_together(std::span<ddb::env::KeyGroup> groups) override {
+    auto read = kv_.fibers_.await<ddb::Result<std::vector<ddb::env::KeyGroup>>>([&](const auto& done) {
+      client_->read_in_parallel([&](const auto& runner) {
+        ddb::txn::get_together(runner, {groups.begin(), groups.end()}, done);
+      });
+    });
+    if (!read || !*read) return std::unexpected(read ? read->error() : the_program_ends());
+    std::ranges::move(**read, groups.begin());
+    return !(*read)->empty();
+  }
+
   /// A whole span at once: tables are small here.
   ddb::Result<ddb::env::ScanPage> scan(const ddb::env::ScanRequest& request) override {
     using Answer = ddb::Result<std::vector<ddb::env::KeyValue>>;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim-sql/fiber_kv.hpp"
+#include "sim-sql/joins.hpp"
 #include "sim-sql/numbers.hpp"
 #include "sim-sql/texts.hpp"
 #include "sim/guest.hpp"
@@ -98,6 +99,7 @@ class Gateway {
     }
     if (!catalog_) return;
     for (int i = 0; i < 2; ++i) fibers_->spawn([this] { work(); });
+    if (!options_.alone) fibers_->spawn([this] { join(); });
     while (!fibers_->stopping()) {
       (void)catalog_->tick();
       pause(100ms);
@@ -115,6 +117,15 @@ class Gateway {
       if (ended_ && looked_at_the_end_ && torn_.empty()) return;
       if (!ended_ && world_.chance(0.2)) work_on_texts(world_, **session);
       else statement(**session);
+      pause(world_.between(1ms, 60ms));
+    }
+  }
+
+  void join() {
+    auto session = ddb::sql::Session::open(*kv_, *catalog_);
+    require(session.has_value(), "a session cannot be opened");
+    while (!fibers_->stopping() && !ended_) {
+      work_on_joins(world_, **session);
       pause(world_.between(1ms, 60ms));
     }
   }

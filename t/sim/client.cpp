@@ -149,6 +149,11 @@ void Client::scan(ddb::env::KeySpan span, ScanDone done, ddb::Bytes select) {
   scan_piece(std::make_shared<Scan>(std::move(span), std::vector<ddb::env::KeyValue>{}, std::move(done), std::move(select)));
 }
 
+void Client::read_in_parallel(const std::function<void(const ddb::txn::ReadRunner&)>& start) {
+  start({*coordinator_, router_.map(), [this](uint64_t id, const ddb::Bytes&, PieceDone done) { reads_[id] = std::move(done); }});
+  pump();
+}
+
 /// A page, of one range.
 void Client::scan_piece(std::shared_ptr<Scan> scan) {
   const auto* route = router_.map().find(scan->rest.start);

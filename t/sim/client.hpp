@@ -8,6 +8,7 @@
 
 #include "router.hpp"
 #include "txn/coordinator.hpp"
+#include "txn/parallel_reads.hpp"
 
 namespace sim {
 
@@ -48,6 +49,8 @@ class Client {
   void read(const std::vector<ddb::Bytes>& keys, ReadDone done);
   /// `select`: as ReadRequest's.
   void scan(ddb::env::KeySpan span, ScanDone done, ddb::Bytes select = {});
+  /// `start` begins reads of txn/parallel_reads.hpp.
+  void read_in_parallel(const std::function<void(const ddb::txn::ReadRunner&)>& start);
   void commit(std::vector<ddb::env::Write> writes, CommitDone done);
   /// The coordinator is gone, in the middle of whatever it did; others must finish that (V1-V4).
   void vanish();

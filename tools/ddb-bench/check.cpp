@@ -109,7 +109,8 @@ std::unique_ptr<Client> Checked::make_client(const std::string& workload, uint32
     client->table = make_kv_table(fibers_, *cluster_, prefix_ + workload + "/", isolation_);
   } else {
     client->session = std::make_unique<RpcClient>(loop_, gateways_[number % gateways_.size()], options_.timeout);
-    client->table = make_sql_table(fibers_, *client->session, table_name(workload), isolation_, options_.search && workload == "set");
+    const Layout layout = options_.search && workload == "set" ? Layout::full_text : options_.joins ? Layout::joined : Layout::keyed;
+    client->table = make_sql_table(fibers_, *client->session, table_name(workload), isolation_, layout);
   }
   return client;
 }

@@ -21,6 +21,7 @@ struct CheckOptions {
   std::string history;                 // empty: none
   uint64_t seed = 1;
   bool search = false;                 // the workload set has a full-text table
+  bool joins = false;                  // the other tables are read by joins over an index
 };
 
 Result<void> run_check(cli::Context& context, const CheckOptions& options);

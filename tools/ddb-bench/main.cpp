@@ -92,6 +92,7 @@ int main(int argc, char** argv) {
       .option("--isolation", check.isolation, "isolation level of transactions, at which their history is checked").one_of({"serializable", "snapshot", "read-committed"})
       .option("--via", check.via, "use gateways, or the nodes directly").one_of({"sql", "kv"})
       .flag("--search", check.search, "keep the sets in a full-text table, and read them through its index")
+      .flag("--joins", check.joins, "read by joins over a secondary index, whose look-ups are batched")
       .with_oracle()
       .option("--rpc", check.gateways, "HOST:PORT[,HOST:PORT...] of gateways; default: $DDB_RPC")
       .option("-c,--clients", check.clients, "number of logical clients for each workload").between(1, 1'000)

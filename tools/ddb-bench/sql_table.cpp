@@ -12,13 +12,15 @@ std::optional<std::string> text(codec::Value& value) {
 
 class SqlTable final : public Table {
  public:
-  SqlTable(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation, bool full_text)
-      : scheduler_{scheduler}, session_{session}, name_{std::move(name)}, isolation_{isolation}, full_text_{full_text} {}
+  SqlTable(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation, Layout layout)
+      : scheduler_{scheduler}, session_{session}, name_{std::move(name)}, isolation_{isolation}, layout_{layout} {}
 
   Result<void> create() override {
     if (auto dropped = run("DROP TABLE IF EXISTS " + name_); !dropped) return std::unexpected(dropped.error());
     const std::string create =
-        full_text_ ? "CREATE VIRTUAL TABLE " + name_ + " USING fts5(k, v)" : "CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, v TEXT)";
+        layout_ == Layout::full_text ? "CREATE VIRTUAL TABLE " + name_ + " USING fts5(k, v)"
+        : layout_ == Layout::joined  ? "CREATE TABLE " + name_ + " (k TEXT UNIQUE, v TEXT)"
+                                     : "CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, v TEXT)";
     if (auto created = run(create); !created) return std::unexpected(created.error());
     return {};
   }
@@ -46,7 +48,7 @@ class SqlTable final : public Table {
       list += (i == 0 ? "" : ", ") + name;
       parameters.emplace_back(name, keys[i]);
     }
-    auto rows = run("SELECT k, v FROM " + name_ + " WHERE k IN (" + list + ")", parameters);
+    auto rows = run(select() + " WHERE k IN (" + list + ")", parameters);
     if (!rows) return std::unexpected(without_effect(rows.error()));
     std::vector<std::optional<std::string>> values(keys.size());
     for (auto& row : *rows)
@@ -56,9 +58,9 @@ class SqlTable final : public Table {
   }
 
   Result<std::vector<RowPair>> scan(const std::string& prefix) override {
-    auto rows = prefix.empty() ? run("SELECT k, v FROM " + name_)
-                : full_text_   ? run("SELECT k, v FROM " + name_ + " WHERE k MATCH :word", {{":word", "^\"" + prefix + "\""}})
-                               : run("SELECT k, v FROM " + name_ + " WHERE k >= :from AND k < :to", {{":from", prefix}, {":to", prefix_end(prefix)}});
+    auto rows = prefix.empty() ? run(select())
+                : layout_ == Layout::full_text ? run(select() + " WHERE k MATCH :word", {{":word", "^\"" + prefix + "\""}})
+                               : run(select() + " WHERE k >= :from AND k < :to", {{":from", prefix}, {":to", prefix_end(prefix)}});
     if (!rows) return std::unexpected(without_effect(rows.error()));
     std::vector<RowPair> pairs;
     for (auto& row : *rows)
@@ -87,6 +89,10 @@ class SqlTable final : public Table {
   }
 
  private:
+  std::string select() const {
+    return layout_ == Layout::joined ? "SELECT k, b.v FROM " + name_ + " a CROSS JOIN " + name_ + " b USING (k)" : "SELECT k, v FROM " + name_;
+  }
+
   Result<Rows> run(const std::string& sql, const Parameters& parameters = {}) {
     return client::await<Rows>(scheduler_, [&](client::Done<Rows> done) {
       auto shared = std::make_shared<client::Done<Rows>>(std::move(done));
@@ -110,7 +116,7 @@ class SqlTable final : public Table {
   RpcClient& session_;
   std::string name_;
   const env::Isolation isolation_;
-  const bool full_text_;
+  const Layout layout_;
   bool alone_ = false;
   bool recent_ = false;  // the last look at the past was at what is near
 };
@@ -118,8 +124,8 @@ class SqlTable final : public Table {
 }  // namespace
 
 std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation,
-                                      bool full_text) {
-  return std::make_unique<SqlTable>(scheduler, session, std::move(name), isolation, full_text);
+                                      Layout layout) {
+  return std::make_unique<SqlTable>(scheduler, session, std::move(name), isolation, layout);
 }
 
 }  // namespace ddb::bench

@@ -48,9 +48,15 @@ class Table {
   virtual void abandon() = 0;
 };
 
-/// `name` is of letters and underscores. Everything must outlive the table. `full_text`: it can only insert, and scan for a key's first word.
+enum class Layout : uint8_t {
+  keyed,      // by its primary key
+  joined,     // by a unique index; reads join the table with itself
+  full_text,  // it can only insert, and scan for a key's first word
+};
+
+/// `name` is of letters and underscores. Everything must outlive the table.
 std::unique_ptr<Table> make_sql_table(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation,
-                                      bool full_text = false);
+                                      Layout layout = Layout::keyed);
 
 /// Rows have keys that begin with `prefix`, which is not used for anything else.
 std::unique_ptr<Table> make_kv_table(client::Scheduler& scheduler, client::ClusterClient& cluster, std::string prefix, env::Isolation isolation);
