@@ -43,7 +43,7 @@ Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, con
   if (!renamed) return std::unexpected(renamed.error());
   if (renamed->next_id != alone.next_id)
     return fail(Code::internal, "table " + table.name + " would lose its keys with its name");
-  return std::move(renamed->tables.begin()->second);
+  return renamed->tables.begin()->second;
 }
 
 /// Whether the name stands in the text as a whole word, be it in a string or a comment: PostgreSQL's definitions are stored in those.
@@ -64,7 +64,7 @@ class Closure {
   explicit Closure(const sql::Schema& saved) : saved_{saved} { chosen_.schema.next_id = saved.next_id; }
 
   void add(const sql::Table& table) {
-    if (!chosen_.schema.tables.emplace(table.id, table).second) return;
+    if (!chosen_.schema.tables.emplace(table.id, table)) return;
     std::string types;
     for (const sql::Column& column : table.columns) {
       types += column.type + " ";

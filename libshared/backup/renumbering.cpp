@@ -15,7 +15,7 @@ void each_table(sql::Schema& schema, const std::function<void(sql::Table&)>& vis
     visit(table);
     for (sql::Table& second : table.second) visit(second);
   };
-  for (auto& [id, table] : schema.tables) with_second(table);
+  for (const auto& entry : schema.tables) with_second(schema.tables.edit(entry.first));
   for (sql::OpenMigration& open : schema.open) {
     for (sql::Table& table : open.next.tables) with_second(table);
   }
@@ -39,13 +39,10 @@ void each_id(sql::Schema& schema, const std::function<void(uint64_t&)>& visit) {
   }
 }
 
-template <class Object>
-void sort_by_id(std::map<uint64_t, Object>& objects) {
-  std::map<uint64_t, Object> sorted;
-  for (auto& [old_id, object] : objects) {
-    const uint64_t id = object.id;
-    sorted.emplace(id, std::move(object));
-  }
+template <class Map>
+void sort_by_id(Map& objects) {
+  Map sorted;
+  for (const auto& [old_id, object] : objects) sorted.emplace(object.id, object);
   objects = std::move(sorted);
 }
 

@@ -169,7 +169,7 @@ class Restorer {
         return fail(Code::exists, "table " + table.name + " was made meanwhile", "run the restore again");
     }
     const sql::Schema before = schema;
-    schema.tables.merge(objects.tables);
+    for (const auto& [id, table] : objects.tables) schema.tables.emplace(id, table);
     schema.views.merge(objects.views);
     schema.triggers.merge(objects.triggers);
     if (scope_ != Scope::tables) schema.open = std::move(objects.open);

@@ -105,8 +105,8 @@ void keep_equal(const Schema& before, Difference& difference) {
     const bool changed = std::ranges::any_of(difference.changes, [&](const Change& change) { return change.table == id; });
     const auto now = difference.after.tables.find(id);
     if (now == difference.after.tables.end()) continue;
-    if (!changed && same_text(table.sql, now->second.sql)) now->second = table;
-    else now->second.version = difference.after.version;
+    if (!changed && same_text(table.sql, now->second.sql)) difference.after.tables.share(before.tables, id);
+    else difference.after.tables.edit(id).version = difference.after.version;
   }
 }
 

@@ -230,8 +230,8 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
   Schema& after = matched.schema;
   after.version = before.version + 1;
   for (const auto& [id, old] : *old_of) {
-    auto node = after.tables.extract(id);
-    Table& table = node.mapped();
+    Table table = after.tables.at(id);
+    after.tables.erase(id);
     const Rows& rows = trace.rows().at(id);
     const Table& was = before.tables.at(old);
     auto cells = TableMatcher{was, table, rows.cells, after.next_id}.match();
@@ -239,11 +239,11 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
     if (auto kept = keep_key(was, table, *cells, rows.place.line != 0 ? rows.place : trace.touched(table.name)); !kept)
       return std::unexpected(kept.error());
     matched.cells[old] = *std::move(cells);
-    node.key() = old;
-    after.tables.insert(std::move(node));
+    after.tables.emplace(old, std::move(table));
   }
-  for (auto& [id, table] : after.tables) {
-    if (before.tables.contains(id)) continue;
+  for (const auto& entry : after.tables) {
+    if (before.tables.contains(entry.first)) continue;
+    Table& table = after.tables.edit(entry.first);
     table.hidden.clear();
     table.unwritten.clear();
     for (auto& column : table.columns) column.unsure = false;

@@ -231,7 +231,7 @@ struct Trace::Impl {
   /// A table's text changes where SQLite has no statement for it. Rows that the scripts have made come along.
   Result<void> rewrite(uint64_t id, const std::string& text) {
     Schema wanted = schema;
-    wanted.tables.at(id).sql = text;
+    wanted.tables.edit(id).sql = text;
     auto anew = made(wanted);
     if (!anew) return refuse(anew.error());
     for (const auto& [table_id, table] : schema.tables) {

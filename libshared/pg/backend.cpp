@@ -99,7 +99,7 @@ void Backend::note_temporary(const std::string& table) {
   auto read = !text.empty() && copy.run(text) ? sql::read_schema(copy.get(), {}).value_or(sql::Schema{}) : sql::Schema{};
   if (read.tables.size() == 1) {
     temporary_texts_[name] = text;
-    temporaries_.push_back(std::move(read.tables.begin()->second));
+    temporaries_.push_back(read.tables.begin()->second);
     return void(temporaries_.back().id = 0);
   }
   for (const auto& column : found->columns) {
@@ -132,7 +132,7 @@ std::shared_ptr<const sql::Schema> Backend::joined(std::shared_ptr<const sql::Sc
   uint64_t id = UINT64_MAX;  // of no table that is stored
   for (sql::Table one : temporaries_) {
     if (one.id > 0) continue;
-    std::erase_if(with.tables, [&](const auto& other) { return sql::same_name(other.second.name, one.name); });
+    with.tables.erase_if([&](const auto& other) { return sql::same_name(other.second.name, one.name); });
     for (sql::Index& index : one.indexes) index.id = --id;
     one.id = --id;
     with.tables.emplace(id, std::move(one));
@@ -194,11 +194,12 @@ std::shared_ptr<const sql::Schema> Backend::shown(std::shared_ptr<const sql::Sch
   if (seen == seen_) return shown_;
   sql::Schema all = *seen;
   bool own = false;
-  for (auto& [id, table] : all.tables) {
+  for (const auto& [id, table] : seen->tables) {
     const auto known = others->tables.find(id);
-    for (sql::Index& index : table.indexes) {
+    for (size_t i = 0; i < table.indexes.size(); ++i) {
+      const sql::Index& index = table.indexes[i];
       if (index.state == sql::IndexState::public_ || (known != others->tables.end() && known->second.index(index.id) != nullptr)) continue;
-      index.state = sql::IndexState::public_;
+      all.tables.edit(id).indexes[i].state = sql::IndexState::public_;
       own = true;
     }
   }
@@ -214,7 +215,7 @@ std::shared_ptr<const sql::Schema> Backend::known(std::shared_ptr<const sql::Sch
   if (all == all_ && hidden == hidden_) return known_;
   sql::Schema seen = *all;
   const auto hides = [&](const std::string& name) { return hidden->contains(sql::to_lower(name)); };
-  std::erase_if(seen.tables, [&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
+  seen.tables.erase_if([&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
   std::erase_if(seen.views, [&](const auto& entry) { return is_relation(entry.second) && hides(entry.second.name); });
   std::erase_if(seen.triggers, [&](const auto& entry) { return hides(entry.second.table); });
   all_ = std::move(all);

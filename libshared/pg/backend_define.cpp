@@ -23,7 +23,7 @@ bool is_named(const std::vector<std::string>& names, std::string_view name) {
 /// Constraints of other tables that refer to one of these.
 std::vector<ConstraintView> references_to(const std::vector<std::string>& tables, const sql::Schema& schema) {
   std::vector<ConstraintView> out;
-  for (ConstraintView& one : constraints_of(schema))
+  for (ConstraintView& one : constraints_around(schema, tables))
     if (one.parent != nullptr && is_named(tables, one.parent->name) && !is_named(tables, one.table->name))
       out.push_back(std::move(one));
   return out;
@@ -38,7 +38,7 @@ bool speaks_of(std::string_view sql, std::string_view name) {
 
 /// Those that refer to others go first, so that no row is left without its parent.
 std::vector<std::string> children_first(std::vector<std::string> tables, const sql::Schema& schema) {
-  const auto constraints = constraints_of(schema);
+  const auto constraints = constraints_around(schema, tables);
   std::vector<std::string> out;
   while (!tables.empty()) {
     const auto free = std::ranges::find_if(tables, [&](const std::string& table) {
@@ -315,7 +315,7 @@ std::vector<std::string> Backend::what_goes_with(const sql::Table& table, const 
     const bool alone = schema()->find_table_of_index(index.name) != nullptr;
     out.push_back(alone ? "DROP INDEX " + sql::quote_name(index.name) : drop + sql::quote_name(index.name));
   }
-  for (const ConstraintView& one : constraints_of(*schema())) {
+  for (const ConstraintView& one : constraints_around(*schema(), {table.name})) {
     const bool in_it =
         one.is_check() ? speaks_of(one.text, column) : std::ranges::count(one.columns, table.position(dropped->id) + 1) > 0;
     if (in_it && one.table->id == table.id) out.push_back(drop + sql::quote_name(one.name));

@@ -23,7 +23,7 @@ std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::
   uint64_t next_id = schema.next_id;
   const auto clustered = sql::clustered_by(key, schema, next_id);
   if (!clustered) return {};
-  keyed.tables.at(table.id).sql = clustered->sql;
+  keyed.tables.edit(table.id).sql = clustered->sql;
   const sql::Column& column = clustered->columns.front();
   const auto rebuild = sql::rebuild_for(
       fmt::format("ALTER TABLE {0} ALTER {1} TYPE {2}{3} USING {1}", sql::quote_name(table.name), sql::quote_name(column.name),

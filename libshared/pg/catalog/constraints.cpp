@@ -9,6 +9,7 @@
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/not_valid.hpp"
+#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -76,12 +77,11 @@ std::vector<size_t> columns_in(const sql::ParsedStatement& s, sql::TokenSpan exp
   return out;
 }
 
-}  // namespace
-
-std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses) {
+std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses, const auto& is_wanted) {
   std::vector<ConstraintView> out;
-  const auto keys = sql::foreign_keys(schema);
   for (const auto& [id, table] : schema.tables) {
+    if (!is_wanted(table)) continue;
+    const auto keys = sql::foreign_keys(schema, table);
     const sql::ParsedStatement s = sql::parse_statement(table.sql);
     const auto named = sql::named_constraints(s, table, keys);
     std::vector<ConstraintView> own;
@@ -107,6 +107,18 @@ std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parenthese
     std::ranges::move(own, std::back_inserter(out));
   }
   return out;
+}
+
+}  // namespace
+
+std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses) {
+  return constraints_where(schema, parentheses, [](const sql::Table&) { return true; });
+}
+
+std::vector<ConstraintView> constraints_around(const sql::Schema& schema, const std::vector<std::string>& tables) {
+  return constraints_where(schema, Parentheses::all, [&](const sql::Table& table) {
+    return std::ranges::any_of(tables, [&](const std::string& name) { return sql::may_name(table.sql, name); });
+  });
 }
 
 }  // namespace ddb::pg

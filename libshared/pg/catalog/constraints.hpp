@@ -30,5 +30,7 @@ struct ConstraintView {
 
 /// Of all tables, in order of their ids.
 std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses = Parentheses::all);
+/// At least those of these tables, and those that refer to them.
+std::vector<ConstraintView> constraints_around(const sql::Schema& schema, const std::vector<std::string>& tables);
 
 }  // namespace ddb::pg

@@ -135,7 +135,7 @@ SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Sche
 void add_partition_tables(sql::Schema& schema) {
   std::vector<sql::Table> made;
   uint64_t copied = first_copied_index;
-  for (auto& [id, parent] : schema.tables) {
+  for (const auto& [id, parent] : schema.tables) {
     if (!PartitionKey::of(parent)) continue;
     const std::string columns = shared_columns(schema, parent, false);
     sql::Table shared = parent;
@@ -159,7 +159,7 @@ void add_partition_tables(sql::Schema& schema) {
       }
       for (sql::Index& index : own_indexes(parent, partition)) table.indexes.push_back(std::move(index));
     }
-    std::erase_if(parent.indexes, [](const sql::Index& one) { return serves_partitions(one.where); });
+    std::erase_if(schema.tables.edit(id).indexes, [](const sql::Index& one) { return serves_partitions(one.where); });
   }
   for (sql::Table& table : made) {
     const uint64_t id = table.id;

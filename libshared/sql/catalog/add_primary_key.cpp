@@ -58,12 +58,12 @@ Result<Table> clustered_by(const AddPrimaryKey& key, const Schema& schema, uint6
   const bool building = std::ranges::any_of(table->indexes, [](const Index& index) { return index.state != IndexState::public_; });
   if (building) return fail(Code::try_again, "an index of table " + table->name + " is being built", "try again when it is there");
   Schema wanted = schema;
-  wanted.tables.at(table->id).sql = with_key(*table, key);
+  wanted.tables.edit(table->id).sql = with_key(*table, key);
   const auto shadow = ShadowCatalog::open(wanted);
   if (!shadow) return std::unexpected(shadow.error());
   auto read = read_schema((*shadow)->connection(), schema);
   if (!read) return std::unexpected(read.error());
-  Table second = std::move(read->tables.at(table->id));
+  Table second = std::move(read->tables.edit(table->id));
   next_id = read->next_id;
   second.rows = next_id++;
   for (Index& index : second.indexes) index.id = next_id++;

@@ -370,13 +370,13 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   // Its text tells all about it: there may be thousands of others.
   const Schema before{.version = schema.version, .next_id = schema.next_id, .tables = {{table->id, *table}}, .views = {}, .triggers = {}};
   Schema changed = before;
-  changed.tables.at(table->id).sql = *std::move(text);
+  changed.tables.edit(table->id).sql = *std::move(text);
   if (auto can = can_declare(changed.tables.at(table->id)); !can) return std::unexpected(can.error());
   const auto shadow = ShadowCatalog::open(changed);
   if (!shadow) return std::unexpected(shadow.error());
   auto read = read_schema((*shadow)->connection(), before);
   if (!read) return std::unexpected(read.error());
-  Table after = std::move(read->tables.at(table->id));
+  Table after = std::move(read->tables.edit(table->id));
   const bool same_columns = std::ranges::equal(after.columns, table->columns, {}, &Column::name, &Column::name) && after.indexes.size() == table->indexes.size();
   if (!same_columns) return fail(Code::failed, "this is more than one change: " + wanted.text);
   if (column == nullptr) return after;

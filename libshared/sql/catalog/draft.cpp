@@ -31,8 +31,8 @@ std::vector<std::string> grown(const Schema& before, const Schema& after) {
 Result<ShadowCatalog*> Draft::shadow() {
   if (shadow_ == nullptr) {
     auto opened = drafts_.shadows().open(*schema_);
-    if (!opened) return std::unexpected(opened.error());
-    shadow_ = *std::move(opened);
+    if (auto loaded = rebased_ ? opened->load() : Result<void>{}; !loaded) return std::unexpected(loaded.error());
+    shadow_ = std::move(opened);
   }
   return shadow_.get();
 }
@@ -65,11 +65,15 @@ void Draft::leave(const Schema& from, const Schema& to) {
 void Draft::take(Schema schema) {
   next_id_ = std::max(next_id_, schema.next_id);
   // Those on tables of others are filled once the transaction has committed: until then there is nothing to read in them.
-  for (auto& [id, table] : schema.tables) {
+  for (const auto& [id, table] : schema.tables) {
     const auto was = base_->tables.find(id);
-    if (was == base_->tables.end()) continue;
-    for (Index& index : table.indexes) {
-      if (was->second.index(index.id) != nullptr) continue;
+    if (was == base_->tables.end() || &was->second == &table) continue;
+    const auto is_new = [&](const Index& index) {
+      return index.state != IndexState::delete_only && was->second.index(index.id) == nullptr;
+    };
+    if (std::ranges::none_of(table.indexes, is_new)) continue;
+    for (Index& index : schema.tables.edit(id).indexes) {
+      if (!is_new(index)) continue;
       index.state = IndexState::delete_only;
       has_unfilled_ = true;
     }
@@ -115,7 +119,7 @@ Result<void> Draft::alter(const AlterTable& wanted) {
   Schema after = *schema_;
   table->version = ++after.version;
   const uint64_t id = table->id;
-  after.tables.at(id) = *std::move(table);
+  after.tables.insert_or_assign(id, *std::move(table));
   take(std::move(after));
   if (shadow_ != nullptr && !shadow_->replace(*schema_, id)) shadow_.reset();
   return {};
@@ -134,6 +138,7 @@ Result<void> Draft::rebase(std::shared_ptr<const Schema> base) {
   schema_ = std::move(all.back());
   all.pop_back();
   undo_ = std::move(all);
+  rebased_ = rebased_ || (!undo_.empty() && !same_definitions(*base_, *base));
   base_ = std::move(base);
   shadow_.reset();
   return {};
@@ -157,7 +162,7 @@ void Draft::keep_marks(std::span<const Mark> marks) {
 
 Result<void> Draft::with_shadow(const std::function<Result<void>(sqlite3*)>& use) {
   const auto at = shadow();
-  return at ? use((*at)->connection()) : std::unexpected(at.error());
+  return at ? (*at)->with_connection(use) : std::unexpected(at.error());
 }
 
 }  // namespace ddb::sql

@@ -87,6 +87,7 @@ class Draft {
   std::map<uint64_t, Timestamp> scanned_;
   bool has_unfilled_ = false;              // indexes on tables of others: the shadow does not know their state by itself
   uint64_t next_id_ = 0;                   // the first of ticket_'s last block that was never used
+  bool rebased_ = false;                   // names may clash with those of others, which only a loaded shadow notices
   std::unique_ptr<ShadowCatalog> shadow_;  // at schema_, if it is there
 };
 

@@ -15,12 +15,12 @@ namespace {
 
 constexpr int draft_attempts_max = 20;  // against other gateways' changes
 
-/// Of tables that were there before and stay.
+/// Of tables that were there before, stay, and may have changed.
 template <class Visit>
 void each_old_table(const Draft& draft, const Visit& visit) {
   for (const auto& [id, was] : draft.base().tables) {
     const auto is = draft.schema()->tables.find(id);
-    if (is != draft.schema()->tables.end()) visit(was, is->second);
+    if (is != draft.schema()->tables.end() && &was != &is->second) visit(was, is->second);
   }
 }
 
@@ -120,17 +120,16 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
     if (access != (after->access ? *after->access : Access{})) after->access = std::make_shared<const Access>(std::move(access));
   }
   if (auto alone = leaves_migration_alone(before->schema, *after); !alone) return std::unexpected(alone.error());
-  if (before->schema.version != draft.base().version ||
+  if (!same_definitions(before->schema, draft.base()) ||
       !before->schema.open.empty()) {  // names that others have taken meanwhile, tables that triggers miss
     auto fits = drafts_.shadows().open(*after);
-    if (!fits) return std::unexpected(fits.error());
-    drafts_.shadows().keep(*std::move(fits));
+    if (auto loaded = fits->load(); !loaded) return std::unexpected(loaded.error());
+    drafts_.shadows().keep(std::move(fits));
   }
   // Rows that are there have no entries yet, in indexes that the transaction has made: others may have made more.
   each_old_table(draft, [&](const Table& was, const Table& is) {
-    const auto at = after->tables.find(was.id);
-    if (at == after->tables.end()) return;  // others have dropped it, and the transaction has not changed it
-    for (Index& index : at->second.indexes) {
+    if (!after->tables.contains(was.id)) return;  // others have dropped it, and the transaction has not changed it
+    for (Index& index : after->tables.edit(was.id).indexes) {
       if (was.index(index.id) != nullptr || is.index(index.id) == nullptr) continue;
       index.state = IndexState::delete_only;
       index.moved = after->version;

@@ -63,7 +63,7 @@ Result<std::shared_ptr<const Schema>> DroppedTables::add_to(env::Meta& cluster, 
   if (base_ == present && added_ == ids) return made_;
   Schema schema = *present;
   for (const Dropped* one : chosen) {
-    std::erase_if(schema.tables, [&](const auto& entry) { return same_name(entry.second.name, one->table.name); });
+    schema.tables.erase_if([&](const auto& entry) { return same_name(entry.second.name, one->table.name); });
     std::erase_if(schema.triggers, [&](const auto& entry) { return same_name(entry.second.table, one->table.name); });
     schema.tables.emplace(one->table.id, one->table);
     for (const Trigger& trigger : one->triggers) schema.triggers.emplace(trigger.id, trigger);

@@ -264,7 +264,7 @@ Result<void> would_fit(env::Kv& kv, const Schema& before, const Schema& after, u
   const auto maker = CounterpartMaker::open(table, after.tables.at(id), upkeep, [](auto) { return int64_t{1}; });
   if (!maker) return std::unexpected(maker.error());
   Schema own = before;
-  own.tables.at(id).upkeep = upkeep;
+  own.tables.edit(id).upkeep = upkeep;
   std::vector<ForeignKey> keys;
   for (const ForeignKey& key : keys_beyond(own, after))
     if (key.child->id == id && !holds_nulls(key, table, made))

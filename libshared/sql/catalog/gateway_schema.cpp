@@ -297,7 +297,7 @@ Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSche
 
 /// SC11. Who does not know `after` is kept out first, and then looked for: else he could come in between.
 Result<std::optional<StoredSchema>> GatewaySchema::make_way(StoredSchema before, const Schema& after) {
-  const SchemaLevel now = level_of(before.schema), wanted = level_of(after);
+  const SchemaLevel now = store_.level_of(before.schema), wanted = store_.level_of(after);
   if (wanted.number <= now.number) return before;
   if (before.level.number < wanted.number) {
     const auto raised = store_.raise_level(before, wanted);
@@ -322,7 +322,7 @@ Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after
   const auto saved = store_.save(**open, after, dropped, std::move(also));
   if (!saved) return std::unexpected(saved.error());
   if (!*saved) return false;
-  take_over({after, *saved, {}, level_of(after)});
+  take_over({after, *saved, {}, store_.level_of(after)});
   return true;
 }
 

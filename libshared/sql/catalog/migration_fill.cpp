@@ -57,7 +57,7 @@ Result<void> SchemaChanger::set_copy(std::string_view name, uint64_t table, Inde
     if (passage->copy != from) return false;
     passage->copy = to;
     passage->moved = after.version;
-    after.tables.at(table).version = std::ranges::find(open->next.tables, table, &Table::id)->version = after.version;
+    after.tables.edit(table).version = std::ranges::find(open->next.tables, table, &Table::id)->version = after.version;
     return true;
   });
 }

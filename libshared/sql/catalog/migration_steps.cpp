@@ -80,14 +80,14 @@ Result<OpenMigration> SchemaChanger::opened(const MigrationOrder& order, Schema&
   after.next_id = std::max(after.next_id, next->schema.next_id);
   for (Table& table : open.next.tables) {
     table.version = after.version;
-    const auto was = after.tables.find(table.id);
-    if (was == after.tables.end()) continue;
-    was->second.version = after.version;  // whoever writes it has more to keep up
+    if (!after.tables.contains(table.id)) continue;
+    Table& was = after.tables.edit(table.id);
+    was.version = after.version;  // whoever writes it has more to keep up
     const auto passage = std::ranges::find(open.passages, table.id, &Passage::table);
     if (passage != open.passages.end() && passage->copy != IndexState::public_) {
       passage->moved = after.version;
       take_own_rows(table, after.version, after.next_id);
-    } else if (auto shared = share_rows(table, was->second, after.version); !shared) {
+    } else if (auto shared = share_rows(table, was, after.version); !shared) {
       return std::unexpected(shared.error());
     }
   }
@@ -160,7 +160,7 @@ Result<void> SchemaChanger::set_step(std::string_view name, MigrationStep step, 
     if (open == nullptr) return not_open(name);
     for (Table& table : open->next.tables) {
       table.version = after.version;
-      if (const auto was = after.tables.find(table.id); was != after.tables.end()) was->second.version = after.version;
+      if (after.tables.contains(table.id)) after.tables.edit(table.id).version = after.version;
     }
     return std::exchange(open->step, step) != step || std::exchange(open->proven, proven) != proven;
   });
@@ -187,7 +187,7 @@ Result<void> SchemaChanger::finish_migration(std::string_view name, const std::v
     gone = open->next.gone;
     const std::vector<Table> changed = open->next.tables;
     after = sql::migrated(after);
-    for (const Table& table : changed) after.tables.at(table.id).version = after.version;
+    for (const Table& table : changed) after.tables.edit(table.id).version = after.version;
     beside.dropped = lost(before, after);
     beside.also.ops = record;
     return true;
@@ -217,10 +217,10 @@ Result<void> SchemaChanger::abort_migration(std::string_view name, const std::ve
     OpenMigration* const open = after.find_open(name);
     if (open == nullptr) return not_open(name);
     for (const Table& table : open->next.tables) {
-      const auto was = after.tables.find(table.id);
-      if (was == after.tables.end()) continue;
-      was->second.next_column_id = std::max(was->second.next_column_id, table.next_column_id);
-      was->second.version = after.version;
+      if (!after.tables.contains(table.id)) continue;
+      Table& was = after.tables.edit(table.id);
+      was.next_column_id = std::max(was.next_column_id, table.next_column_id);
+      was.version = after.version;
     }
     after.open.clear();
     beside.dropped = lost(sql::migrated(before), after);

@@ -54,7 +54,8 @@ void stamp(const Schema& before, Schema& after, Timestamp now) {
       if (was != open.next.tables.end() && is_filled(open)) keep_past(*was, table);
     }
   };
-  for (auto& [id, table] : after.tables) changed(table);
+  for (const auto& [id, table] : after.tables)
+    if (table.version == after.version) changed(after.tables.edit(id));
   for (OpenMigration& open : after.open) std::ranges::for_each(open.next.tables, changed);
 }
 

@@ -38,7 +38,7 @@ std::vector<std::pair<uint64_t, uint32_t>> sure_columns_dropped(const Schema& be
   std::vector<std::pair<uint64_t, uint32_t>> dropped;
   for (const auto& [id, table] : before.tables) {
     const auto at = after.tables.find(id);
-    if (at == after.tables.end()) continue;
+    if (at == after.tables.end() || &at->second == &table) continue;
     for (const Column& column : table.columns)
       if (column.generated != Generated::no && !column.unsure && at->second.column(column.id) == nullptr) dropped.emplace_back(id, column.id);
   }
@@ -75,7 +75,7 @@ Result<void> SchemaChanger::with_shadow(const Schema& seen, const std::function<
   }
   auto shadow = shadow_at(*gateway_.schema());
   if (!shadow) return std::unexpected(shadow.error());
-  return use((*shadow)->connection());
+  return (*shadow)->with_connection(use);
 }
 
 Result<void> SchemaChanger::execute(std::string_view ddl) {
@@ -127,9 +127,9 @@ Result<void> SchemaChanger::forget_bridges() {
   };
   if (!has_some(*gateway_.schema())) return {};
   return publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
-    for (auto& [id, table] : after.tables) {  // for users it is the same table: its version stays
-      table.hidden.clear();
-      table.unwritten.clear();
+    for (const auto& [id, table] : before.tables) {  // for users it is the same table: its version stays
+      if (!table.hidden.empty()) after.tables.edit(id).hidden.clear();
+      if (!table.unwritten.empty()) after.tables.edit(id).unwritten.clear();
     }
     return has_some(before);
   });
@@ -228,7 +228,7 @@ Result<SchemaChanger::Attempt> SchemaChanger::try_on_shadow(std::string_view ddl
     attempt.after = std::move(*after);
   }
   for (const auto& ref : attempt.new_indexes)
-    for (auto& index : attempt.after.tables.at(ref.table).indexes)
+    for (auto& index : attempt.after.tables.edit(ref.table).indexes)
       if (index.id == ref.index) index.state = IndexState::delete_only;
   return attempt;
 }
@@ -240,9 +240,7 @@ Result<ShadowCatalog*> SchemaChanger::shadow_at(const Schema& base) {
     return shadow_.get();
   }
   drafts_.shadows().keep(std::move(shadow_));
-  auto opened = drafts_.shadows().open(base);
-  if (!opened) return std::unexpected(opened.error());
-  shadow_ = std::move(*opened);
+  shadow_ = drafts_.shadows().open(base);
   return shadow_.get();
 }
 
@@ -254,6 +252,7 @@ void SchemaChanger::compare(Attempt& attempt) {
       continue;
     }
     const Table& table = at->second;
+    if (&table == &old) continue;
     if (table.next_column_id != old.next_column_id) attempt.grown_tables.push_back(old.name);
     for (const auto& index : table.indexes)
       if (old.index(index.id) == nullptr) attempt.new_indexes.push_back({id, index.id});
@@ -315,7 +314,7 @@ namespace {
 
 /// Either side's table that `edit` has changed; nullptr: none.
 Table* edited(Schema& schema, uint64_t id, const std::function<bool(Table&, uint64_t version)>& edit) {
-  if (const auto at = schema.tables.find(id); at != schema.tables.end() && edit(at->second, schema.version)) return &at->second;
+  if (schema.tables.contains(id) && edit(schema.tables.edit(id), schema.version)) return &schema.tables.edit(id);
   for (OpenMigration& open : schema.open)
     for (Table& table : open.next.tables)
       if (table.id == id && edit(table, schema.version)) return &table;
@@ -336,7 +335,7 @@ Result<void> SchemaChanger::alter(uint64_t id, const Edit& edit, const std::vect
     if (changed == nullptr) return {};
     changed->version = after.version;
     const auto table = after.tables.find(id);
-    if (table != after.tables.end()) table->second.version = after.version;  // it keeps up what the other side has
+    if (table != after.tables.end()) after.tables.edit(id).version = after.version;  // it keeps up what the other side has
     if (auto stamped = stamp(before->schema, after); !stamped) return stamped;
     const auto saved = gateway_.save(*before, after, dropped);
     if (!saved) return std::unexpected(saved.error());
@@ -495,7 +494,7 @@ Result<void> SchemaChanger::alter_table(const AlterTable& wanted) {
   return publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
     auto table = altered(wanted, before);
     if (!table) return std::unexpected(table.error());
-    Table& changed = after.tables.at(table->id);
+    Table& changed = after.tables.edit(table->id);
     if (table->sql == changed.sql && std::ranges::equal(table->indexes, changed.indexes, {}, &Index::sql, &Index::sql)) return false;
     table->version = after.version;
     changed = std::move(*table);
@@ -579,7 +578,7 @@ Result<uint64_t> SchemaChanger::add_second(const AddPrimaryKey& key) {
     if (table != nullptr && !table->second.empty()) return false;
     auto second = clustered_by(key, before, after.next_id);
     if (!second) return std::unexpected(second.error());
-    Table& changed = after.tables.at(id);
+    Table& changed = after.tables.edit(id);
     changed.version = second->version = after.version;
     changed.second = {std::move(*second)};
     changed.second_state = IndexState::delete_only;

@@ -10,12 +10,11 @@ namespace ddb::sql {
 
 namespace {
 
-template <class Object>
-void compare(const std::map<uint64_t, Object>& before, const std::map<uint64_t, Object>& after, std::vector<Object>& changed,
-             std::vector<uint64_t>& gone) {
+template <class Map, class Object>
+void compare(const Map& before, const Map& after, std::vector<Object>& changed, std::vector<uint64_t>& gone) {
   for (const auto& [id, object] : after) {
     const auto old = before.find(id);
-    if (old == before.end() || old->second != object) changed.push_back(object);
+    if (old == before.end() || !shared_or_equal(old->second, object)) changed.push_back(object);
   }
   for (const auto& [id, object] : before) {
     if (!after.contains(id)) gone.push_back(id);
@@ -54,9 +53,8 @@ void take_progress(Table& changed, const Table& now) {
 template <class Object>
 void take_progress(Object&, const Object&) {}
 
-template <class Object>
-Result<void> take(const std::map<uint64_t, Object>& base, const SchemaChanges& changes, const std::vector<Object>& changed,
-                  std::map<uint64_t, Object>& now) {
+template <class Map, class Object>
+Result<void> take(const Map& base, const SchemaChanges& changes, const std::vector<Object>& changed, Map& now) {
   const auto untouched = [&](uint64_t id, const std::string& name) -> Result<void> {
     const auto was = base.find(id);
     const auto is = now.find(id);
@@ -72,10 +70,9 @@ Result<void> take(const std::map<uint64_t, Object>& base, const SchemaChanges& c
   }
   for (const Object& object : changed) {
     if (auto may = untouched(object.id, object.name); !may) return may;
-    const auto [at, is_new] = now.try_emplace(object.id, object);
-    if (is_new) continue;
-    const Object is = std::exchange(at->second, object);
-    take_progress(at->second, is);
+    Object taken = object;
+    if (const auto is = now.find(object.id); is != now.end()) take_progress(taken, is->second);
+    now.insert_or_assign(object.id, std::move(taken));
   }
   return {};
 }
@@ -115,8 +112,11 @@ std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after) 
   };
   compare_triggers(before, after);
   compare_triggers(after, before);
-  for (const ForeignKey& key : foreign_keys(after))
-    if (key.parent != nullptr && !same(before, *key.child)) changed.insert(key.parent->id);
+  for (const auto& [id, child] : after.tables) {
+    if (same(before, child)) continue;
+    for (const ForeignKey& key : foreign_keys(after, child))
+      if (key.parent != nullptr) changed.insert(key.parent->id);
+  }
   if (after.beyond == nullptr) return changed;
   const Schema none;
   const Schema& known = before.beyond == nullptr ? none : *before.beyond;
@@ -133,7 +133,7 @@ Result<Schema> merge(const Schema& base, const SchemaChanges& changes, const Sch
   if (auto done = take(base.tables, changes, changes.tables, merged.tables); !done) return std::unexpected(done.error());
   if (auto done = take(base.views, changes, changes.views, merged.views); !done) return std::unexpected(done.error());
   if (auto done = take(base.triggers, changes, changes.triggers, merged.triggers); !done) return std::unexpected(done.error());
-  for (const Table& table : changes.tables) merged.tables.at(table.id).version = merged.version;
+  for (const Table& table : changes.tables) merged.tables.edit(table.id).version = merged.version;
   return merged;
 }
 

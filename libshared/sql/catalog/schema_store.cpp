@@ -34,9 +34,9 @@ std::unexpected<Error> damaged(const Bytes& key) {
   return fail(Code::bad_data, "metadata key " + key + " does not hold what it should");
 }
 
-template <class Object>
-Result<void> read_object(const env::MetaEntry& entry, std::map<uint64_t, Object>& objects) {
-  auto object = codec::decode<Object>(entry.value);
+template <class Map>
+Result<void> read_object(const env::MetaEntry& entry, Map& objects) {
+  auto object = codec::decode<typename Map::mapped_type>(entry.value);
   if (!object) return damaged(entry.key);
   objects.insert_or_assign(object->id, std::move(*object));
   return {};
@@ -70,12 +70,11 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   return {};  // else a newer program's
 }
 
-template <class Object>
-void write_difference(std::string_view prefix, const std::map<uint64_t, Object>& before,
-                      const std::map<uint64_t, Object>& after, std::vector<env::MetaOp>& ops) {
+template <class Map>
+void write_difference(std::string_view prefix, const Map& before, const Map& after, std::vector<env::MetaOp>& ops) {
   for (const auto& [id, object] : after) {
     const auto old = before.find(id);
-    if (old == before.end() || old->second != object) ops.push_back(put(object_key(prefix, id), codec::encode(object)));
+    if (old == before.end() || !shared_or_equal(old->second, object)) ops.push_back(put(object_key(prefix, id), codec::encode(object)));
   }
   for (const auto& [id, object] : before)
     if (!after.contains(id)) ops.push_back(erase(object_key(prefix, id)));

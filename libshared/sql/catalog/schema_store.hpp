@@ -6,7 +6,7 @@
 #include "base/result.hpp"
 #include "env/kv.hpp"
 #include "env/meta.hpp"
-#include "sql/catalog/schema_level.hpp"
+#include "sql/catalog/level_cache.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -47,6 +47,9 @@ class SchemaStore {
   /// The same objects, for those alone who know `level`. Zero: as save().
   Result<Revision> raise_level(const StoredSchema& before, const SchemaLevel& level);
 
+  /// As sql::level_of().
+  SchemaLevel level_of(const Schema& schema) { return levels_.of(schema); }
+
   /// A dropped table's leased rowids.
   Result<void> forget_row_ids(uint64_t table);
 
@@ -62,6 +65,7 @@ class SchemaStore {
   Result<Revision> write_head(const StoredSchema& before, const proto::SchemaHead& head, AlsoInMeta also);
 
   env::Meta& meta_;
+  LevelCache levels_;
 };
 
 }  // namespace ddb::sql

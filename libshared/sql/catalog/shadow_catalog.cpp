@@ -8,6 +8,8 @@
 #include "base/assert.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/placeholders.hpp"
+#include "sql/catalog/schema_merge.hpp"
+#include "sql/catalog/schema_part.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/catalog/stand_ins.hpp"
 #include "sql/parse/head.hpp"
@@ -22,6 +24,8 @@ namespace {
 
 /// Sessions run what is stored inside texts of their own, which nest a little deeper.
 constexpr int stored_depth_max = PrivateDb::expression_depth_max - 20;
+/// Together, this many statements on a loaded shadow cost about as much as loading it again.
+constexpr int statements_before_unload = 32;
 
 bool contains(std::string_view lower, std::string_view part) { return lower.find(part) != std::string_view::npos; }
 
@@ -78,30 +82,31 @@ Affinity affinity_of_type(std::string_view type) {
 }
 
 struct ShadowCatalog::Impl {
-  PrivateDb db;
+  std::unique_ptr<PrivateDb> db;  // null: it is not loaded
+  int statements_on_parts = 0;    // in a row that would not have needed it
   Schema schema;
   Schema before;       // the last execute()
-  bool can_undo = false;  // the savepoint of the last execute() is open
+  bool can_undo = false;  // the savepoint of the last execute() is open, if it is loaded
 
   Result<void> settle() {
-    if (!std::exchange(can_undo, false)) return {};
-    return db.run("RELEASE ddl");
+    if (!std::exchange(can_undo, false) || db == nullptr) return {};
+    return db->run("RELEASE ddl");
   }
-  Result<void> roll_back() { return db.run("ROLLBACK TO ddl; RELEASE ddl"); }
+  Result<void> roll_back() { return db->run("ROLLBACK TO ddl; RELEASE ddl"); }
 
   Result<Schema> run(std::string_view ddl, const std::map<std::string, Row>& samples) {
     for (const auto& [name, row] : samples)
-      if (auto done = insert_row(db.get(), *schema.find_table(name), row); !done) return std::unexpected(done.error());
+      if (auto done = insert_row(db->get(), *schema.find_table(name), row); !done) return std::unexpected(done.error());
     const ParsedStatement s = parse_statement(ddl);
     std::optional<StandIns> stand_ins;
     Result<std::vector<std::string>> set_aside;
     if (s.head.kind == StatementKind::alter) {
-      set_aside = drop_unrelated_placeholders(db.get(), schema, table_defined(s));
+      set_aside = drop_unrelated_placeholders(db->get(), schema, table_defined(s));
       if (!set_aside) return std::unexpected(set_aside.error());
-      add_called_functions(db.get(), ddl);
-      stand_ins.emplace(db.get(), schema);
+      add_called_functions(db->get(), ddl);
+      stand_ins.emplace(db->get(), schema);
     }
-    auto statement = Query::prepare(db.get(), ddl);
+    auto statement = Query::prepare(db->get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
     if (adds_constraint(s)) return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");
@@ -111,14 +116,14 @@ struct ShadowCatalog::Impl {
     }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
     for (const std::string& create : *set_aside)
-      if (auto done = db.run(create); !done) return std::unexpected(done.error());
-    if (auto done = rename_included_columns(db.get(), ddl); !done) return std::unexpected(done.error());
-    auto after = read_schema(db.get(), schema, table_made(ddl));
+      if (auto done = db->run(create); !done) return std::unexpected(done.error());
+    if (auto done = rename_included_columns(db->get(), ddl); !done) return std::unexpected(done.error());
+    auto after = read_schema(db->get(), schema, table_made(ddl));
     if (!after) return after;
     // CREATE TABLE AS and the rows of above: the shadow stays empty.
     for (const auto& [id, table] : after->tables) {
-      if (table.text || (schema.tables.contains(id) && samples.empty())) continue;
-      if (auto done = db.run("DELETE FROM main." + quote_name(table.name)); !done) return std::unexpected(done.error());
+      if (table.text || (schema.tables.contains(id) && !samples.contains(table.name))) continue;
+      if (auto done = db->run("DELETE FROM main." + quote_name(table.name)); !done) return std::unexpected(done.error());
     }
     return after;
   }
@@ -128,24 +133,58 @@ ShadowCatalog::ShadowCatalog(std::unique_ptr<Impl> impl) : impl_{std::move(impl)
 ShadowCatalog::~ShadowCatalog() = default;
 
 Result<std::unique_ptr<ShadowCatalog>> ShadowCatalog::open(const Schema& schema) {
+  auto shadow = unloaded(schema);
+  if (auto loaded = shadow->load(); !loaded) return std::unexpected(loaded.error());
+  return shadow;
+}
+
+std::unique_ptr<ShadowCatalog> ShadowCatalog::unloaded(const Schema& schema) {
   auto impl = std::make_unique<Impl>();
-  sqlite3_limit(impl->db.get(), SQLITE_LIMIT_EXPR_DEPTH, stored_depth_max);
-  // No trigger may fire for a sample row.
-  sqlite3_db_config(impl->db.get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
-  if (auto done = impl->db.run("PRAGMA foreign_keys = OFF"); !done)
-    return std::unexpected(done.error());
-  for (const auto& row : declarable_rows(schema)) {
-    auto done = row.sql ? impl->db.run(*row.sql) : Result<void>{};
-    if (!done && row.type == "view") done = impl->db.run(placeholder_for(*schema.find_view(row.name), done.error()));
-    if (!done) return std::unexpected(done.error());
-  }
   impl->schema = schema;
   return std::unique_ptr<ShadowCatalog>{new ShadowCatalog{std::move(impl)}};
 }
 
+bool ShadowCatalog::is_loaded() const { return impl_->db != nullptr; }
+
+Result<void> ShadowCatalog::load() {
+  impl_->statements_on_parts = 0;
+  if (is_loaded()) return {};
+  auto db = std::make_unique<PrivateDb>();
+  sqlite3_limit(db->get(), SQLITE_LIMIT_EXPR_DEPTH, stored_depth_max);
+  // No trigger may fire for a sample row.
+  sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
+  if (auto done = db->run("PRAGMA foreign_keys = OFF"); !done) return done;
+  for (const auto& row : declarable_rows(impl_->schema)) {
+    auto done = row.sql ? db->run(*row.sql) : Result<void>{};
+    if (!done && row.type == "view") done = db->run(placeholder_for(*impl_->schema.find_view(row.name), done.error()));
+    if (!done) return done;
+  }
+  impl_->db = std::move(db);
+  impl_->can_undo = false;
+  return {};
+}
+
+Result<Schema> ShadowCatalog::execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples) {
+  const auto small = open(part);
+  auto part_after = small ? (*small)->impl_->run(ddl, samples) : std::unexpected(small.error());
+  if (!part_after) return part_after;
+  Schema after = changed(impl_->schema, difference(part, *part_after));
+  after.version = part_after->version;
+  after.next_id = part_after->next_id;
+  impl_->before = std::exchange(impl_->schema, after);
+  impl_->can_undo = true;
+  return after;
+}
+
 Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::string, Row>& samples) {
   if (auto done = impl_->settle(); !done) return std::unexpected(done.error());
-  if (auto done = impl_->db.run("SAVEPOINT ddl"); !done) return std::unexpected(done.error());
+  if (const auto part = part_for_definition(impl_->schema, ddl)) {
+    if (is_loaded() && ++impl_->statements_on_parts > statements_before_unload) impl_->db.reset();
+    if (!is_loaded()) return execute_on(*part, ddl, samples);
+  } else if (auto loaded = load(); !loaded) {
+    return std::unexpected(loaded.error());
+  }
+  if (auto done = impl_->db->run("SAVEPOINT ddl"); !done) return std::unexpected(done.error());
   auto after = impl_->run(ddl, samples);
   if (!after) {
     if (auto done = impl_->roll_back(); !done) return std::unexpected(done.error());
@@ -160,7 +199,7 @@ Result<void> ShadowCatalog::undo() {
   DDB_ASSERT(impl_->can_undo);
   impl_->can_undo = false;
   impl_->schema = std::move(impl_->before);
-  return impl_->roll_back();
+  return is_loaded() ? impl_->roll_back() : Result<void>{};
 }
 
 const Schema& ShadowCatalog::schema() const { return impl_->schema; }
@@ -169,17 +208,26 @@ void ShadowCatalog::adopt(Schema schema) { impl_->schema = std::move(schema); }
 
 Result<void> ShadowCatalog::replace(Schema schema, uint64_t table) {
   if (auto done = impl_->settle(); !done) return done;
+  if (!is_loaded()) return adopt(std::move(schema)), Result<void>{};
   const std::string name = schema.tables.at(table).name;
   // Without SQLite's look at views that read it.
-  if (auto done = impl_->db.run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) + "; PRAGMA legacy_alter_table = OFF"); !done)
+  if (auto done = impl_->db->run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) + "; PRAGMA legacy_alter_table = OFF"); !done)
     return done;
   for (const auto& row : declarable_rows(schema))
     if (row.sql && row.type != "view" && same_name(row.tbl_name, name))
-      if (auto done = impl_->db.run(*row.sql); !done) return done;
+      if (auto done = impl_->db->run(*row.sql); !done) return done;
   impl_->schema = std::move(schema);
   return {};
 }
 
-sqlite3* ShadowCatalog::connection() { return impl_->db.get(); }
+sqlite3* ShadowCatalog::connection() {
+  DDB_ASSERT(is_loaded());
+  return impl_->db->get();
+}
+
+Result<void> ShadowCatalog::with_connection(const std::function<Result<void>(sqlite3*)>& use) {
+  const auto loaded = load();
+  return loaded ? use(connection()) : loaded;
+}
 
 }  // namespace ddb::sql

@@ -4,6 +4,7 @@
 // table cannot check (rows that ADD COLUMN would break, uniqueness of rows) is the catalog's.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -22,7 +23,14 @@ class ShadowCatalog {
  public:
   /// Recreates every object of `schema`, in order of creation.
   static Result<std::unique_ptr<ShadowCatalog>> open(const Schema& schema);
+  /// Recreates nothing yet, so it does not check the schema. Until a statement needs all objects, each runs on those that it concerns
+  /// (schema_part.hpp). A shadow goes back to this state when many statements in a row have not needed all.
+  static std::unique_ptr<ShadowCatalog> unloaded(const Schema& schema);
   ~ShadowCatalog();
+
+  /// Recreates every object, unless they are there. Errors: as open().
+  Result<void> load();
+  bool is_loaded() const;
 
   /// Runs one CREATE, DROP or ALTER and gives the schema after it: version one higher, new objects with new ids, new
   /// indexes in state public_. On an error (SQLite's message, Code::failed) nothing has changed.
@@ -42,12 +50,16 @@ class ShadowCatalog {
   /// Takes over a schema in which this table alone has another text, or other indexes, and no other name. After an error the shadow
   /// is of no use any more.
   Result<void> replace(Schema schema, uint64_t table);
-  /// For PRAGMAs about the schema and SELECTs over the empty tables; borrowed, to be left as it was found.
+  /// For PRAGMAs about the schema and SELECTs over the empty tables; borrowed, to be left as it was found. Only if it is loaded.
   sqlite3* connection();
+  /// Loads it first.
+  Result<void> with_connection(const std::function<Result<void>(sqlite3*)>& use);
 
  private:
   struct Impl;
   explicit ShadowCatalog(std::unique_ptr<Impl> impl);
+  Result<Schema> execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples);
+
   std::unique_ptr<Impl> impl_;
 };
 

@@ -380,7 +380,7 @@ Result<void> read_tables(sqlite3* db, const Schema& before, Schema& after) {
   const auto old = match(before.tables, *found);
   for (size_t i = 0; i < found->size(); ++i) {
     if (old[i] != nullptr && same_texts(*old[i], (*found)[i], (*indexes)[(*found)[i].name])) {
-      after.tables.emplace(old[i]->id, *old[i]);
+      after.tables.share(before.tables, old[i]->id);
       continue;
     }
     auto table = read_table(db, before, old[i], (*found)[i], after.next_id);

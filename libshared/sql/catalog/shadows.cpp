@@ -13,18 +13,18 @@ bool same_indexes(const Table& a, const Table& b) {
   });
 }
 
-/// Of what SQLite knows of a schema.
+}  // namespace
+
 bool same_definitions(const Schema& a, const Schema& b) {
   return a.views == b.views && a.triggers == b.triggers &&
          std::ranges::equal(a.tables, b.tables, [](const auto& one, const auto& other) {
+           if (&one == &other) return true;
            return one.first == other.first && one.second.name == other.second.name && one.second.sql == other.second.sql &&
                   same_indexes(one.second, other.second);
          });
 }
 
-}  // namespace
-
-Result<std::unique_ptr<ShadowCatalog>> Shadows::open(const Schema& schema) {
+std::unique_ptr<ShadowCatalog> Shadows::open(const Schema& schema) {
   std::unique_ptr<ShadowCatalog> found;
   {
     const std::scoped_lock lock{mutex_};
@@ -34,13 +34,13 @@ Result<std::unique_ptr<ShadowCatalog>> Shadows::open(const Schema& schema) {
       kept_.erase(at);
     }
   }
-  if (found == nullptr) return ShadowCatalog::open(schema);
+  if (found == nullptr) return ShadowCatalog::unloaded(schema);
   found->adopt(schema);
   return found;
 }
 
 void Shadows::keep(std::unique_ptr<ShadowCatalog> shadow) {
-  if (shadow == nullptr) return;
+  if (shadow == nullptr || !shadow->is_loaded()) return;
   const std::scoped_lock lock{mutex_};
   if (kept_.size() == kept_max) kept_.erase(kept_.begin());
   kept_.push_back(std::move(shadow));

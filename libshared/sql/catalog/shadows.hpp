@@ -9,11 +9,14 @@
 
 namespace ddb::sql {
 
-/// To open one takes as long as defining all that there is: of hundreds of tables, a hundred times what one more takes. Thread-safe.
+/// Whether SQLite would hold the same for both.
+bool same_definitions(const Schema& a, const Schema& b);
+
+/// To load one takes as long as defining all that there is: of hundreds of tables, a hundred times what one more takes. Thread-safe.
 class Shadows {
  public:
-  /// As ShadowCatalog::open().
-  Result<std::unique_ptr<ShadowCatalog>> open(const Schema& schema);
+  /// A loaded one if there is one, else as ShadowCatalog::unloaded().
+  std::unique_ptr<ShadowCatalog> open(const Schema& schema);
   /// nullptr: there is nothing to keep.
   void keep(std::unique_ptr<ShadowCatalog> shadow);
 

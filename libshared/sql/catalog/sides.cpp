@@ -30,7 +30,7 @@ const Passage& passage_of(const OpenMigration& open, uint64_t table) {
 }
 
 template <class Object>
-void take(const std::vector<Object>& changed, std::map<uint64_t, Object>& objects) {
+void take(const std::vector<Object>& changed, auto& objects) {
   for (const Object& object : changed) objects.insert_or_assign(object.id, object);
 }
 
@@ -39,9 +39,10 @@ void keep_keys(Schema& own, const Schema& other) {
   Schema beyond;
   for (const ForeignKey& key : keys_beyond(own, other))
     for (const Table* const table : {key.child, key.parent}) {
-      Table& read = beyond.tables.insert_or_assign(table->id, *table).first->second;
+      Table read = *table;
       read.other.clear();
       read.upkeep = {};
+      beyond.tables.insert_or_assign(table->id, std::move(read));
     }
   if (!beyond.tables.empty()) own.beyond = sealed(std::move(beyond));
 }
@@ -74,15 +75,15 @@ Sides sides_of(std::shared_ptr<const Schema> schema) {
   const OpenMigration& open = schema->open.front();
   using enum MigrationStep;
   const bool both_ways = open.step == serving || open.step == closing || open.step == proving;
-  for (auto& [id, table] : after.tables) {
-    const auto was = before.tables.find(id);
-    if (was == before.tables.end()) continue;
+  for (const auto& [id, was] : schema->tables) {
+    if (!after.tables.contains(id)) continue;
+    Table& table = after.tables.edit(id);
     const Passage& passage = passage_of(open, id);
-    const bool copied = table.rows != was->second.rows;
+    const bool copied = table.rows != was.rows;
     const Table is = table;
-    keep_up(table, was->second, {.made = passage.down, .must_fit = both_ways && (copied || passage.looser)},
-            open.step == leaving);
-    keep_up(was->second, is, {.made = passage.up, .rows = passage.copy, .must_fit = both_ways && (copied || passage.tighter)},
+    keep_up(table, was, {.made = passage.down, .must_fit = both_ways && (copied || passage.looser)}, open.step == leaving);
+    keep_up(before.tables.edit(id), is,
+            {.made = passage.up, .rows = passage.copy, .must_fit = both_ways && (copied || passage.tighter)},
             open.step == undoing);
   }
   if (both_ways) {

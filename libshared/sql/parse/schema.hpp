@@ -20,6 +20,7 @@
 #include "codec/key.hpp"
 #include "codec/value.hpp"
 #include "sql/parse/access.hpp"
+#include "sql/parse/shared_map.hpp"
 
 namespace ddb::sql {
 
@@ -92,6 +93,9 @@ enum class Tokens : uint8_t {
   fts5 = 1,      // words of all columns of a full-text table, by its tokenizer
   lexemes = 2,   // of PostgreSQL's tsvector
   trigrams = 3,  // for LIKE
+  json = 4,         // the values and keys of jsonb (row/container_tokens.hpp)
+  json_values = 5,  // its values alone
+  elements = 6,     // of an array
 };
 
 /// A secondary index. Where no query could read it, for xBestIndex shows too little to prove that its WHERE applies, it holds
@@ -366,7 +370,7 @@ class SchemaNames {
 struct Schema {
   uint64_t version = 0;  // rises by one with every change
   uint64_t next_id = 1;  // of objects
-  std::map<uint64_t, Table> tables;
+  SharedMap<Table> tables;
   std::map<uint64_t, View> views;
   std::map<uint64_t, Trigger> triggers;
   std::vector<OpenMigration> open{};  // at most one; none in what a session sees

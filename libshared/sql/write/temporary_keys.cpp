@@ -71,9 +71,9 @@ Result<void> TemporaryKeys::learn() {
     read = *std::move(all);
   }
   schema_ = {};
-  for (auto& [id, table] : read.tables) {
-    table.id = ids_.try_emplace(to_lower(table.name), ids_.size() + 1).first->second;
-    schema_.tables.emplace(table.id, std::move(table));
+  for (auto [id, table] : read.tables) {
+    const uint64_t kept = table.id = ids_.try_emplace(to_lower(table.name), ids_.size() + 1).first->second;
+    schema_.tables.emplace(kept, std::move(table));
   }
   checks_.use_schema(schema_);
   known_ = true;

@@ -37,7 +37,7 @@ sql::Table made(const std::string& ddl) {
 sql::MigrationOrder rebuild(const std::string& name, const Change& change) {
   const auto next = [change](const sql::Schema& before) -> Result<sql::MigrationTarget> {
     sql::Schema after = before;
-    sql::Table& item = after.tables.at(before.find_table("item")->id);
+    sql::Table& item = after.tables.edit(before.find_table("item")->id);
     sql::Table other = made(std::string{"CREATE TABLE item("} + change.after + ")" + change.options_after);
     other.id = item.id;
     if (other.primary_key_index != 0) other.primary_key_index = after.next_id++;

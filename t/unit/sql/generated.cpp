@@ -64,8 +64,8 @@ TEST_CASE("an index that an earlier version filled with NULLs is not read until 
   const auto before = store.load();
   sql::Schema after = before->schema;
   ++after.version;
-  after.tables.at(table.id).version = after.version;
-  after.tables.at(table.id).indexes.front().knows_generated = false;
+  after.tables.edit(table.id).version = after.version;
+  after.tables.edit(table.id).indexes.front().knows_generated = false;
   REQUIRE(store.save(*before, after, {}));
   database.catalog->look_soon();
   REQUIRE(database.catalog->tick());

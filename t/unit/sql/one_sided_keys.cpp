@@ -43,7 +43,7 @@ Result<sql::MigrationTarget> migrate_book(Kind kind, const sql::Schema& before) 
   const uint64_t book = before.find_table("book")->id;
   if (kind == Kind::old_column || kind == Kind::lost) {
     sql::Schema after = before;
-    after.tables.at(book).sql = kind == Kind::lost ? plain : keyed;
+    after.tables.edit(book).sql = kind == Kind::lost ? plain : keyed;
     return sql::MigrationTarget{.schema = std::move(after)};
   }
   std::vector<std::string> ddl{"ALTER TABLE book ADD COLUMN writer INT REFERENCES author(id)",

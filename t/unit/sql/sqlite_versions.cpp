@@ -32,7 +32,11 @@ struct LaterDefinitions {
     sql::Schema after = before->schema;
     ++after.version;
     const auto record = [](auto& object) { object.oldest_sqlite = object.name.starts_with("new") ? 3'099'000 : 0; };
-    for (auto& [id, table] : after.tables) record(table), std::ranges::for_each(table.indexes, record);
+    for (const auto& entry : after.tables) {
+      sql::Table& table = after.tables.edit(entry.first);
+      record(table);
+      std::ranges::for_each(table.indexes, record);
+    }
     for (auto& [id, view] : after.views) record(view);
     for (auto& [id, trigger] : after.triggers) record(trigger);
     CHECK(sql::level_of(after).number == 10);

@@ -28,10 +28,10 @@ Schema example() {
   Table t = table(1, "t", {"a", "b", "c"});
   t.rowid_alias = 1;
   t.columns[2].generated = Generated::virtual_;
-  schema.tables[1] = t;
-  schema.tables[2] = table(2, "u", {"x", "y"});
-  schema.tables[3] = table(3, "w", {"k"});
-  schema.tables[3].clustering = Clustering::without_rowid;
+  schema.tables.emplace(1, t);
+  schema.tables.emplace(2, table(2, "u", {"x", "y"}));
+  schema.tables.emplace(3, table(3, "w", {"k"}));
+  schema.tables.edit(3).clustering = Clustering::without_rowid;
   return schema;
 }
 

@@ -151,7 +151,7 @@ TEST_CASE("an update writes what differs, and keeps what a newer schema added") 
 
 TEST_CASE("entries follow an index's state") {
   auto schema = schema_of({"CREATE TABLE t(id INTEGER PRIMARY KEY, a UNIQUE)"});
-  sql::Table& table = schema.tables.begin()->second;
+  sql::Table& table = schema.tables.edit(schema.tables.begin()->first);
   const std::vector<ValueView> values{int64_t{1}, int64_t{2}};
   table.indexes[0].state = sql::IndexState::delete_only;
   auto writer = sql::RowWriter::open(table);
