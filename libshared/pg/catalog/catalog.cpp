@@ -323,8 +323,10 @@ std::string index_text(const IndexView& index, Parentheses parentheses) {
 DeclaredType type_of_key(const IndexView& index, size_t position) {
   const sql::Column* const column = index.table->column(index.columns[position].column);
   const DeclaredType type = column == nullptr ? DeclaredType{} : declared_type(declaration_of(*index.table, *column));
-  if (position < index.words.columns.size() && index.words.columns[position].operator_class == "tsvector_ops")
-    return {oid::tsvector};
+  const std::string declared = position < index.words.columns.size() ? index.words.columns[position].operator_class : "";
+  if (declared == "tsvector_ops") return {oid::tsvector};
+  if (column == nullptr && declared == "jsonb_ops") return {oid::jsonb};
+  if (column == nullptr && declared == "array_ops") return {oid::text_array};
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 

@@ -73,6 +73,12 @@ std::string range_kind(uint32_t type) {
   return queries::is_number(element_of_range(type)) ? "numrange" : "textrange";
 }
 
+/// The operator class that a gin index has to state, where the declaration of its column does not imply it.
+std::string stated_gin_class(uint32_t type, const sql::Column* column) {
+  if (column != nullptr && !sql::implied_gin_class(column->type).empty()) return {};
+  return type == oid::jsonb ? "jsonb_ops" : type_of(type).element != oid::unknown ? "array_ops" : "";
+}
+
 /// Of an IndexElem, which stands in `part`.
 queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words) {
   queries::Value value{.sql = queries::sql_name(key["name"].text())};
@@ -86,6 +92,8 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   // With this class it is a token index (sql/catalog/token_conditions.hpp).
   if (words.columns.size() == 1 && (words.method == "gin" || words.method == "gist") && value.type() == oid::tsvector)
     words.columns.front().operator_class = "tsvector_ops";
+  if (words.columns.size() == 1 && words.method == "gin" && words.columns.front().operator_class.empty())
+    words.columns.front().operator_class = stated_gin_class(value.type(), table.find_column(key["name"].text()));
   value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value, queries::Level::collation)) +
               own_collation(key["collation"]) + (order == "SORTBY_DESC" ? " DESC" : "");
   return value;

@@ -111,6 +111,11 @@ std::string IndexWords::mark() const {
   return out.empty() ? out : std::string{words_begin} + escape_words(out) + std::string{words_end};
 }
 
+std::string_view implied_gin_class(std::string_view type) {
+  if (same_name(type, "jsonb")) return "jsonb_ops";
+  return type.starts_with('_') ? "array_ops" : "";  // as in _text
+}
+
 IndexWords index_words(std::string_view create) {
   const MarkPlace place = place_of_mark(create);
   if (place.end == 0) return {};

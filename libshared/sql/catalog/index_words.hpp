@@ -31,6 +31,9 @@ struct IndexWords {
   bool operator==(const IndexWords&) const = default;
 };
 
+/// The operator class of a gin index that declares none, on a column of this declared type; empty: the name does not tell.
+std::string_view implied_gin_class(std::string_view type);
+
 /// Of CREATE INDEX, or of the PRIMARY KEY (...) in CREATE TABLE.
 IndexWords index_words(std::string_view create);
 

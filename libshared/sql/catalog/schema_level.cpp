@@ -77,6 +77,10 @@ bool needs_newer_sqlite(const Schema& schema) {
          std::ranges::any_of(schema.open, opens);
 }
 
+bool takes_level_10(const Table& table) {
+  return std::ranges::any_of(table.indexes, [](const Index& index) { return index.tokens > Tokens::trigrams; });
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
@@ -84,6 +88,8 @@ SchemaLevel level_of(const Schema& schema) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
   if (needs_newer_sqlite(schema)) return {10, "0.3.0"};
+  const auto opens_level_10 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_10); };
+  if (any(takes_level_10) || std::ranges::any_of(schema.open, opens_level_10)) return {10, "0.3.0"};
   const auto opens_level_9 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_9); };
   if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.3.0"};
   const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };

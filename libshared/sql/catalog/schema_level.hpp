@@ -37,7 +37,8 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///      counts down, or names that differ only in case (twin_names.hpp): an earlier program would misread them. An index on a range, as in 6
 ///   9  a definition computes as PostgreSQL does (`postgres_words_mark`): as in 6, and an earlier program would keep the expression when the
 ///      type of its column changes
-///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record
+///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record.
+///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

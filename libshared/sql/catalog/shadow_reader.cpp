@@ -70,11 +70,18 @@ Result<std::vector<NamedSql>> tables_of_users(sqlite3* db) {
 }
 
 /// By the operator class that PostgreSQL's clients have declared.
-Tokens tokens_of(const Index& index) {
+Tokens tokens_of(const Table& table, const Index& index) {
   const IndexWords words = index_words(index.sql);
   const bool plain = index.columns.size() == 1 && index.columns.front().order() == codec::KeyOrder{} && !index.unique && index.where.empty();
-  if (!plain || words.columns.empty()) return Tokens::none;
-  const std::string& kind = words.columns.front().operator_class;
+  if (!plain) return Tokens::none;
+  std::string kind = words.columns.empty() ? "" : words.columns.front().operator_class;
+  if (words.method == "gin") {  // other methods have classes with these names, too
+    const Column* const column = table.column(index.columns.front().column);
+    if (kind.empty() && column != nullptr) kind = implied_gin_class(column->type);
+    if (kind == "jsonb_ops") return Tokens::json;
+    if (kind == "jsonb_path_ops") return Tokens::json_values;
+    if (kind == "array_ops") return Tokens::elements;
+  }
   if (kind == "tsvector_ops") return Tokens::lexemes;
   return kind == "gin_trgm_ops" || kind == "gist_trgm_ops" ? Tokens::trigrams : Tokens::none;
 }
@@ -277,7 +284,7 @@ class TableReader {
     } else {
       index.id = next_id_++;
       index.knows_generated = true;
-      index.tokens = tokens_of(index);
+      index.tokens = tokens_of(table_, index);
       index.oldest_sqlite = oldest_sqlite_for(index.sql);
       index.readable = index.has_expressions() && readable_where(table_, index).has_value();
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -58,37 +59,67 @@ std::optional<FoundCondition> operator_condition(const ParsedStatement& s, Token
 /// What a token index is on.
 struct IndexedValue {
   const Table& table;
+  Tokens tokens;
   const ParsedStatement& expression;
   std::optional<IndexedText> text;
 };
 
 /// nullopt: the index does not have the tokens of this value.
-std::optional<IndexedText> as_indexed(const ParsedStatement& s, TokenSpan value, const IndexedValue& indexed,
-                                      TokenCondition kind) {
+std::optional<IndexedText> as_indexed(const ParsedStatement& s, TokenSpan value, const IndexedValue& indexed) {
   auto text = indexed_text(s, value, indexed.table);
   if (text && indexed.text) {
-    const bool case_counts = kind == TokenCondition::tsquery && (text->changes_case || indexed.text->changes_case);
+    const bool case_counts = indexed.tokens != Tokens::trigrams && (text->changes_case || indexed.text->changes_case);
     return text->spelling == indexed.text->spelling && !case_counts ? text : std::nullopt;
   }
   const ExpressionMatch same = match_expression(s, value.first, indexed.expression, indexed.table);
   return same.end == value.last ? std::optional{IndexedText{.spelling = {}, .qualifier = same.qualifier}} : std::nullopt;
 }
 
-std::optional<FoundCondition> call_condition(const ParsedStatement& s, size_t name, const IndexedValue& indexed) {
+/// A function of two arguments that an index of some kind can help with.
+struct IndexedCall {
+  std::string_view function;
+  size_t argument;  // the indexed one
+  Tokens tokens;
+  TokenCondition kind;
+};
+
+constexpr std::array indexed_calls{
+    IndexedCall{"pg_like", 0, Tokens::trigrams, TokenCondition::like},
+    IndexedCall{"pg_ilike", 0, Tokens::trigrams, TokenCondition::like},
+    IndexedCall{"ts_match_vq", 0, Tokens::lexemes, TokenCondition::tsquery},
+    IndexedCall{"ts_match_qv", 1, Tokens::lexemes, TokenCondition::tsquery},
+    IndexedCall{"pg_json_contains", 0, Tokens::json_values, TokenCondition::contains_json},
+    IndexedCall{"pg_json_within", 1, Tokens::json_values, TokenCondition::contains_json},
+    IndexedCall{"pg_json_contains", 0, Tokens::json, TokenCondition::contains_json},
+    IndexedCall{"pg_json_within", 1, Tokens::json, TokenCondition::contains_json},
+    IndexedCall{"pg_json_has", 0, Tokens::json, TokenCondition::has_key},
+    IndexedCall{"pg_json_has_all", 0, Tokens::json, TokenCondition::has_all},
+    IndexedCall{"pg_json_has_any", 0, Tokens::json, TokenCondition::has_any},
+    IndexedCall{"pg_array_contains", 0, Tokens::elements, TokenCondition::has_all},
+    IndexedCall{"pg_array_contains", 1, Tokens::elements, TokenCondition::within},
+    IndexedCall{"pg_array_within", 0, Tokens::elements, TokenCondition::within},
+    IndexedCall{"pg_array_within", 1, Tokens::elements, TokenCondition::has_all},
+    IndexedCall{"pg_array_overlaps", 0, Tokens::elements, TokenCondition::has_any},
+    IndexedCall{"pg_array_overlaps", 1, Tokens::elements, TokenCondition::has_any},
+};
+
+std::optional<FoundCondition> call_condition(const ParsedStatement& s, size_t name, const IndexedValue& indexed,
+                                             const IndexedCall& call) {
   const size_t end = skip_parentheses(s, name + 1, s.tokens.size());
   if (end < name + 4) return std::nullopt;
-  std::vector<TokenSpan> arguments = split_row(s, {name + 2, end - 1});
+  const std::vector<TokenSpan> arguments = split_row(s, {name + 2, end - 1});
   if (arguments.size() != 2 && (arguments.size() != 3 || s.cut(arguments[2]) != "'\\'")) return std::nullopt;
-  if (s.is(name, "ts_match_qv")) std::swap(arguments[0], arguments[1]);
-  const TokenCondition kind = is_one_of(s, name, {"pg_like", "pg_ilike"}) ? TokenCondition::like : TokenCondition::tsquery;
-  const auto value = as_indexed(s, arguments[0], indexed, kind);
+  const auto value = as_indexed(s, arguments[call.argument], indexed);
   if (!value) return std::nullopt;
-  return FoundCondition{kind, {name, end}, arguments[1], value->qualifier, value->raised};
+  return FoundCondition{call.kind, {name, end}, arguments[1 - call.argument], value->qualifier, value->raised};
 }
 
 std::optional<FoundCondition> condition_at(const ParsedStatement& s, size_t at, const IndexedValue& indexed) {
-  if (s.symbol(at + 1, "(") && is_one_of(s, at, {"ts_match_vq", "ts_match_qv", "pg_like", "pg_ilike"}))
-    return call_condition(s, at, indexed);
+  for (const IndexedCall& call : indexed_calls) {
+    if (call.tokens != indexed.tokens || !s.is(at, call.function) || !s.symbol(at + 1, "(")) continue;
+    if (auto found = call_condition(s, at, indexed, call)) return found;
+  }
+  if (indexed.tokens != Tokens::trigrams) return std::nullopt;
   const ExpressionMatch value = match_expression(s, at, indexed.expression, indexed.table);
   auto found = value.end == 0 ? std::nullopt : operator_condition(s, {at, value.end});
   if (found) found->qualifier = value.qualifier;
@@ -127,12 +158,11 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
       const std::string text =
           table->column(part.column) != nullptr ? quote_name(table->column(part.column)->name) : part.expression;
       const ParsedStatement expression = parse_statement(text);
-      const IndexedValue indexed{*table, expression, indexed_text(expression, {0, expression.tokens.size()}, *table)};
+      const IndexedValue indexed{*table, index.tokens, expression,
+                                 indexed_text(expression, {0, expression.tokens.size()}, *table)};
       for (size_t i = first; i < s.tokens.size(); ++i) {
         const auto found = condition_at(s, i, indexed);
-        if (!found || !is_repeatable(s, found->pattern) ||
-            (found->kind == TokenCondition::tsquery) != (index.tokens == Tokens::lexemes))
-          continue;
+        if (!found || !is_repeatable(s, found->pattern)) continue;
         if (!std::exchange(any, true)) number_parameters(s, edits);
         const std::string pattern =
             numbered.apply(s.tokens[found->pattern.first].offset, s.tokens[found->pattern.last - 1].end());

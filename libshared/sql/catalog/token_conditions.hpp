@@ -13,10 +13,19 @@
 namespace ddb::sql {
 
 /// The letter before the pattern.
-enum class TokenCondition : char { like = 'L', glob = 'G', tsquery = 'T' };
+enum class TokenCondition : char {
+  like = 'L',
+  glob = 'G',
+  tsquery = 'T',
+  contains_json = 'J',
+  has_key = 'K',
+  has_all = 'A',  // elements of an array, or keys of jsonb, that the pattern lists
+  has_any = 'O',
+  within = 'W',  // an array has no other elements
+};
 
-/// Finds E LIKE Q, E GLOB Q, pg_like(E, Q), pg_ilike(E, Q), ts_match_vq(E, Q) and ts_match_qv(Q, E), where E is what an index is on. The statement's
-/// parameters are numbered then. False: there is nothing to add.
+/// Finds E LIKE Q, E GLOB Q, and the functions for PostgreSQL's LIKE, ILIKE, @@, @>, <@, &&, ?, ?| and ?&, where E is what an index is on.
+/// The statement's parameters are numbered then. False: there is nothing to add.
 bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits);
 
 }  // namespace ddb::sql

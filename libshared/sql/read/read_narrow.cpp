@@ -3,6 +3,7 @@
 
 #include "sql/catalog/token_conditions.hpp"
 #include "sql/read/read_cursor.hpp"
+#include "sql/row/container_tokens.hpp"
 #include "sql/text/candidates.hpp"
 #include "sql/text/matcher.hpp"
 
@@ -13,7 +14,20 @@ namespace {
 Result<std::optional<TextQuery>> candidates_of_condition(std::string_view condition, std::unique_ptr<Tokenizer>& trigrams) {
   const auto kind = static_cast<TokenCondition>(condition.front());
   condition.remove_prefix(1);
-  if (kind == TokenCondition::tsquery) return candidates_of_tsquery(condition);
+  switch (kind) {
+    case TokenCondition::tsquery: return candidates_of_tsquery(condition);
+    case TokenCondition::contains_json: return candidates_with_all(json_tokens(condition).values);
+    case TokenCondition::has_key: return candidates_with_all(element_tokens(condition));
+    case TokenCondition::has_all: return candidates_with_all(array_tokens(condition));
+    case TokenCondition::has_any: return candidates_with_any(array_tokens(condition));
+    case TokenCondition::within: {
+      std::vector<std::string> tokens = array_tokens(condition);
+      tokens.push_back(blank_token());  // the empty array is within every other
+      return candidates_with_any(tokens);
+    }
+    case TokenCondition::like:
+    case TokenCondition::glob: break;
+  }
   if (trigrams == nullptr) {
     auto opened = trigram_tokenizer();
     if (!opened) return std::unexpected(opened.error());
@@ -46,6 +60,7 @@ Result<std::vector<KeyPiece>> matches_within(const TokenIndex& index, const Text
 /// The pieces stay as they are where the index cannot help: it is younger than what is read, or too many rows have the tokens.
 Result<void> ReadCursor::narrow(sqlite3_value* condition) {
   const ValueView value = view_of(condition);
+  if (codec::is_null(value)) pieces_.clear();  // each of the conditions is NULL then
   const auto* const text = std::get_if<std::string_view>(&value);
   const Index& index = *table().index(plan_->narrowing->index);
   if (text == nullptr || (context_.as_of && context_.as_of < table().readable_since(index.id))) return {};

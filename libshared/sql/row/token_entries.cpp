@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "codec/row.hpp"
+#include "sql/row/container_tokens.hpp"
 #include "sql/tsearch/vector.hpp"
 
 namespace ddb::sql {
@@ -127,7 +128,7 @@ TokenMaker::TokenMaker(const Table& table, const Index& index)
 
 Result<std::unique_ptr<TokenMaker>> TokenMaker::open(const Table& table, const Index& index) {
   std::unique_ptr<TokenMaker> maker{new TokenMaker{table, index}};
-  if (index.tokens == Tokens::lexemes) return maker;
+  if (index.tokens != Tokens::fts5 && index.tokens != Tokens::trigrams) return maker;
   auto tokenizer = table.text ? Tokenizer::open(table.text->tokenizer) : trigram_tokenizer();
   if (!tokenizer) return std::unexpected(tokenizer.error());
   maker->tokenizer_ = *std::move(tokenizer);
@@ -138,8 +139,15 @@ Result<void> TokenMaker::cut(std::string_view text, const Tokenizer::Take& take)
   if (kind_ == Tokens::fts5) return tokenizer_->cut(text, take);
   if (kind_ == Tokens::trigrams) return tokenizer_->cut(without_dotted_i(text), take);
   // SQLite's clients may have stored any text. A search that reads such a row reports it.
-  if (const auto vector = tsearch::Vector::parse(text))
+  if (kind_ == Tokens::elements) {
+    std::ranges::for_each(array_tokens(text), take);
+  } else if (kind_ != Tokens::lexemes) {
+    const JsonTokens tokens = json_tokens(text);
+    std::ranges::for_each(tokens.values, take);
+    if (kind_ == Tokens::json) std::ranges::for_each(tokens.keys, take);
+  } else if (const auto vector = tsearch::Vector::parse(text)) {
     for (const tsearch::Entry& entry : vector->entries()) take(entry.lexeme);
+  }
   return {};
 }
 
@@ -154,7 +162,7 @@ Result<RowTokens> TokenMaker::entries(std::span<const ValueView> values, BytesVi
     ++out.length;
   };
   for (uint32_t column = 0; column < values.size(); ++column) {
-    if (std::ranges::find(unindexed_, column) != unindexed_.end()) continue;
+    if (codec::is_null(values[column]) || std::ranges::find(unindexed_, column) != unindexed_.end()) continue;
     std::string spare;
     const std::string_view text = text_to_cut(values[column], spare);
     next = position_of_token(column, 0);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/row/container_tokens.hpp"
 #include "sql/tsearch/query.hpp"
 
 namespace ddb::sql {
@@ -15,7 +16,7 @@ namespace {
 
 using Candidates = std::optional<TextQuery>;
 
-constexpr size_t pattern_trigrams_max = 16;  // each costs a request, and more of them hardly leave out a row
+constexpr size_t required_tokens_max = 16;  // each costs a request, and more of them hardly leave out a row
 
 Candidates both_candidates(Candidates a, Candidates b) {
   if (!a || !b) return a ? std::move(a) : std::move(b);
@@ -42,7 +43,7 @@ std::pair<size_t, bool> first_character(std::string_view text) {
 Candidates candidates_of_pattern(std::string_view pattern, std::string_view wildcards, Tokenizer& trigrams) {
   std::set<std::string> found;
   const auto take = [&](std::string_view token) {
-    if (found.size() < pattern_trigrams_max) found.emplace(token);
+    if (found.size() < required_tokens_max) found.emplace(token);
   };
   pattern = pattern.substr(0, pattern.find('\0'));
   for (size_t begin = 0, at = 0; at <= pattern.size();) {
@@ -103,6 +104,23 @@ std::optional<TextQuery> candidates_of_tsquery(std::string_view query) {
     operands.back() = joined_parts(node.op, std::move(operands.back()), std::move(last));
   }
   return std::move(operands.back().candidates);
+}
+
+std::optional<TextQuery> candidates_with_all(std::vector<std::string> tokens) {
+  std::erase(tokens, blank_token());  // every array contains the empty one
+  std::set<std::string_view> taken;
+  Candidates all;
+  for (const std::string& token : tokens)
+    if (taken.size() < required_tokens_max && taken.insert(token).second)
+      all = both_candidates(std::move(all), TextQuery::of({.token = token}));
+  return all;
+}
+
+std::optional<TextQuery> candidates_with_any(const std::vector<std::string>& tokens) {
+  if (tokens.size() > query_terms_max) return std::nullopt;
+  TextQuery any{.kind = TextQuery::Kind::any};
+  for (const std::string& token : std::set(tokens.begin(), tokens.end())) any.children.push_back(TextQuery::of({.token = token}));
+  return any;
 }
 
 }  // namespace ddb::sql

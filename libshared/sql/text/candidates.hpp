@@ -1,9 +1,11 @@
-// Queries that find at least the rows of another condition, which SQLite then checks for each: of LIKE, GLOB and PostgreSQL's tsquery.
+// Queries that find at least the rows of another condition, which SQLite then checks for each: of LIKE, GLOB, tsquery, jsonb and arrays.
 // Each returns nullopt if any row may match, whatever tokens it has.
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "sql/text/text_query.hpp"
 
@@ -15,5 +17,9 @@ std::optional<TextQuery> candidates_of_like(std::string_view pattern, Tokenizer&
 std::optional<TextQuery> candidates_of_glob(std::string_view pattern, Tokenizer& trigrams);
 
 std::optional<TextQuery> candidates_of_tsquery(std::string_view query);
+
+/// Rows with all, or with any, of these tokens of row/container_tokens.hpp.
+std::optional<TextQuery> candidates_with_all(std::vector<std::string> tokens);
+std::optional<TextQuery> candidates_with_any(const std::vector<std::string>& tokens);
 
 }  // namespace ddb::sql
