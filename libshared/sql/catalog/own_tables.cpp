@@ -32,15 +32,19 @@ void OwnTables::touch(uint64_t table) {
 Result<void> OwnTables::place(std::vector<env::Write> writes) {
   if (writes.empty()) return {};
   own_.reset();
-  if (!load_) load_ = kv_.load();
+  if (!load_) load_ = std::make_unique<SortingLoad>(kv_.load());
   return load_->write(std::move(writes));
 }
 
-Result<void> OwnTables::finish() { return load_ ? load_->finish() : Result<void>{}; }
+Result<void> OwnTables::finish() {
+  if (!load_) return {};
+  if (load_->holds({})) own_.reset();
+  return load_->finish();
+}
 
-Result<env::KvTxn*> OwnTables::own() {
-  if (own_) return own_.get();
-  if (auto done = finish(); !done) return std::unexpected(done.error());
+Result<env::KvTxn*> OwnTables::own(bool with_held) {
+  if (own_ && !(with_held && load_->holds({}))) return own_.get();
+  if (auto done = with_held ? finish() : load_->finish_others(); !done) return std::unexpected(done.error());
   auto txn = kv_.begin({.read_ts = {}, .isolation = env::Isolation::snapshot});
   if (!txn) return std::unexpected(txn.error());
   own_ = *std::move(txn);
@@ -60,7 +64,8 @@ Result<std::vector<std::optional<Bytes>>> OwnTables::get(std::span<const Bytes> 
       where.push_back(i);
     }
     if (wanted.empty() || (own_ones && !placed())) continue;  // nothing of an own table is stored yet
-    const auto from = own_ones ? own() : Result<env::KvTxn*>{&shared_};
+    const auto is_held = [&](const Bytes& key) { return load_->holds(env::point_span(key)); };
+    const auto from = own_ones ? own(std::ranges::any_of(wanted, is_held)) : Result<env::KvTxn*>{&shared_};
     if (!from) return std::unexpected(from.error());
     auto found = (*from)->get(wanted);
     if (!found) return found;
@@ -107,7 +112,7 @@ Result<env::ScanPage> OwnTables::scan(const env::ScanRequest& request) {
     return page;
   }
   if (!placed()) return env::ScanPage{};
-  const auto from = own();
+  const auto from = own(load_->holds(request.span));
   return from ? (*from)->scan(request) : std::unexpected(from.error());
 }
 

@@ -16,6 +16,7 @@
 
 #include "env/kv.hpp"
 #include "sql/catalog/drafts.hpp"
+#include "sql/row/sorting_load.hpp"
 
 namespace ddb::sql {
 
@@ -70,13 +71,14 @@ class OwnTables final : public env::KvTxn {
   Result<Timestamp> commit(std::vector<env::Write> writes) override { return shared_.commit(std::move(writes)); }
 
  private:
-  Result<env::KvTxn*> own();
+  /// `with_held`: the read may meet entries that the load holds back.
+  Result<env::KvTxn*> own(bool with_held = true);
 
   env::Kv& kv_;
   env::KvTxn& shared_;
   const std::function<void(uint64_t table)> on_touch_;
   const DraftTicket* ticket_ = nullptr;
-  std::unique_ptr<env::KvLoad> load_;
+  std::unique_ptr<SortingLoad> load_;
   std::unique_ptr<env::KvTxn> own_;  // begun after all that was placed
   std::set<uint64_t> touched_;
   uint64_t last_touched_ = 0;
