@@ -20,7 +20,7 @@ struct Made {
   std::string sql;
 };
 
-Result<std::vector<Made>> objects(sqlite3* db, std::string_view type) {
+Result<std::vector<Made>> temporary_objects(sqlite3* db, std::string_view type) {
   const auto query =
       Query::prepare(db, "SELECT tbl_name, sql FROM temp.sqlite_schema WHERE type = ?1 AND sql IS NOT NULL ORDER BY rowid");
   if (!query) return std::unexpected(query.error());
@@ -51,12 +51,12 @@ SqlError refused(std::string_view state, std::string message) {
 
 Result<void> TemporaryKeys::learn() {
   if (known_) return {};
-  auto tables = objects(db_, "table");
+  auto tables = temporary_objects(db_, "table");
   if (!tables) return std::unexpected(tables.error());
   const auto with_keys = concerned(*std::move(tables));
   Schema read;
   if (!with_keys.empty()) {
-    const auto indexes = objects(db_, "index");
+    const auto indexes = temporary_objects(db_, "index");
     if (!indexes) return std::unexpected(indexes.error());
     PrivateDb copy;
     if (auto done = copy.run("PRAGMA foreign_keys = OFF"); !done) return done;
