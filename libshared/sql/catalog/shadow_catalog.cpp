@@ -87,6 +87,7 @@ struct ShadowCatalog::Impl {
   Schema schema;
   Schema before;       // the last execute()
   bool can_undo = false;  // the savepoint of the last execute() is open, if it is loaded
+  bool stays_loaded = false;
 
   Result<void> settle() {
     if (!std::exchange(can_undo, false) || db == nullptr) return {};
@@ -134,6 +135,7 @@ ShadowCatalog::~ShadowCatalog() = default;
 
 Result<std::unique_ptr<ShadowCatalog>> ShadowCatalog::open(const Schema& schema) {
   auto shadow = unloaded(schema);
+  shadow->impl_->stays_loaded = true;
   if (auto loaded = shadow->load(); !loaded) return std::unexpected(loaded.error());
   return shadow;
 }
@@ -178,7 +180,7 @@ Result<Schema> ShadowCatalog::execute_on(const Schema& part, std::string_view dd
 
 Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::string, Row>& samples) {
   if (auto done = impl_->settle(); !done) return std::unexpected(done.error());
-  if (const auto part = part_for_definition(impl_->schema, ddl)) {
+  if (const auto part = impl_->stays_loaded ? std::nullopt : part_for_definition(impl_->schema, ddl)) {
     if (is_loaded() && ++impl_->statements_on_parts > statements_before_unload) impl_->db.reset();
     if (!is_loaded()) return execute_on(*part, ddl, samples);
   } else if (auto loaded = load(); !loaded) {

@@ -24,7 +24,7 @@ class ShadowCatalog {
   /// Recreates every object of `schema`, in order of creation.
   static Result<std::unique_ptr<ShadowCatalog>> open(const Schema& schema);
   /// Recreates nothing yet, so it does not check the schema. Until a statement needs all objects, each runs on those that it concerns
-  /// (schema_part.hpp). A shadow goes back to this state when many statements in a row have not needed all.
+  /// (schema_part.hpp). Such a shadow goes back to this state when many statements in a row have not needed all.
   static std::unique_ptr<ShadowCatalog> unloaded(const Schema& schema);
   ~ShadowCatalog();
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "env/random.hpp"
+#include "pg/function/library.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/container_tokens.hpp"
 #include "unit/pg/talk.hpp"
@@ -24,7 +25,7 @@ struct Containers {
   std::string json(int depth) {
     switch (random.below(depth == 0 ? 2 : 6)) {
       case 0: return word();
-      case 1: return pick({"1", "1.0", "10e-1", "0", "-0.0", "1e400", "true", "null", R"("\u0061")"});
+      case 1: return pick({"1", "1.0", "10e-1", "0", "-0.0", "[1e400]", "true", "null", R"("\u0061")"});
       case 2: return "[" + list([&] { return json(depth - 1); }) + "]";
       default:
         return "{" + list([&] {
@@ -54,6 +55,7 @@ int rows_read_by(Talk& talk, const std::string& statement) {
 }  // namespace
 
 TEST_CASE("gin: conditions on jsonb and arrays read few rows") {
+  share_functions();
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (id int PRIMARY KEY, doc jsonb, paths jsonb, tags varchar(9)[], ids int[])"));
   REQUIRE(does(talk,
