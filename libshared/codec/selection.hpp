@@ -112,11 +112,13 @@ struct Selection {
   /// Earlier releases give out all.
   uint32_t first = 0;
   std::vector<SelectOrder> order = {};
+  /// Only rows for which is_sampled() holds at this level are looked at: one in 2^level. Earlier releases look at all.
+  uint32_t sample_level = 0;
 
   bool operator==(const Selection&) const = default;
   static constexpr auto fields() {
     return FieldList<&Selection::key, &Selection::columns, &Selection::condition, &Selection::cells, &Selection::totals,
-                     &Selection::group_by, &Selection::first, &Selection::order>{};
+                     &Selection::group_by, &Selection::first, &Selection::order, &Selection::sample_level>{};
   }
 };
 

@@ -1,10 +1,12 @@
 #include "codec/selector.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "codec/crc.hpp"
 #include "codec/pack.hpp"
 
 namespace ddb::codec {
@@ -39,6 +41,13 @@ std::optional<int64_t> integer_of_part(const Bytes& part) {
 }
 
 }  // namespace
+
+bool is_sampled(BytesView key, uint32_t level) {
+  // A checksum alone is linear, and would pick consecutive keys in a pattern.
+  uint64_t hash = (uint64_t{crc32c(key)} + 1) * 0x9e3779b97f4a7c15;
+  hash = (hash ^ hash >> 32) * 0xbf58476d1ce4e5b9;
+  return std::cmp_greater_equal(std::countl_zero(hash), level);
+}
 
 Result<Selector> Selector::open(BytesView bytes) {
   auto selection = decode<Selection>(bytes);
@@ -84,7 +93,7 @@ Result<void> Selector::prepare() {
   if (auto checked = check_condition(); !checked) return checked;
   for (const auto& step : s.condition)
     integers_.push_back(is_comparison(step.op) ? integer_of_part(step.parts.front()) : std::nullopt);
-  reads_keys_ |= s.first > 0;
+  reads_keys_ |= s.first > 0 || s.sample_level > 0;
   group_values_.resize(s.group_by.size());
   return {};
 }
@@ -105,6 +114,7 @@ Result<void> Selector::check_condition() const {
 }
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
+  if (selection_.sample_level > 0 && !is_sampled(key, selection_.sample_level)) return std::nullopt;
   if (auto opened = open_row(key, row); !opened) return std::unexpected(opened.error());
   if (!selection_.condition.empty()) {
     const auto wanted = condition();

@@ -11,6 +11,9 @@
 
 namespace ddb::codec {
 
+/// The hash of the key begins with `level` zero bits. Gateways and nodes must agree on it: never change.
+bool is_sampled(BytesView key, uint32_t level);
+
 class Selector {
  public:
   /// bad_data: not a Selection, or one that refers to what it does not have.
@@ -23,7 +26,9 @@ class Selector {
   /// take() gives out nothing, but take_gathered() does: groups, or the first rows.
   bool gathers() const { return !selection_.totals.empty() || selection_.first > 0; }
   /// Every row is given out, with these cells.
-  bool only_projects() const { return selection_.cells && selection_.condition.empty() && !gathers(); }
+  bool only_projects() const {
+    return selection_.cells && selection_.condition.empty() && selection_.sample_level == 0 && !gathers();
+  }
   /// False: take() does not look at the key.
   bool reads_keys() const { return reads_keys_; }
   size_t gathered() const { return groups_.size() + first_.size(); }

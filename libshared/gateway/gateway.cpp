@@ -58,6 +58,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
   options.journal = &meta_;
+  options.spawn = [this](std::function<void()> job) { fibers_.spawn(std::move(job)); };
   return options;
 }
 

@@ -106,6 +106,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"schema/view/", nothing, database, saved, vital, knows},
       MetaKey{"setting/", nothing, database, saved, little, knows},
       MetaKey{"setting_copy/", nothing, database, left_out, little, ignores},
+      MetaKey{"statistics/", nothing, database, left_out, little, ignores},
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"use/", nothing, database, left_out, little, ignores},

@@ -15,6 +15,7 @@
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
+#include "sql/statistics/statistics.hpp"
 
 namespace ddb::sql {
 
@@ -60,6 +61,7 @@ struct Catalog::Impl {
   OpenWriters open_writers{metadata, gateway, options};
   SchemaChanger changer;
   DroppedTables dropped;
+  Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   std::atomic<bool> ticking = false;
   Instant swept{};  // tick() alone
 };
@@ -112,6 +114,7 @@ bool SchemaPin::is_behind_rows(uint64_t version) const {
 
 Catalog::Catalog(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Catalog::~Catalog() {
+  impl_->statistics.close();
   impl_->row_ids.give_back();
   impl_->gateway.leave();
 }
@@ -210,6 +213,7 @@ Result<std::shared_ptr<const Access>> Catalog::access() {
   return schema->access ? schema->access : none;
 }
 RowIds& Catalog::row_ids() { return impl_->row_ids; }
+Statistics& Catalog::statistics() { return impl_->statistics; }
 
 std::unique_ptr<Draft> Catalog::draft(std::shared_ptr<const Schema> base) {
   return std::make_unique<Draft>(impl_->drafts, std::move(base));
@@ -251,6 +255,7 @@ Result<void> Catalog::tick() {
     impl_->swept = now;
     done = impl_->drafts.sweep();
   }
+  if (done) impl_->statistics.tick();
   impl_->ticking = false;
   return done;
 }

@@ -81,6 +81,8 @@ struct CatalogOptions {
   std::function<Result<void>(const WorkProgress& progress)> on_work = {};
   /// Of the cluster (journal.hpp); outlives the catalog. nullptr: dropped tables cannot be read, and truncations are not noted.
   JournaledMeta* journal = nullptr;
+  /// Runs a job in the background, where it may wait. Empty: only ANALYZE gathers statistics.
+  std::function<void(std::function<void()>)> spawn = {};
 };
 
 class Catalog;
@@ -89,6 +91,7 @@ class InDoubtSchema;
 class Draft;
 class OpenWriters;
 class RowidFloors;
+class Statistics;
 enum class Side : uint8_t;
 struct MigrationOrder;
 
@@ -227,6 +230,7 @@ class Catalog {
   RowIds& row_ids();
   RowidFloors& rowid_floors();
   OpenWriters& open_writers();
+  Statistics& statistics();
   DatabaseNumbers numbers();
 
   struct Impl;

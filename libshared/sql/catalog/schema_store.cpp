@@ -10,6 +10,7 @@
 #include "sql/catalog/inherited_places.hpp"
 #include "proto/migration.hpp"
 #include "sql/catalog/rowid_floors.hpp"
+#include "sql/statistics/stored_statistics.hpp"
 
 namespace ddb::sql {
 
@@ -181,7 +182,7 @@ Result<Revision> SchemaStore::settle(const Schema& after) {
 }
 
 Result<void> SchemaStore::forget_row_ids(uint64_t table) {
-  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table)), erase(RowidFloors::key(table))});
+  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table)), erase(RowidFloors::key(table)), StoredStatistics::erasure(table)});
   if (!done) return std::unexpected(done.error());
   return {};
 }

@@ -50,7 +50,7 @@ class SchemaStore {
   /// As sql::level_of().
   SchemaLevel level_of(const Schema& schema) { return levels_.of(schema); }
 
-  /// A dropped table's leased rowids.
+  /// A dropped table's leased rowids, and its statistics.
   Result<void> forget_row_ids(uint64_t table);
 
   /// A migration of that name is done.

@@ -1,0 +1,53 @@
+// The statistics of one table in the metadata, where gateways share them. They are outside the versions of the schema.
+//
+//   statistics/<table id>/head   StatisticsHead, which gateways poll
+//   statistics/<table id>/data   TableStatistics
+#pragma once
+
+#include <memory>
+
+#include "env/meta.hpp"
+#include "sql/statistics/table_statistics.hpp"
+
+namespace ddb::sql {
+
+/// Stored: append fields only.
+struct StatisticsHead {
+  Timestamp taken{};     // when the sample was begun; zero: there is none
+  uint64_t rows = 0;     // at that time
+  uint32_t shape = 0;    // sampled_shape() at that time
+  uint64_t changes = 0;  // rows that gateways have reported as changed since
+  Timestamp claimed{};   // when a gateway last said that it was taking a new sample; zero: none has
+
+  static constexpr auto fields() {
+    return FieldList<&StatisticsHead::taken, &StatisticsHead::rows, &StatisticsHead::shape, &StatisticsHead::changes,
+                     &StatisticsHead::claimed>{};
+  }
+};
+
+/// Errors are those of env::Meta. A value that cannot be decoded counts as absent. Not thread-safe.
+class StoredStatistics {
+ public:
+  StoredStatistics(env::Meta& meta, uint64_t table) : meta_{meta}, table_{table} {}
+
+  static env::MetaOp erasure(uint64_t table);
+
+  Result<StatisticsHead> read_head();
+  /// nullptr: there are none.
+  Result<std::shared_ptr<const TableStatistics>> read_data();
+  /// Adds changes to an existing head, and returns it.
+  Result<StatisticsHead> add_changes(uint64_t rows);
+  Result<void> claim(Timestamp now);
+  Result<void> write(const StatisticsHead& head, const TableStatistics& data);
+  Result<void> erase();
+
+ private:
+  /// False: another gateway has written the head since read_head().
+  Result<bool> replace_head(const StatisticsHead& head);
+
+  env::Meta& meta_;
+  uint64_t table_;
+  Revision revision_;  // of the head that was read last
+};
+
+}  // namespace ddb::sql
