@@ -34,7 +34,8 @@ bool writes(const Statement& statement) {
     const size_t what = s.is(2, "ANALYZE") ? 3 : s.tokens.size();
     return s.is(what, "INSERT") || s.is(what, "UPDATE") || s.is(what, "DELETE") || s.is(what, "REPLACE");
   }
-  return changes_data(statement.kind) || std::holds_alternative<ScriptCommand>(statement.command) || std::holds_alternative<TruncateCommand>(statement.command) ||
+  if (const auto* script = std::get_if<ScriptCommand>(&statement.command)) return script->tag != "ANALYZE" && script->tag != "VACUUM";
+  return changes_data(statement.kind) || std::holds_alternative<TruncateCommand>(statement.command) ||
          std::holds_alternative<CreateAsCommand>(statement.command) || std::holds_alternative<TypeCommand>(statement.command) || std::holds_alternative<MaterializedCommand>(statement.command) ||
          std::holds_alternative<DefineCommand>(statement.command) || std::holds_alternative<CreateCommand>(statement.command);
 }

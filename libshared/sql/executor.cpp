@@ -8,6 +8,7 @@
 #include "base/append.hpp"
 #include "base/assert.hpp"
 #include "sql/catalog/database_numbers.hpp"
+#include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/pragma.hpp"
 #include "sql/pragma_tables.hpp"
@@ -117,6 +118,7 @@ Result<void> Executor::open() {
   // These would show what sessions make of statements and tables: texts and names that are nobody's business.
   for (const char* module : {"sqlite_stmt", "dbstat"}) sqlite3_create_module_v2(db_.get(), module, nullptr, nullptr, nullptr);
   read_tables_.emplace(db_.get(), [this] { return hidden(); });
+  optimizer_ = std::make_unique<Optimizer>(db_.get(), *read_tables_, temporary_, catalog_.statistics());
   DDB_ASSERT(register_list_table(db_.get(), "$sequence", "name, seq", [this] { return sequences(); }) == SQLITE_OK);
   DDB_ASSERT(add_generate_series(db_.get()) == SQLITE_OK);
   if (auto added = add_pragma_tables(*this); !added) return added;
@@ -261,6 +263,7 @@ void Executor::end(bool keep) {
   if (draft_) catalog_.discard(*draft_, txn_->has_placed());
   txn_.reset();
   draft_.reset();
+  optimizer_->end_transaction(keep);
   if (keep && !emptied_.empty()) catalog_.note_emptied(committed, emptied_);
   emptied_.clear();
   for (const std::string& name : std::exchange(numbers_set_, {}))
@@ -285,6 +288,11 @@ Result<void> Executor::clear_main() {
   }
   objects->reset();
   return db_.run(drops);
+}
+
+void Executor::use_mechanisms(Mechanisms on) {
+  read_tables_->mechanisms() = on;
+  if (schema_) planner_.use_schema(*schema_);
 }
 
 Result<void> Executor::use_triggers(bool on) {
@@ -489,6 +497,9 @@ std::optional<Executor::Bound> Executor::bind_literals(const ParsedStatement& s)
 SqlResult<Executor::Bound> Executor::bind_plan(std::shared_ptr<Plan> plan, std::span<const Parameter> parameters) const {
   auto values = bind_parameters(*plan, parameters);
   if (!values) return std::unexpected(values.error());
+  const bool explains = log_ != nullptr || plan->kind == StatementKind::explain;
+  // A read of the past must not wait for leaders, which a sample does.
+  if (!plan->by_key) optimizer_->choose(*plan, {*values, explains, txn_->only_reads() ? nullptr : &lock_limits.interrupted});
   return Bound{.plan = std::move(plan), .values = *std::move(values), .runs = 1, .owned = {}};
 }
 
@@ -525,6 +536,7 @@ SqlResult<std::vector<ValueView>> Executor::bind_parameters(const Plan& plan,
 }
 
 void Executor::bind_run(const Query& query, const Bound& bound, size_t run) const {
+  if (bound.plan->variants) optimizer_->before_step(*bound.plan, query);
   const size_t width = bound.values.size() / bound.runs;
   const auto count = std::min(width, static_cast<size_t>(query.parameters()));
   for (size_t i = 0; i < count; ++i) query.bind(static_cast<int>(i) + 1, bound.values[run * width + i]);
@@ -547,6 +559,8 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
     return run_number_pragma(*request.parsed, *this, std::exchange(next_locks_, env::LockMode::none) != env::LockMode::none);
   auto bound = bind(request);
   if (!bound) return std::unexpected(bound.error());
+  // SQLite forgets an interrupt that came during a wait for statistics.
+  if (auto goes_on = bound->plan->variants ? unless_interrupted({}) : std::nullopt; !goes_on) return std::unexpected(goes_on.error());
   if (auto admitted = admits(*bound->plan); !admitted) return std::unexpected(admitted.error());
   if (role_ != everybody && judges) judged_ = {request.sql, rights_changes_};
   for (const std::string& table : bound->plan->audited) options_.audit(bound->plan->tag, table, nullptr);
@@ -644,7 +658,7 @@ std::optional<FirstRead> Executor::first_read(const Bound& bound) {
 
 /// Has the ranges add up what a statement asks for; nullptr: it needs the rows themselves.
 SqlResult<const Query*> Executor::by_totals(const Bound& bound) {
-  TotalsQuery* const totals = bound.plan->totals.get();
+  TotalsQuery* const totals = bound.plan->skips_totals ? nullptr : bound.plan->totals.get();
   auto read = totals == nullptr ? std::nullopt : totals->start([&](const Query& query) { bind_run(query, bound, 0); });
   if (!read) return nullptr;
   bind_run(totals->probe(), bound, 0);
@@ -690,6 +704,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   const auto finished = keeps ? finish_change(mark, check_unique) : SqlResult<void>{};
   if (!changed && !kept_changes_) checks_.abandon_statement();
   if (!changed && !finished) kept_changes_ = false;
+  const auto rows_changed = static_cast<uint64_t>(std::max(changed_so_far(), changed.value_or(0)));  // with triggers and cascades
   count(changed, finished);
   if (!keeps || !finished) buffer.undo_to(mark);
   if (!txn_->has_savepoints()) buffer.forget_marks();
@@ -698,6 +713,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
     if (txn_ == nullptr) break;
     txn_->touch(table);
     if (!one_statement_) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table);
+    optimizer_->note_changes(table, rows_changed);
   }
   rows_since_ |= draft_ != nullptr;
   if (draft_ && changed && finished) {

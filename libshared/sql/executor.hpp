@@ -33,6 +33,8 @@
 
 namespace ddb::sql {
 
+class Optimizer;
+
 /// A statement as the client gave it.
 struct Request {
   std::string_view sql;
@@ -201,8 +203,14 @@ class Executor {
   std::shared_ptr<const std::set<std::string>> hidden();
   /// As the running statement was judged, or else the last one.
   bool may(Right right, uint64_t table) const { return role_ == everybody || !judges || rights_.may(right, table); }
+  /// The role may see every value of the column.
+  bool may_tell(const Table& table, uint32_t column) const;
   bool truncates = false;  // the DELETE to be run is a TRUNCATE, whose right has been checked: only its triggers are judged
   bool judges = true;  // what a statement may do is looked at
+
+  Mechanisms mechanisms() { return read_tables_->mechanisms(); }
+  /// Between statements.
+  void use_mechanisms(Mechanisms on);
 
   DrawnNumbers& drawn() { return sequences_.drawn(); }
   Result<Timestamp> now() { return kv_.now(); }
@@ -281,7 +289,7 @@ class Executor {
   void stop_waiting(const SqlError* error);
   std::optional<FirstRead> first_read(const Bound& bound);
   SqlResult<const Query*> by_totals(const Bound& bound);
-  SqlResult<void> note_unread(std::string_view sql, RouteLog& log);
+  SqlResult<void> note_unread(const Request& request, RouteLog& log);
   SqlResult<Outcome> change(const Bound& bound, bool check_unique);
   int64_t changed_so_far() const;
   void count(const SqlResult<int64_t>& changed, const SqlResult<void>& finished);
@@ -317,7 +325,6 @@ class Executor {
   SqlResult<std::optional<Bytes>> unless_interrupted(Result<std::optional<Bytes>> read) const;
 
   SqlError in_words(Error error) const;
-  bool may_tell(const Table& table, uint32_t column) const;
   void name_key(Error& error) const;
 
   env::Kv& kv_;
@@ -336,6 +343,7 @@ class Executor {
   TemporaryKeys temporary_keys_;
   std::optional<ReadTables> read_tables_;
   Planner planner_;
+  std::unique_ptr<Optimizer> optimizer_;
   std::unordered_map<std::string, std::shared_ptr<Plan>> actions_;  // of foreign keys, by their text
   Query real_;  // SELECT CAST(? AS REAL): SQLite's own reading of a number
   std::shared_ptr<const Schema> schema_;  // the installed one

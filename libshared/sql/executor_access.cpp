@@ -79,7 +79,8 @@ Result<const Rights*> Executor::rights() {
 bool Executor::may_tell(const Table& table, uint32_t column) const {
   const bool named = column != rowid_column && column != expression_column;
   if (role_ == everybody || !judges) return true;
-  const bool restricted = !rights_.bypasses_policies() && RowSecurity::of(*schema_, table.name).applies(rights_.owns(table.id));
+  const bool restricted =
+      !rights_.bypasses_policies() && RowSecurity::of(*present_schema(), table.name).applies(rights_.owns(table.id));
   return !restricted && rights_.may(Right::select, table.id, named ? column : all_columns);
 }
 

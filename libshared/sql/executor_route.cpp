@@ -26,7 +26,7 @@ std::optional<Detail> read_detail(std::string_view text) {
   name.remove_prefix(std::min(name.size(), name.find(' ') + 1));
   std::string_view path = text.substr(colon + 1);
   if (path.ends_with(" LEFT-JOIN")) path.remove_suffix(std::string_view{" LEFT-JOIN"}.size());
-  return Detail{std::string{name}, std::string{path}};
+  return Detail{std::string{name}, std::string{PathLabel::parse(path).path}};
 }
 
 /// The table that goes by a name in the statement.
@@ -62,15 +62,16 @@ SqlResult<void> Executor::route(const Request& request, RouteLog& log) {
   if (reads == nullptr) return {};  // what an INSERT would look up hangs on what its SELECT finds
   bind_run(*reads, *bound, 0);
   if (auto done = step_to_end(*reads, nullptr); !done) return done;
-  return note_unread(request.sql, log);
+  return note_unread(request, log);
 }
 
 /// Inner tables of joins, which no cursor has come to: any of their ranges may be asked.
-SqlResult<void> Executor::note_unread(std::string_view sql, RouteLog& log) {
-  auto plan = this->plan("EXPLAIN QUERY PLAN " + std::string{sql});
+SqlResult<void> Executor::note_unread(const Request& request, RouteLog& log) {
+  const std::string_view sql = request.sql;
+  const auto plan = bind({"EXPLAIN QUERY PLAN " + std::string{sql}, request.parameters});
   if (!plan) return std::unexpected(plan.error());
   std::vector<std::vector<Value>> rows;
-  if (auto done = step_to_end((*plan)->main, &rows); !done) return done;
+  if (auto done = step_to_end(plan->plan->main, &rows); !done) return done;
   const ParsedStatement s = parse_statement(sql);
   for (const auto& row : rows) {
     const auto* text = row.size() > 3 ? std::get_if<std::string>(&row[3]) : nullptr;

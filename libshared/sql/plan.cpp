@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "sql/catalog/index_expressions.hpp"
 #include "sql/catalog/token_conditions.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/row_lists.hpp"
@@ -75,7 +74,9 @@ void Planner::use_schema(const Schema& schema) {
 bool Planner::may_join_outer(const ParsedStatement& s) {
   const bool own = has_outer_join(s);
   temporary_outer_joins_ |= own && s.head.kind == StatementKind::create;
-  return own || stored_outer_joins_ || temporary_outer_joins_;
+  const auto is_table = [&](const SourceName& source) { return schema_->find_view(s.name(source.name)) == nullptr; };
+  const auto reads_only_tables = [&] { return s.head.kind == StatementKind::select && !temporary_.used() && std::ranges::all_of(sources_of(s), is_table); };
+  return own || (stored_outer_joins_ && !reads_only_tables()) || temporary_outer_joins_;
 }
 
 std::shared_ptr<Plan> Planner::find(std::string_view sql) {
@@ -211,8 +212,6 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_select(const ParsedStatement& s) 
   fit_read_tables(s, edits);
   // Where a hidden column is out of reach, the expression was of another table.
   if (Edits with_tokens = edits; name_token_conditions(s, *schema_, with_tokens) && Query::prepare(db_, with_tokens.apply())) edits = std::move(with_tokens);
-  Edits with_expressions = edits;
-  if (name_index_expressions(s, *schema_, with_expressions) && Query::prepare(db_, with_expressions.apply())) return make_query(s, with_expressions);
   return make_query(s, edits);
 }
 
@@ -277,7 +276,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   if (!main) return std::unexpected(refused(head.dml, s, table, main.error()));
   plan.main = *std::move(main);
   plan.columns = columns_of(plan.main);
-  if (!rewritten.load.empty()) {
+  if (!rewritten.load.empty() && s.is(0, "EXPLAIN") && s.is(1, "QUERY")) {  // the load finds the rows, not the stage
+    if (auto load = Query::prepare(db_, "EXPLAIN QUERY PLAN " + rewritten.load, true)) plan.main = *std::move(load);
+  } else if (!rewritten.load.empty()) {
     auto load = Query::prepare(db_, rewritten.load, true);
     if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
     plan.load = *std::move(load);

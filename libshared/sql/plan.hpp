@@ -23,6 +23,10 @@
 
 namespace ddb::sql {
 
+namespace optimize {
+class PlanVariants;
+}
+
 /// A SELECT, EXPLAIN, INSERT, UPDATE or DELETE of one schema version on one connection.
 struct Plan {
   StatementKind kind = StatementKind::select;
@@ -52,6 +56,8 @@ struct Plan {
   bool reads_temporary = false;         // it may
   std::string secured{};                // a table whose policies it has (SE13); empty: none. `main` may have one more result column
   std::vector<std::string> audited{};   // tables that it uses, and that ask to be told of
+  std::shared_ptr<optimize::PlanVariants> variants{};  // of its queries, from its first run on (optimizer.hpp)
+  bool skips_totals = false;            // `main` now reads less than `totals` would
 
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
   /// Of the rows that an UPDATE or DELETE finds (K5).

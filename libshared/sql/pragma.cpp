@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/planner_commands.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -98,6 +99,8 @@ SqlResult<Outcome> run_number_pragma(const ParsedStatement& s, Executor& executo
 
 SqlResult<Outcome> run_analyze(const ParsedStatement& s, Executor& executor, Catalog& catalog) {
   auto outcome = run_on_shadow(s, executor);  // which knows what the statement may name
+  if (const auto done = outcome && s.is(0, "ANALYZE") ? analyze_tables(s, executor, catalog.statistics()) : Result<void>{}; !done)
+    return std::unexpected(to_sql_error(done.error()));
   if (!outcome || !s.is(0, "REINDEX")) return outcome;
   if (executor.is_read_only()) return std::unexpected(read_only_session());
   if (auto done = catalog.execute(s.cut({0, s.tokens.size()})); !done) return std::unexpected(to_sql_error(done.error()));
@@ -111,6 +114,7 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
     if (s.head.pragma.assigns && !in_transaction) executor.asked_for_foreign_keys = is_true(s.head.pragma.value);
     return switch_setting(s, executor.foreign_keys, !in_transaction);
   }
+  if (name == "disabled_mechanisms") return pragma_mechanisms(s, executor);
   if (name == "query_only") return switch_setting(s, executor.query_only, true);
   if (name == "defer_foreign_keys") return switch_setting(s, executor.defer_foreign_keys, true);
   if (name == "schema_version") return one_value(s, static_cast<int64_t>(executor.present_schema()->version));

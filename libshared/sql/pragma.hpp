@@ -24,7 +24,7 @@ bool is_among(const std::set<std::string>& hidden, const Value& name);
 /// PRAGMA module_list is to show this one. `hidden` may be nullptr.
 bool shows_module(const std::set<std::string>* hidden, const Value& name);
 
-/// ANALYZE, which has nothing to do here, and REINDEX, which makes sure that indexes and rows say the same.
+/// ANALYZE, which refreshes statistics, and REINDEX, which makes sure that indexes and rows say the same.
 SqlResult<Outcome> run_analyze(const ParsedStatement& s, Executor& executor, Catalog& catalog);
 
 }  // namespace ddb::sql

@@ -366,6 +366,7 @@ void Session::unlock_since_savepoint() {
 bool Session::has_locks() const { return impl_->executor.in_transaction() && impl_->executor.transaction().has_locks(); }
 Result<OpenWriters::Blockers> Session::open_writers(const std::set<uint64_t>& tables) { return impl_->open_writers(tables); }
 bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
+uint64_t Session::rows_examined() const { return impl_ ? impl_->executor.lock_limits.counts.rows_examined : 0; }
 void Session::note_effect() { impl_->has_effect = true; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }
 bool Session::has_changed(BytesView prefix) const {

@@ -157,6 +157,8 @@ class Session {
   Result<std::function<Result<std::vector<uint32_t>>()>> open_writers(const std::set<uint64_t>& tables);
   /// The running statement waits for another transaction's lock. From any thread.
   bool waits_for_lock() const;
+  /// By the nodes, for all statements of the session so far: as env::ReadCounts.
+  uint64_t rows_examined() const;
   /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.
   void note_effect();
   /// Who others are told that has locked rows, from the next transaction on: as env::TxnOptions's session.

@@ -5,6 +5,7 @@
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/integrity.hpp"
+#include "sql/planner_commands.hpp"
 #include "sql/pragma.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session_impl.hpp"
@@ -61,6 +62,7 @@ SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Deliv
   if (name == "transaction_isolation") return pragma_isolation(s, delivery);
   if (name == "migration") return pragma_migration(s, delivery);
   if (name == "transaction_id") return pragma_transaction_id(s, delivery);
+  if (name == "statistics") return deliver(pragma_statistics(s, executor, catalog.statistics()), delivery);
   if (name == "foreign_key_check") return foreign_key_check(s, delivery);
   const bool looks_at_all = name == "integrity_check" || name == "quick_check";
   const bool sets_for_all = s.head.pragma.assigns && DatabaseNumbers::has(s.head.pragma);

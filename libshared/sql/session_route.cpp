@@ -35,7 +35,9 @@ SqlResult<void> Session::Impl::run_traced(const RouteStatement& route, const Req
   DiscardRows discard;
   Delivery nobody{discard};
   executor.trace(&told);
+  const uint64_t trips_before = executor.lock_limits.counts.round_trips;
   const auto done = execute({route.sql, request.parameters, nullptr}, nobody);
+  told.round_trips = executor.lock_limits.counts.round_trips - trips_before;
   executor.trace(nullptr);
   return done ? SqlResult<void>{} : std::unexpected(done.error());
 }

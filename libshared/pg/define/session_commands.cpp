@@ -1,6 +1,9 @@
 // Transactions, settings, locks, notifications and upkeep.
+#include <algorithm>
+
 #include "pg/define/command_readers.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::commands {
 
@@ -70,9 +73,19 @@ Read listen(const Node& node, const Reading&) { return ListenCommand{text_of(nod
 
 Read notify(const Node& node, const Reading&) { return NotifyCommand{text_of(node, "conditionname"), text_of(node, "payload")}; }
 
-Read upkeep(const Node& node, const Reading&) {
+Read upkeep(const Node& node, const Reading& reading) {
   node.skip();
-  if (node.is("VacuumStmt")) return NoCommand{node["is_vacuumcmd"] ? "VACUUM" : "ANALYZE"};
+  if (node.is("VacuumStmt")) {
+    const auto analyzes = [](const Node& option) { return option["defname"].text() == "analyze"; };
+    if (node["is_vacuumcmd"] && std::ranges::none_of(node["options"], analyzes)) return NoCommand{"VACUUM"};
+    ScriptCommand out{node["is_vacuumcmd"] ? "VACUUM" : "ANALYZE", {}};
+    if (node["rels"].size() == 0) out.statements.emplace_back("ANALYZE");
+    for (const Node& named : node["rels"]) {  // temporary tables and catalogs have no statistics
+      const sql::Table* const table = reading.schema.find_table(existing_name(named["relation"], reading));
+      if (table != nullptr && table->id < temporary_ids) out.statements.push_back("ANALYZE main." + sql::quote_name(table->name));
+    }
+    return out;
+  }
   return NoCommand{node.is("ClusterStmt") ? "CLUSTER" : "CHECKPOINT"};
 }
 

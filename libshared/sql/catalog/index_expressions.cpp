@@ -1,10 +1,8 @@
 #include "sql/catalog/index_expressions.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "sql/catalog/partial_index.hpp"
-#include "sql/parse/hidden_names.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
@@ -30,33 +28,6 @@ ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const Pars
 }
 
 namespace {
-
-bool is_any(const ParsedStatement& s, size_t token, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(words, [&](std::string_view word) { return s.is(token, word) || s.symbol(token, word); });
-}
-
-/// Behind a literal or a parameter; `at` itself: there is none.
-size_t behind_value(const ParsedStatement& s, size_t at) {
-  const size_t value = s.symbol(at, "-") ? at + 1 : at;
-  if (value >= s.tokens.size()) return at;
-  static constexpr std::array kinds{TokenKind::integer, TokenKind::real, TokenKind::string, TokenKind::blob, TokenKind::parameter};
-  return std::ranges::count(kinds, s.tokens[value].kind) > 0 ? value + 1 : at;
-}
-
-/// Behind the comparison that begins at token `at`, and is a condition of its own; 0: there is none.
-size_t behind_comparison(const ParsedStatement& s, size_t at) {
-  const bool between = s.is(at, "BETWEEN");
-  if (!between && !is_any(s, at, {"=", "==", "<", "<=", ">", ">="})) return 0;
-  size_t end = behind_value(s, at + 1);
-  if (between && end > at + 1 && s.is(end, "AND")) {
-    const size_t second = end + 1;
-    end = behind_value(s, second);
-    if (end == second) return 0;
-  } else if (between || end == at + 1) {
-    return 0;
-  }
-  return end == s.tokens.size() || is_any(s, end, {"AND", "OR", ")", "GROUP", "ORDER", "LIMIT", "HAVING", "WINDOW"}) ? end : 0;
-}
 
 /// Of an outer join, the tables that may give a row of NULLs. There coalesce(c, 0) is 0, and the hidden column is NULL.
 std::vector<TokenSpan> optional_sources(const ParsedStatement& s) {
@@ -103,32 +74,6 @@ std::vector<IndexExpression> index_expressions(const Table& table) {
     }
   }
   return found;
-}
-
-bool name_index_expressions(const ParsedStatement& s, const Schema& schema, Edits& edits) {
-  const auto tables = tables_with_expressions(s, schema);
-  size_t selects = 0;  // a column of an inner one may have the name of one outside
-  for (size_t i = 0; i < s.tokens.size(); ++i) selects += s.is(i, "SELECT") ? 1 : 0;
-  if (tables.empty() || selects != 1) return false;
-  Edits numbered{s.text};
-  number_parameters(s, numbered);
-  bool any = false;
-  for (const Table* table : tables) {
-    for (const IndexExpression& one : index_expressions(*table)) {
-      const ParsedStatement expression = parse_statement(one.text);
-      for (size_t i = 1; i < s.tokens.size(); ++i) {
-        if (!is_any(s, i - 1, {"WHERE", "AND", "OR", "ON", "NOT", "("})) continue;
-        const ExpressionMatch found = match_expression(s, i, expression, *table);
-        const size_t end = found.end > 0 ? behind_comparison(s, found.end) : 0;
-        if (end == 0) continue;
-        if (!std::exchange(any, true)) number_parameters(s, edits);
-        const std::string same = numbered.apply(s.tokens[found.end].offset, s.tokens[end - 1].end());
-        edits.insert(s.tokens[i].offset, "(");
-        edits.insert(s.tokens[end - 1].end(), " AND " + found.qualifier + quote_name(hidden_name(one.column)) + " " + same + ")");
-      }
-    }
-  }
-  return any;
 }
 
 }  // namespace ddb::sql

@@ -3,7 +3,7 @@
 //
 //   WHERE lower(name) = 'x'    WHERE (lower(name) = 'x' AND "$x7_0" = 'x')
 //
-// The new one says the same again. It is there to be seen by xBestIndex, and hardly ever computed.
+// The new one says the same again. It is there to be seen by xBestIndex, and hardly ever computed. optimize/rule_expressions.cpp adds it.
 #pragma once
 
 #include <string>
@@ -37,8 +37,5 @@ struct ExpressionMatch {
 ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const ParsedStatement& expression, const Table& table);
 /// Tables with such hidden columns that the query names, and that always give a row.
 std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, const Schema& schema);
-
-/// Adds the conditions to a query with one SELECT. Its parameters are numbered then. False: there is nothing to add.
-bool name_index_expressions(const ParsedStatement& s, const Schema& schema, Edits& edits);
 
 }  // namespace ddb::sql

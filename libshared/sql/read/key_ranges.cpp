@@ -183,7 +183,7 @@ class PieceMaker {
 
   /// A NULL compares with nothing; a number says nothing about a TEXT column.
   std::optional<Bound> bound_of(const std::optional<KeyTerm>& term, Affinity affinity, Collation collation, Bounds& bounds) const {
-    if (!term) return std::nullopt;
+    if (!term || term->op == Op::not_null) return std::nullopt;
     Value value = apply_affinity(arguments_[term->argument], affinity, collation);
     bounds.nothing |= is_null(value);
     if ((is_number(value) && affinity == Affinity::text) || !sorts_as_key(value, collation)) return std::nullopt;

@@ -69,6 +69,7 @@ struct ReadContext {
   Timestamp as_of{};  // what it reads at, when that is in the past
   std::optional<Error> error;
   Mechanisms mechanisms;
+  std::shared_ptr<const PlanHints> hints;  // of the statement in hand; nullptr: none
   bool one_query = false;            // is all of the transaction
   bool outer_joins = true;           // the statement in hand may have some
   bool other_values = false;         // it has columns that no read table gives: of the row that it changes, of temporary tables

@@ -29,14 +29,14 @@ constexpr size_t totals_pieces_max = 64;
 
 uint32_t page_size(const ReadPlan& plan, bool entries, sqlite3_value** arguments) {
   const auto argument = [&](int i) { return i < 0 ? sqlite3_int64{0} : sqlite3_value_int64(arguments[i]); };
-  const sqlite3_int64 limit = std::min<sqlite3_int64>(argument(plan.limit), rows_max);
+  const sqlite3_int64 limit = std::min<sqlite3_int64>(plan.limit >= 0 ? argument(plan.limit) : plan.rows_wanted, rows_max);
   const sqlite3_int64 offset = std::clamp<sqlite3_int64>(argument(plan.offset), 0, rows_max);
   if (limit <= 0) return entries ? first_entries : first_rows;  // none, or a negative one, which is none
   return static_cast<uint32_t>(std::min<sqlite3_int64>(limit + offset, rows_max));
 }
 
 bool is_limited(const ReadPlan& plan, sqlite3_value** arguments) {
-  return plan.limit >= 0 && sqlite3_value_int64(arguments[plan.limit]) > 0;
+  return plan.limit >= 0 ? sqlite3_value_int64(arguments[plan.limit]) > 0 : plan.rows_wanted > 0;
 }
 
 /// Tells apart what parts of keys do not: 1 and 1.0.
@@ -361,8 +361,14 @@ Result<Bytes> ReadCursor::order_key(size_t i) {
   if (!row) return std::unexpected(row.error());
   const auto values = views(*row);
   Bytes by;
-  for (const auto& term : plan_->order)
-    codec::append_key_part(by, column_value(table(), RowView{row->rowid, values}, term.column), term.order);
+  position_ = i;  // for index_expression()
+  for (const auto& term : plan_->order) {
+    const auto value = is_expression_id(term.column) ? index_expression(expression_id(0) - term.column)
+                                                     : column_value(table(), RowView{row->rowid, values}, term.column);
+    if (!value) return std::unexpected(value.error());
+    codec::append_key_part(by, *value, term.order);
+  }
+  reset_row();
   return by;
 }
 

@@ -3,11 +3,15 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <bit>
+#include <cmath>
 #include <span>
+#include <tuple>
 #include <utility>
 
 #include "sql/catalog/index_expressions.hpp"
 #include "sql/read/row_selection.hpp"
+#include "sql/read/selectivity.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -17,21 +21,16 @@ namespace {
 
 using Op = KeyTerm::Op;
 
-// Guesses without statistics, SQLite's own (where.c): a million rows, ten for an equal key, a quarter for one bound.
-constexpr double rows_of_table = 1'000'000;
-constexpr double rows_of_equal = 10;
-constexpr double rows_of_in = 10;
+// Guesses and costs beside those of plan_hints.hpp.
 constexpr double rows_of_tokens = 100;
-constexpr double one_bound = 0.25;
-constexpr double two_bounds = 1.0 / 64;
 constexpr double share_of_partial = 1.0 / 16;  // of the rows in an index WHERE c = 5
-// Costs in rows that come along with a scan.
-constexpr double cost_of_request = 10;
-constexpr double cost_of_lookup = 3;    // of a row through an index
 constexpr double cost_of_entry = 0.7;   // of a row that its index entry tells all about
 constexpr double cost_of_scatter = 0.4;  // added to that if scatters_lookups(): just enough to prefer the rows themselves
 constexpr double cost_of_sort = 2;      // per row, when ORDER BY is left to SQLite
 constexpr double cost_of_sort_limited = 10;  // the same when a LIMIT would have stopped early
+constexpr double cost_of_round_trip = 50;  // of a look-up from a stage, which shares its request with no other
+constexpr double uneven_matches = 2;  // rows that pass a filter are seldom spread evenly along an order
+constexpr int lists_told_max = 32;    // sqlite3_vtab_in() knows only so many constraints
 
 Collation declared_collation(const Table& table, uint32_t id) {
   const Column* column = table.column(id);
@@ -41,7 +40,8 @@ Collation declared_collation(const Table& table, uint32_t id) {
 /// Makes the plan for one path, and says what it would cost.
 class PathPlanner {
  public:
-  PathPlanner(const Table& table, const KeyPath& path, sqlite3_index_info* info, bool outer_joins) : table_{table}, info_{info}, outer_joins_{outer_joins} {
+  PathPlanner(const ReadQuestion& question, const Selectivity& selectivity, const KeyPath& path)
+      : table_{question.table}, sort_keys_{question.sort_keys}, selectivity_{selectivity}, info_{question.info}, outer_joins_{question.outer_joins} {
     plan_.path = path;
   }
 
@@ -55,18 +55,31 @@ class PathPlanner {
     plan_.point = plan_.path.unique && plan_.equal.size() == parts().size();
     if (plan_.equal.size() < parts().size() && plan_.path.kind != KeyPath::Kind::column) take_range(parts()[plan_.equal.size()]);
     if (plan_.path.kind == KeyPath::Kind::rows && !plan_.point) take_narrowing();
+    estimate();
     take_order();
     take_limit();
-    estimate();
+    stop_early();
   }
 
-  bool seeks() const { return !plan_.whole() || plan_.narrowing; }
+  bool seeks() const { return !plan_.equal.empty() || plan_.upper || (plan_.lower && plan_.lower->op != Op::not_null) || plan_.narrowing; }
+  bool stops_early() const { return stops_early_; }
+  bool follows_join() const { return std::ranges::any_of(used_, [&](int i) { return constraint_op(info_->aConstraint[i].op) && selectivity_.is_join(i); }); }
+  double cost() const { return cost_; }
+  /// With what SQLite does to the rows afterwards.
   double total_cost() const {
-    if (ordered_ || info_->nOrderBy == 0) return cost_;
+    if (selectivity_.has_statistics()) {
+      if (plan_.point && in_.empty() && !seeks_null()) return plan_.path.kind == KeyPath::Kind::rows ? 0 : 1;  // true whatever statistics say
+      // A scan conflicts with every writer, and a small table may have grown since it was sampled.
+      const double risk = (seeks() && plan_.path.kind != KeyPath::Kind::column) || stops_early_ ? 0 : (1 + costs::lookup) * TableStatistics::large_rows;
+      return cost_ + risk + (stops_early_ ? 0 : passing_ * (cost_of_joins() + (ordered_ ? 0 : cost_of_sort)));
+    }
+    if (ordered_) return cost_;
     return cost_ + rows_ * (plan_.limit >= 0 ? cost_of_sort_limited : cost_of_sort);
   }
+  /// SQLite must prefer it to a path that ignores the join.
+  void undercut(double cost) { cost_ = std::min(cost_, cost / 2); }
 
-  ReadPlan answer() && {
+  ChosenRead answer() && {
     if (plan_.path.kind != KeyPath::Kind::index && !plan_.point) take_filter();
     take_columns();
     take_expressions();
@@ -74,19 +87,30 @@ class PathPlanner {
       info_->aConstraintUsage[used_[i]].argvIndex = static_cast<int>(i) + 1;
       // BI1: SQLite checks again, with its own affinities; of an expression it does by the query's own condition. Numbers that
       // make a row's whole key leave nothing to check.
-      info_->aConstraintUsage[used_[i]].omit = is_expression(used_[i]) || settles(static_cast<int>(i)) ? 1 : 0;
+      info_->aConstraintUsage[used_[i]].omit = (is_expression(used_[i]) && used_[i] < lists_told_max) || settles(static_cast<int>(i)) ? 1 : 0;
     }
     for (const int constraint : in_) sqlite3_vtab_in(info_, constraint, 1);
     if (ordered_) keep_order();
-    info_->orderByConsumed = !plan_.order.empty();
+    info_->orderByConsumed = !plan_.order.empty() && bound_ < 0;
     info_->estimatedCost = cost_;
-    info_->estimatedRows = static_cast<sqlite3_int64>(std::max(rows_, 1.0));
+    // Only the outermost loop stops early. With one row, and the joins in its cost, no other place looks better to SQLite.
+    info_->estimatedRows = stops_early_ ? 1 : static_cast<sqlite3_int64>(std::max(passing_, 1.0));
     if (one_row_) info_->idxFlags |= SQLITE_INDEX_SCAN_UNIQUE;
     describe();
-    return std::move(plan_);
+    if (!selectivity_.has_statistics()) return {std::move(plan_), std::nullopt};
+    plan_.table_rows = std::bit_floor(static_cast<uint64_t>(selectivity_.table_rows() * 1.4));
+    const bool scans = plan_.path.kind == KeyPath::Kind::column && !follows_join();
+    return {std::move(plan_), std::llround(std::max(scans ? selectivity_.table_rows() : rows_, 1.0))};
   }
 
  private:
+  /// One term of the order that is asked for.
+  struct Wanted {
+    uint32_t column;
+    bool descending;
+    const SortKey* key;  // nullptr: the column itself
+  };
+
   const std::vector<KeyColumn>& parts() const { return plan_.path.parts; }
 
   bool usable(int i, uint32_t id) const {
@@ -142,6 +166,9 @@ class PathPlanner {
         default: break;
       }
     }
+    for (int i = 0; i < info_->nConstraint && !plan_.upper && may_be_null(table_, part.column); ++i)
+      if (usable(i, part.column) && info_->aConstraint[i].op == SQLITE_INDEX_CONSTRAINT_ISNOTNULL && tells(info_, i, outer_joins_))
+        take_bound(plan_.lower, Op::not_null, i);
   }
   void take_bound(std::optional<KeyTerm>& bound, Op op, int constraint) {
     if (!bound) bound = KeyTerm{op, use(constraint)};
@@ -153,42 +180,73 @@ class PathPlanner {
     return false;
   }
 
+  /// A bound on a sort key asks for that key's order, in which the read can end at the bound. Otherwise ORDER BY counts.
+  void find_wanted_order() {
+    for (int i = 0; i < info_->nConstraint; ++i) {
+      const auto& constraint = info_->aConstraint[i];
+      const bool down = constraint.op == SQLITE_INDEX_CONSTRAINT_GE;
+      const SortKey* const key = down || constraint.op == SQLITE_INDEX_CONSTRAINT_LE ? sort_keys_.at(constraint.iColumn) : nullptr;
+      if (key == nullptr || constraint.usable == 0) continue;
+      bound_ = i;
+      return wanted_.push_back({key->column, down, key});
+    }
+    for (const auto& term : std::span{info_->aOrderBy, static_cast<size_t>(info_->nOrderBy)}) {
+      const SortKey* const key = sort_keys_.at(term.iColumn);
+      wanted_.push_back({key != nullptr ? key->column : column_id(table_, term.iColumn), term.desc != 0, key});
+    }
+  }
+
+  /// Rows that SQLite keeps may have both NULL and values there.
+  bool mixes_nulls(size_t part) const {
+    const bool compared = part < plan_.equal.size() || (part == plan_.equal.size() && (plan_.lower || plan_.upper));
+    return !compared && may_be_null(table_, parts()[part].column);
+  }
+  /// The NULLs are one span, and no earlier term can have several values (BI1). IN lists cannot be kept for a second read.
+  bool can_read_nulls_apart(size_t part, const Wanted& term) const {
+    const auto is_numeric = [&](const Wanted& one) { return affinity_of(table_, {.column = one.column, .expression = {}}) >= Affinity::numeric; };
+    return part == plan_.equal.size() && in_.empty() && std::all_of(wanted_.data(), &term, is_numeric);
+  }
+
   /// ORDER BY a prefix of the path's order, columns with one value aside.
   void take_order() {
+    find_wanted_order();
+    ordered_ = wanted_.empty();
     if (plan_.path.kind == KeyPath::Kind::column) return;
     size_t part = 0;
     std::optional<bool> reverse;
-    for (int i = 0; i < info_->nOrderBy; ++i) {
-      const uint32_t id = column_id(table_, info_->aOrderBy[i].iColumn);
-      if (fixed_column(id)) continue;
+    const Wanted* apart = nullptr;
+    for (const Wanted& term : wanted_) {
+      const uint32_t id = term.column;
+      if (fixed_column(id) && bound_ < 0) continue;
       while (plan_.fixed(part)) ++part;
-      if (part == parts().size() && tells_one_row()) break;
+      if (part == parts().size() && tells_one_row() && bound_ < 0) break;
       if (part == parts().size() || parts()[part].column != id) return;
       if (parts()[part].collation != declared_collation(table_, id)) return;
-      const bool down = (info_->aOrderBy[i].desc != 0) != parts()[part].descending;
+      const bool down = term.descending != parts()[part].descending;
       if (reverse.value_or(down) != down) return;
+      if (term.key != nullptr && term.key->nulls_high && mixes_nulls(part)) {
+        if (!can_read_nulls_apart(part, term)) return;
+        apart = &term;
+      }
       reverse = down;
       ++part;
     }
     ordered_ = true;
     plan_.reverse = reverse.value_or(false);
+    if (apart == nullptr && bound_ < 0) return;
+    const Wanted& term = apart != nullptr ? *apart : wanted_.front();
+    plan_.key_order = {.key = *term.key, .descending = term.descending, .bound = bound_ < 0 ? -1 : use(bound_), .nulls_apart = apart != nullptr};
   }
+  bool reads_twice() const { return plan_.key_order && plan_.key_order->nulls_apart; }
 
   void keep_order() {
-    for (int i = 0; i < info_->nOrderBy; ++i) {
-      const uint32_t id = column_id(table_, info_->aOrderBy[i].iColumn);
-      plan_.order.push_back({id, {declared_collation(table_, id), info_->aOrderBy[i].desc != 0}});
-    }
+    for (const Wanted& term : wanted_) plan_.order.push_back({term.column, {declared_collation(table_, term.column), term.descending}});
   }
 
   /// The whole path orders rows totally: BI4, NULLs are not unique.
   bool tells_one_row() const {
     if (!plan_.path.unique) return plan_.path.kind == KeyPath::Kind::index;  // the row's key ends it
-    return std::ranges::all_of(parts(), [&](const KeyColumn& part) {
-      const Column* column = table_.column(part.column);
-      return column == nullptr || column->not_null || column->id == table_.rowid_alias ||
-             (plan_.path.kind == KeyPath::Kind::rows && table_.clustering == Clustering::without_rowid);
-    });
+    return std::ranges::none_of(parts(), [&](const KeyColumn& part) { return may_be_null(table_, part.column); });
   }
 
   bool narrows(int i) const {
@@ -223,7 +281,7 @@ class PathPlanner {
       if (value && (!collation || !ranges_sort_by(*collation))) continue;
       term.collation = collation.value_or(Collation::binary);
       if (*op == FilterTerm::Op::eq && sqlite3_vtab_in(info_, i, -1) != 0) {
-        if (scans && std::ranges::find(used_, i) != used_.end()) continue;
+        if (reads_twice() || (scans && std::ranges::find(used_, i) != used_.end())) continue;
         term.op = FilterTerm::Op::in;
         in_.push_back(i);
       }
@@ -239,12 +297,26 @@ class PathPlanner {
     return std::ranges::all_of(parts(), binary) && std::ranges::find(plan_.equal, argument, &KeyTerm::argument) != plan_.equal.end();
   }
 
-  bool is_expression(int i) const { return is_expression_id(column_id(table_, info_->aConstraint[i].iColumn)); }
+  bool is_expression(int i) const {
+    const int number = info_->aConstraint[i].iColumn;
+    return is_expression_id(column_id(table_, number)) && sort_keys_.at(number) == nullptr;
+  }
 
   /// What is taken need not be computed, whatever the path is.
   void take_expressions() {
-    for (int i = 0; i < info_->nConstraint; ++i)
-      if (narrows(i) || (is_expression(i) && usable(i, column_id(table_, info_->aConstraint[i].iColumn)))) (void)use(i);
+    for (int i = 0; i < info_->nConstraint; ++i) {
+      if (!narrows(i) && !(is_expression(i) && usable(i, column_id(table_, info_->aConstraint[i].iColumn)))) continue;
+      if (sqlite3_vtab_in(info_, i, -1) != 0) in_.push_back(i);  // or SQLite would read once for each value
+      (void)use(i);
+    }
+  }
+
+  /// Columns and expressions whose sort keys the statement uses.
+  std::vector<uint32_t> sorted_columns() const {
+    std::vector<uint32_t> ids;
+    for (size_t i = sort_keys_.first_position(); const SortKey& key : sort_keys_.all())
+      if ((info_->colUsed >> std::min<size_t>(i++, 63) & 1) != 0) ids.push_back(key.column);
+    return ids;
   }
 
   /// "$key" is no column; "$row" is all of them.
@@ -255,34 +327,61 @@ class PathPlanner {
       if (i > table_.columns.size()) return;
       used.push_back(table_.columns[i].id);
     }
+    for (const uint32_t id : sorted_columns())
+      if (std::ranges::count(used, id) == 0) used.push_back(id);
     if (used.size() < table_.columns.size() && std::ranges::all_of(used, [&](uint32_t id) { return is_stored(table_, id); }))
       plan_.columns = std::move(used);
   }
 
-  void estimate() {
-    rows_ = rows_of_table;
-    if (!plan_.equal.empty()) rows_ = rows_of_equal - std::min<double>(static_cast<double>(plan_.equal.size()), 6) + 1;
-    one_row_ = plan_.point && equals_one_value();
-    if (plan_.point) rows_ = one_row_ ? 1 : 2;  // a number finds no place in a key that is TEXT: rather the other way round
+  bool seeks_null() const { return std::ranges::count(plan_.equal, Op::is_null, &KeyTerm::op) > 0; }
+
+  double guess_rows() const {
+    double rows = guessed::table_rows;
+    if (!plan_.equal.empty()) rows = guessed::equal_rows - std::min<double>(static_cast<double>(plan_.equal.size()), 6) + 1;
+    if (plan_.point) rows = one_row_ ? 1 : 2;  // a number finds no place in a key that is TEXT: rather the other way round
     for (const auto& term : plan_.equal)
-      if (term.op == Op::in) rows_ *= rows_of_in;
-    if (plan_.lower && plan_.upper) {
-      rows_ *= two_bounds;
-    } else if (plan_.lower || plan_.upper) {
-      rows_ *= one_bound;
-    }
+      if (term.op == Op::in) rows *= guessed::list_size;
+    const bool lower = plan_.lower && plan_.lower->op != Op::not_null;
+    if (lower || plan_.upper) rows *= lower && plan_.upper ? guessed::two_bounds : guessed::one_bound;
+    const bool has_few = std::ranges::find(plan_.path.where, ConstraintOp::eq, &PartialTerm::op) != plan_.path.where.end();
+    return has_few ? rows * share_of_partial : rows;
+  }
+
+  void estimate() {
+    one_row_ = plan_.point && equals_one_value();
+    const bool knows = selectivity_.has_statistics();
+    double spans = 1;
+    for (const int constraint : in_) spans *= selectivity_.values(constraint);
+    key_share_ = selectivity_.share(used_);
+    rows_ = !knows ? guess_rows() : selectivity_.table_rows() * key_share_;
+    if (knows && plan_.point && !seeks_null()) rows_ = std::min(spans, selectivity_.table_rows());
+    if (plan_.narrowing) rows_ = std::min(rows_, rows_of_tokens);
     rows_ = std::max(rows_, 1.0);
+    passing_ = knows ? std::min(rows_, selectivity_.table_rows() * selectivity_.total_share()) : rows_;
     if (plan_.path.kind == KeyPath::Kind::column) {
-      cost_ = rows_of_table;  // until the statement comes back
+      cost_ = selectivity_.table_rows();  // until the statement comes back
       return;
     }
-    const bool has_few = std::ranges::find(plan_.path.where, ConstraintOp::eq, &PartialTerm::op) != plan_.path.where.end();
-    if (has_few) rows_ = std::max(rows_ * share_of_partial, 1.0);
-    if (plan_.narrowing) rows_ = std::min(rows_, rows_of_tokens);
-    double per_row = plan_.narrowing ? 1 + cost_of_lookup : 1;
-    if (plan_.path.kind == KeyPath::Kind::index) per_row = covers() ? cost_of_entry : 1 + cost_of_lookup;
-    if (!seeks() && scatters_lookups()) per_row += cost_of_scatter;
-    cost_ = cost_of_request + rows_ * per_row;
+    per_row_ = plan_.narrowing ? 1 + costs::lookup : 1;
+    if (plan_.path.kind == KeyPath::Kind::index) per_row_ = covers() ? cost_of_entry : 1 + costs::lookup;
+    if (!seeks() && scatters_lookups()) per_row_ += cost_of_scatter;
+    cost_ = (knows && seeks() ? costs::seek * spans : costs::request) + rows_ * per_row_;
+  }
+
+  double cost_of_joins() const { return wanted_.empty() ? 0 : selectivity_.hints_of(wanted_.front().column).lookups_per_row * (1 + costs::seek); }
+
+  /// An ordered read costs only the rows before LIMIT is reached. It remains a hint (BI2).
+  void stop_early() {
+    const auto needed = ordered_ && !wanted_.empty() ? selectivity_.hints_of(wanted_.front().column).rows_needed : std::nullopt;
+    if (!needed || !(selectivity_.total_share() > 0)) return;
+    const double per_match = std::max(key_share_ / selectivity_.total_share(), 1.0);
+    const double rows = *needed * (1 + (per_match - 1) * uneven_matches);
+    if (rows >= rows_) return;
+    stops_early_ = true;
+    cost_ += (rows - rows_) * per_row_ + *needed * cost_of_joins();
+    rows_ = rows;
+    const double page = plan_.path.kind == KeyPath::Kind::rows ? *needed : std::min(rows, std::max(2 * *needed, 64.0));  // ranges filter rows, but not entries
+    plan_.rows_wanted = std::bit_ceil(static_cast<uint32_t>(std::min(page, 1e6)));
   }
 
   /// The table is joined by its key, as the outer one, and this path has another order: the inner table cannot be read along (join_window.hpp).
@@ -337,13 +436,17 @@ class PathPlanner {
       separator = " AND ";
     };
     for (size_t i = 0; i < plan_.equal.size(); ++i) add(i, plan_.equal[i].op == Op::in ? " IN ?" : "=?");
-    if (plan_.lower) add(plan_.equal.size(), ">?");
+    if (plan_.lower) add(plan_.equal.size(), plan_.lower->op == Op::not_null ? " NOT NULL" : ">?");
     if (plan_.upper) add(plan_.equal.size(), "<?");
     text += plan_.reverse ? ") down" : ")";
+    if (reads_twice()) text += plan_.key_order->descending ? " nulls first" : " nulls last";
+    if (plan_.key_order && bound_ >= 0) text += " up to a bound";
     if (plan_.narrowing) text += " among " + table_.index(plan_.narrowing->index)->name;
   }
 
   const Table& table_;
+  const SortKeys& sort_keys_;
+  const Selectivity& selectivity_;
   sqlite3_index_info* info_;
   bool outer_joins_;
   ReadPlan plan_;
@@ -351,9 +454,30 @@ class PathPlanner {
   std::vector<int> in_;
   bool ordered_ = false;
   bool one_row_ = false;
-  double rows_ = 0;
+  bool stops_early_ = false;
+  std::vector<Wanted> wanted_;
+  int bound_ = -1;        // the constraint on a sort key
+  double key_share_ = 1;  // of the table's rows that the path's keys select
+  double rows_ = 0;       // that are read
+  double passing_ = 0;    // that pass all conditions
+  double per_row_ = 1;
   double cost_ = 0;
 };
+
+/// The equality by which a cache of the table finds the fewest rows: that of a join, if there is one. -1: there is none.
+int best_equality(const ReadQuestion& question, const Selectivity& selectivity) {
+  const auto rank = [&](int i) { return std::tuple{!selectivity.is_join(i), selectivity.is_literal(i), selectivity.share({&i, 1})}; };
+  int best = -1;
+  for (int i = 0; i < question.info->nConstraint; ++i) {
+    const auto& constraint = question.info->aConstraint[i];
+    const auto op = constraint_op(constraint.op);
+    const Column* const column = question.table.column(column_id(question.table, constraint.iColumn));
+    if (constraint.usable == 0 || column == nullptr || sqlite3_vtab_in(question.info, i, -1) != 0) continue;
+    const bool compares = (op == ConstraintOp::eq || op == ConstraintOp::is) && same_name(sqlite3_vtab_collation(question.info, i), collation_name(column->collation));
+    if ((compares || op == ConstraintOp::is_null) && (best < 0 || rank(i) < rank(best))) best = i;
+  }
+  return best;
+}
 
 }  // namespace
 
@@ -378,25 +502,34 @@ KeyPath column_path(const Column& column) {
           .parts = {KeyColumn{.column = column.id, .collation = column.collation, .expression = {}}}};
 }
 
-ReadPlan plan_read(const Table& table, const std::vector<KeyPath>& paths, sqlite3_index_info* info, bool outer_joins) {
+ChosenRead plan_read(const ReadQuestion& question) {
+  const Table& table = question.table;
+  sqlite3_index_info* const info = question.info;
+  const Selectivity selectivity{table, info, question.hints};
   std::optional<PathPlanner> best;
-  const auto consider = [&](const KeyPath& path, const std::vector<int>& relied, bool only_if_seeks) {
-    PathPlanner planner{table, path, info, outer_joins};
-    planner.run(relied);
-    if (only_if_seeks && !planner.seeks()) return;
+  for (const auto& path : question.paths) {
+    const auto relied = proof(table, path.where, info, question.outer_joins);
+    if (!relied) continue;
+    PathPlanner planner{question, selectivity, path};
+    planner.run(*relied);
     if (!best || planner.total_cost() < best->total_cost()) best.emplace(std::move(planner));
-  };
-  for (const auto& path : paths)
-    if (const auto relied = proof(table, path.where, info, outer_joins)) consider(path, *relied, false);
-  if (!best->seeks()) {
-    for (const auto& column : table.columns) {
-      const auto constrained = [&](const auto& c) { return c.usable != 0 && column_id(table, c.iColumn) == column.id; };
-      const std::span constraints{info->aConstraint, static_cast<size_t>(info->nConstraint)};
-      if (best->seeks() || std::ranges::none_of(constraints, constrained)) continue;
-      consider(column_path(column), {}, true);
-    }
   }
-  return std::move(*best).answer();
+  if (const int equality = best->stops_early() ? -1 : best_equality(question, selectivity); equality >= 0) {
+    PathPlanner cached{question, selectivity, column_path(*table.column(column_id(table, info->aConstraint[equality].iColumn)))};
+    cached.run({});
+    // A large part of the table, read again for each outer row, would make the join quadratic.
+    const bool repeats = selectivity.has_statistics() && cached.follows_join() && !best->follows_join() && best->cost() > cached.cost() / 20;
+    if (repeats) cached.undercut(best->cost());
+    if (repeats || (!best->seeks() && cached.total_cost() < best->total_cost())) best.emplace(std::move(cached));
+  }
+  const bool drives = !best->follows_join();
+  ChosenRead chosen = std::move(*best).answer();
+  if (question.hints != nullptr && question.hints->stage_rows) {
+    // SQLite assumes a million rows in the stage. These factors outweigh that, for one direction of the join or the other.
+    const bool stage_drives = drives && info->estimatedCost > *question.hints->stage_rows * cost_of_round_trip;
+    info->estimatedCost *= stage_drives ? 1e14 : 1e4;
+  }
+  return chosen;
 }
 
 }  // namespace ddb::sql

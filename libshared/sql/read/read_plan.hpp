@@ -8,6 +8,7 @@
 
 #include "sql/catalog/partial_index.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/read/sort_keys.hpp"
 
 struct sqlite3_index_info;
 
@@ -15,7 +16,7 @@ namespace ddb::sql {
 
 /// One constraint on one part of a key; `argument` is its place among xFilter's values, from 0; -1 for is_null.
 struct KeyTerm {
-  enum class Op : uint8_t { eq, is, is_null, in, gt, ge, lt, le };
+  enum class Op : uint8_t { eq, is, is_null, in, gt, ge, lt, le, not_null };  // not_null: as a lower bound
   Op op = Op::eq;
   int argument = -1;
   bool operator==(const KeyTerm&) const = default;
@@ -61,6 +62,17 @@ struct Narrowing {
   bool operator==(const Narrowing&) const = default;
 };
 
+/// What a read in the order of a sort key does beyond walking its path (ordered_read.hpp).
+struct SortKeyOrder {
+  SortKey key;
+  bool descending = false;
+  int bound = -1;            // the argument with the last value of the key that is wanted; -1: none
+  bool nulls_apart = false;  // the path has NULLs at the wrong end
+  size_t nulls_plan = 0;     // which then read them and the values: places in ReadTable::plans
+  size_t values_plan = 0;
+  bool operator==(const SortKeyOrder&) const = default;
+};
+
 struct ReadPlan {
   KeyPath path;
   std::vector<KeyTerm> equal;        // on parts 0, 1, ...
@@ -73,6 +85,7 @@ struct ReadPlan {
   int offset = -1;
   uint32_t rows_wanted = 0;          // the same where SQLite passes no LIMIT: a power of two; zero: all
   uint64_t table_rows = 0;           // by statistics, rounded to a power of two; zero: unknown
+  std::optional<SortKeyOrder> key_order;
   std::vector<FilterTerm> filter;    // a row that fails any of these is not asked for; SQLite checks the others again
   std::optional<std::vector<uint32_t>> columns;  // ids of those that the statement uses, where that is not all
   std::optional<Narrowing> narrowing;  // only on the path of rows
@@ -84,8 +97,24 @@ struct ReadPlan {
   bool operator==(const ReadPlan&) const = default;
 };
 
+struct PlanHints;
+
+/// One call of xBestIndex.
+struct ReadQuestion {
+  const Table& table;
+  const std::vector<KeyPath>& paths;
+  const SortKeys& sort_keys;
+  sqlite3_index_info* info;
+  bool outer_joins;        // the statement may have some; see tells()
+  const PlanHints* hints;  // nullptr: none
+};
+
+struct ChosenRead {
+  ReadPlan plan;
+  std::optional<uint64_t> rows;  // that one loop is expected to examine on its path; nullopt: there are no statistics
+};
+
 /// Chooses a plan for what SQLite asks, and fills in all of its answers but idxNum and idxStr.
-/// `outer_joins`: the statement may have some; see tells().
-ReadPlan plan_read(const Table& table, const std::vector<KeyPath>& paths, sqlite3_index_info* info, bool outer_joins);
+ChosenRead plan_read(const ReadQuestion& question);
 
 }  // namespace ddb::sql

@@ -11,6 +11,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
+#include "sql/read/ordered_read.hpp"
 #include "sql/read/read_context.hpp"
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/schema_table.hpp"
@@ -31,9 +32,15 @@ struct Registration {
 struct VirtualTable : sqlite3_vtab {
   ReadContext* context;
   std::shared_ptr<ReadTable> table;
+  SortKeys sort_keys;
 };
 
-ReadCursor* self(sqlite3_vtab_cursor* cursor) { return static_cast<ReadCursor*>(cursor); }
+struct TableCursor : ReadCursor {
+  using ReadCursor::ReadCursor;
+  std::optional<OrderedRead> ordered;  // steers the cursor, if the plan has a SortKeyOrder
+};
+
+TableCursor* self(sqlite3_vtab_cursor* cursor) { return static_cast<TableCursor*>(cursor); }
 VirtualTable* table_of(sqlite3_vtab* vtab) { return static_cast<VirtualTable*>(vtab); }
 
 /// SQLite gets the sentence, the context keeps the code.
@@ -44,11 +51,12 @@ int report(sqlite3_vtab* vtab, Error error) {
   return SQLITE_ERROR;
 }
 
-std::string declaration(const Table& table) {
+std::string declaration(const Table& table, const SortKeys& sort_keys) {
   std::string sql = "CREATE TABLE x(" + declared_columns(table);
   const auto hide = [&](std::string_view name, const char* type) { sql += ", " + quote_name(hidden_name(name)) + type + " HIDDEN"; };
   if (has_key_column(table)) hide(internal::key_column, ""), hide(internal::row_column, "");
   for (const auto& expression : index_expressions(table)) hide(expression.column, " BLOB");  // HIDDEN alone is a numeric type
+  for (const SortKey& key : sort_keys.all()) sql += ", " + key.name() + " BLOB HIDDEN";
   if (table.has_rowid()) return sql + ")";
   std::string key;  // with its collations: SQLite infers from it which columns are distinct
   for (const auto& part : table.primary_key)
@@ -59,50 +67,73 @@ std::string declaration(const Table& table) {
 
 int read_connect(sqlite3* db, void* aux, int, const char* const*, sqlite3_vtab** vtab, char**) {
   const auto* registration = static_cast<Registration*>(aux);
-  const int rc = sqlite3_declare_vtab(db, declaration(*registration->table->table).c_str());
-  if (rc == SQLITE_OK) *vtab = new VirtualTable{{}, registration->context, registration->table};
+  SortKeys sort_keys{*registration->table->table};
+  const int rc = sqlite3_declare_vtab(db, declaration(*registration->table->table, sort_keys).c_str());
+  if (rc == SQLITE_OK) *vtab = new VirtualTable{{}, registration->context, registration->table, std::move(sort_keys)};
   return rc;
 }
 int read_disconnect(sqlite3_vtab* vtab) {
   delete table_of(vtab);
   return SQLITE_OK;
 }
+void plan_nulls_apart(ReadTable& table, ReadPlan& plan) {
+  ReadPlan nulls = plan;
+  ReadPlan values = plan;
+  nulls.equal.push_back({KeyTerm::Op::is_null});
+  values.lower = {KeyTerm::Op::not_null};
+  plan.key_order->nulls_plan = table.intern(std::move(nulls));
+  plan.key_order->values_plan = table.intern(std::move(values));
+}
 int read_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
   ReadTable& table = *table_of(vtab)->table;
-  const size_t plan = table.intern(plan_read(*table.table, table.paths, info, table_of(vtab)->context->outer_joins));
-  info->idxNum = static_cast<int>(plan);
-  info->idxStr = const_cast<char*>(table.plans[plan]->text.c_str());  // as long as the table: SQLite only prints it
-  return SQLITE_OK;
+  const ReadContext& context = *table_of(vtab)->context;
+  auto [plan, rows] = plan_read({*table.table, table.paths, table_of(vtab)->sort_keys, info, context.outer_joins, context.hints.get()});
+  if (plan.key_order && plan.key_order->nulls_apart) plan_nulls_apart(table, plan);
+  info->idxStr = sqlite3_mprintf("%s", PathLabel{plan.text, rows}.text().c_str());
+  info->needToFreeIdxStr = 1;
+  info->idxNum = static_cast<int>(table.intern(std::move(plan)));
+  return info->idxStr != nullptr ? SQLITE_OK : SQLITE_NOMEM;
 }
 int read_open(sqlite3_vtab* vtab, sqlite3_vtab_cursor** cursor) {
-  *cursor = new ReadCursor{*table_of(vtab)->context, *table_of(vtab)->table};
+  *cursor = new TableCursor{*table_of(vtab)->context, *table_of(vtab)->table};
   return SQLITE_OK;
 }
 int read_close(sqlite3_vtab_cursor* cursor) {
   delete self(cursor);
   return SQLITE_OK;
 }
-int read_filter(sqlite3_vtab_cursor* cursor, int plan, const char*, int count, sqlite3_value** arguments) {
-  const auto& plans = table_of(cursor->pVtab)->table->plans;
-  auto done = self(cursor)->filter(*plans[static_cast<size_t>(plan)], {arguments, static_cast<size_t>(count)});
+int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int count, sqlite3_value** values) {
+  ReadTable& table = *table_of(cursor->pVtab)->table;
+  const ReadPlan& plan = *table.plans[static_cast<size_t>(number)];
+  const std::span arguments{values, static_cast<size_t>(count)};
+  auto& ordered = self(cursor)->ordered;
+  ordered.reset();
+  auto done = plan.key_order ? ordered.emplace(*self(cursor), table, plan).start(arguments) : self(cursor)->filter(plan, arguments);
+  if (const ReadContext& context = *table_of(cursor->pVtab)->context; context.log != nullptr && done) {
+    context.log->count_loop(*table.table, PathLabel::parse(label));
+    const auto cache = context.caches.find(table.table);
+    if (cache != context.caches.end() && cache->second.loaded(*context.reader)) context.log->loaded.insert(table.table->id);
+  }
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
 int read_next(sqlite3_vtab_cursor* cursor) {
-  auto done = self(cursor)->next();
+  auto done = self(cursor)->ordered ? self(cursor)->ordered->next() : self(cursor)->next();
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
-int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->at_end(); }
+int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->ordered ? self(cursor)->ordered->at_end() : self(cursor)->at_end(); }
 int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int number) {
   if (ValueView cell; self(cursor)->read_cell(static_cast<size_t>(number), cell)) {
     set_result(context, cell);
     return SQLITE_OK;
   }
-  auto value = self(cursor)->column(static_cast<size_t>(number));
+  const SortKey* const key = table_of(cursor->pVtab)->sort_keys.at(number);
+  auto value = self(cursor)->column(key != nullptr ? key->position : static_cast<size_t>(number));
   if (!value) {
     sqlite3_result_error(context, value.error().message.c_str(), -1);
     return report(cursor->pVtab, std::move(value.error()));
   }
-  set_result(context, *value);
+  if (key != nullptr) set_result(context, codec::BlobView{key->of(*value)});
+  else set_result(context, *value);
   return SQLITE_OK;
 }
 int read_rowid(sqlite3_vtab_cursor* cursor, sqlite3_int64* id) {
@@ -295,9 +326,14 @@ void ReadTables::expect_other_values(bool any) { impl_->context.other_values = a
 
 void ReadTables::yield_by(std::function<Result<void>()> yield) { impl_->context.cache_resources.yield = std::move(yield); }
 
+void ReadTables::use_hints(std::shared_ptr<const PlanHints> hints) { impl_->context.hints = std::move(hints); }
+
 Mechanisms& ReadTables::mechanisms() { return impl_->context.mechanisms; }
 
-void ReadTables::end_statement() { impl_->context.forget(); }
+void ReadTables::end_statement() {
+  impl_->context.forget();
+  impl_->context.hints.reset();
+}
 
 TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }
 

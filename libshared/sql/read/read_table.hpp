@@ -24,6 +24,7 @@ struct sqlite3;
 
 namespace ddb::sql {
 
+struct PlanHints;
 struct RouteLog;
 struct FirstRead;
 struct TotalsRead;
@@ -68,6 +69,8 @@ class ReadTables {
   /// temporary tables. Between statements only.
   void expect_other_values(bool any);
 
+  /// For what SQLite prepares until end_statement(); nullptr: none.
+  void use_hints(std::shared_ptr<const PlanHints> hints);
   /// Those that are on. Changed between statements only.
   Mechanisms& mechanisms();
 

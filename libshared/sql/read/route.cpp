@@ -1,6 +1,8 @@
 #include "sql/read/route.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <ranges>
 
 #include "codec/key.hpp"
 #include "env/span.hpp"
@@ -11,6 +13,8 @@ namespace ddb::sql {
 namespace {
 
 using codec::Value;
+
+constexpr std::string_view estimate_mark = " rows=";
 
 std::string column_name(const Table& table, uint32_t id) {
   const Column* column = table.column(id);
@@ -65,14 +69,16 @@ struct Answers {
   uint64_t requests = 0;
   uint64_t rows = 0;
   uint64_t bytes = 0;
+  uint64_t examined = 0;
 };
 
-std::vector<Answers> answers_of(const RouteLog& log) {
+std::vector<Answers> answers_of(const Schema& schema, const RouteLog& log) {
   std::vector<Answers> all;
   for (const env::ReadTrace& read : log.reads) {
     BytesView key = read.key;
     Owner place;
     (void)codec::take_key_prefix(key, place.table, place.index);
+    if (const auto table = schema.tables.find(place.table); table != schema.tables.end() && table->second.rows == place.index) place.index = 0;
     auto at = std::ranges::find_if(all, [&](const Answers& one) {
       return one.place == place && one.range == read.range && one.address == read.address && one.reason == read.reason;
     });
@@ -80,7 +86,30 @@ std::vector<Answers> answers_of(const RouteLog& log) {
     ++at->requests;
     at->rows += read.rows;
     at->bytes += read.bytes;
+    at->examined += read.examined;
   }
+  for (const RouteAccess& access : log.accesses) {  // those that memory has served, or that could match nothing
+    const Owner place{access.table, access.index};
+    if (std::ranges::count(all, place, &Answers::place) == 0) all.push_back({.place = place, .range = {}});
+  }
+  return all;
+}
+
+/// All ways in which a table or an index was read, as one. Its estimate is of all loops.
+RouteAccess merged_accesses(const RouteLog& log, const Owner& place) {
+  RouteAccess all;
+  const auto add = [](std::string& list, const std::string& item) {
+    if (!list.contains(item)) list += (list.empty() ? "" : ", ") + item;
+  };
+  for (const RouteAccess& one : log.accesses) {
+    if (Owner{one.table, one.index} != place) continue;
+    add(all.path, one.path);
+    add(all.pushed, one.pushed);
+    all.loops += one.loops;
+    if (one.estimate) all.estimate = all.estimate.value_or(0) + *one.estimate * one.loops;
+  }
+  if (place.index == 0 && log.loaded.contains(place.table)) add(all.path, "table loaded");
+  if (all.path.empty()) all.path = "rows by key";
   return all;
 }
 
@@ -115,6 +144,25 @@ void RouteLog::note(const Table& table, const ReadPlan& plan, const std::vector<
   }
 }
 
+void RouteLog::count_loop(const Table& table, const PathLabel& label) {
+  for (RouteAccess& access : accesses | std::views::reverse) {
+    if (access.table != table.id || access.path != label.path) continue;
+    access.estimate = label.rows;
+    ++access.loops;
+    return;
+  }
+}
+
+std::string PathLabel::text() const { return rows ? std::string{path}.append(estimate_mark) + std::to_string(*rows) : std::string{path}; }
+
+PathLabel PathLabel::parse(std::string_view text) {
+  const size_t mark = text.rfind(estimate_mark);
+  const char* const end = text.data() + text.size();
+  uint64_t rows = 0;
+  if (mark == text.npos || std::from_chars(text.data() + mark + estimate_mark.size(), end, rows).ptr != end) return {text, std::nullopt};
+  return {text.substr(0, mark), rows};
+}
+
 std::optional<RouteStatement> find_route(const ParsedStatement& s) {
   if (s.tokens.size() < 3 || !s.is(0, "EXPLAIN") || !s.is(1, "ROUTE")) return std::nullopt;
   const bool analyze = s.is(2, "ANALYZE");
@@ -129,6 +177,7 @@ std::vector<ColumnInfo> route_columns(bool analyze) {
   for (const char* name : {"requests", "rows", "bytes"}) columns.push_back({name, "INTEGER"});
   columns.push_back({"ms", "REAL"});
   columns.push_back({"reason", "TEXT"});
+  for (const char* name : {"estimate", "loops", "examined", "trips"}) columns.push_back({name, "INTEGER"});
   return columns;
 }
 
@@ -160,15 +209,14 @@ Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLo
   if (!places) return std::unexpected(places.error());
   RouteRows rows;
   Answers total;
-  for (const Answers& answers : answers_of(log)) {
-    const auto access = std::ranges::find_if(log.accesses, [&](const RouteAccess& one) {
-      return one.table == answers.place.table && one.index == answers.place.index;
-    });
-    const bool noted = access != log.accesses.end();
+  std::set<std::pair<uint64_t, uint64_t>> described;
+  for (const Answers& answers : answers_of(schema, log)) {
+    const RouteAccess access = merged_accesses(log, answers.place);
+    const bool is_first = described.emplace(answers.place.table, answers.place.index).second;
     auto& row = rows.emplace_back();
     row.emplace_back(name_of(schema, answers.place));
-    row.emplace_back(noted ? text_or_null(access->path) : Value{"rows by key"});
-    row.emplace_back(noted ? text_or_null(access->pushed) : Value{});
+    row.emplace_back(access.path);
+    row.emplace_back(text_or_null(access.pushed));
     const auto place = std::ranges::find(*places, answers.range, &env::RangePlace::range);
     env::RangePlace answerer{.range = answers.range, .span = {}, .node = {}, .address = answers.address};
     if (answerer.address.empty() && place != places->end()) answerer.address = place->address;
@@ -176,11 +224,17 @@ Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLo
     for (const uint64_t figure : {answers.requests, answers.rows, answers.bytes}) row.push_back(count(figure));
     row.emplace_back();
     row.push_back(text_or_null(answers.reason));
+    row.push_back(is_first && access.estimate ? count(*access.estimate) : Value{});
+    row.push_back(is_first && access.loops > 0 ? count(access.loops) : Value{});
+    row.push_back(count(answers.examined));
+    row.emplace_back();
+    total.examined += answers.examined;
     total.requests += answers.requests;
     total.rows += answers.rows;
     total.bytes += answers.bytes;
   }
-  rows.push_back({Value{"total"}, Value{}, Value{}, Value{}, Value{}, count(total.requests), count(total.rows), count(total.bytes), Value{ms}, Value{}});
+  rows.push_back({Value{"total"}, Value{}, Value{}, Value{}, Value{}, count(total.requests), count(total.rows), count(total.bytes), Value{ms}, Value{},
+                  Value{}, Value{}, count(total.examined), count(log.round_trips)});
   return rows;
 }
 

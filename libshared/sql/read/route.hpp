@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,15 @@
 
 namespace ddb::sql {
 
+/// A path as EXPLAIN QUERY PLAN shows it: "by_name(name=?) rows=3".
+struct PathLabel {
+  std::string_view path;
+  std::optional<uint64_t> rows;  // estimated, for one loop; nullopt: there are no statistics
+
+  std::string text() const;
+  static PathLabel parse(std::string_view text);
+};
+
 /// One way in which a statement reads a table.
 struct RouteAccess {
   uint64_t table = 0;
@@ -22,6 +32,8 @@ struct RouteAccess {
   std::string path;                // as EXPLAIN QUERY PLAN names it
   std::string pushed;              // what the ranges do; empty: they give out all of what is asked for
   std::vector<env::KeySpan> spans; // as far as they are known
+  std::optional<uint64_t> estimate = {};  // rows that one loop examines
+  uint64_t loops = 0;              // how often SQLite has begun it
 };
 
 /// What a statement's cursors tell while they run.
@@ -31,8 +43,12 @@ struct RouteLog {
   bool dry = false;  // cursors say what they would read, and read nothing
   std::vector<RouteAccess> accesses;
   std::vector<env::ReadTrace> reads;
+  std::set<uint64_t> loaded;  // tables that were read whole, to serve look-ups from memory
+  uint64_t round_trips = 0;  // sequential ones, of the whole statement
 
   void note(const Table& table, const ReadPlan& plan, const std::vector<KeyPiece>& pieces, bool totals);
+  /// After note(), or in its place if the statement had the rows in memory.
+  void count_loop(const Table& table, const PathLabel& label);
 };
 
 /// "where a>? AND b IS NULL; columns a, c; limit".

@@ -47,6 +47,7 @@ class TotalsQuery {
   /// Nothing: it is not for the ranges this time. Else the read is to be made by stepping probe() to its end.
   std::optional<TotalsRead> start(const Bind& bind) const;
   const Query& probe() const { return probe_; }
+  Query& probe() { return probe_; }
   /// merge() gives the statement's rows then. False: they have to be found otherwise. bad_data: an answer is damaged.
   Result<bool> take(TotalsRead read);
   const Query& merge() const { return merge_; }

@@ -11,7 +11,7 @@
 
 #include "env/random.hpp"
 #include "sql/row/index_entries.hpp"
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/optimize/rewrite.hpp"
 #include "sql/read/read_table.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/query.hpp"
@@ -150,10 +150,17 @@ class Twin {
   std::string explain(const std::string& text) { return show(query("EXPLAIN QUERY PLAN " + text)); }
   /// With the conditions that indexes on expressions are found by, as the planner has it.
   std::string planned(const std::string& text) {
-    sql::Edits edits{text};
-    const bool named = sql::name_index_expressions(sql::parse_statement(text), *tables_->schema(), edits);
-    const std::string with = named ? edits.apply() : text;
-    return !named || sql::Query::prepare(ours(), with) ? with : text;
+    if (!sql::Query::prepare(ours(), text)) return text;
+    sql::Edits numbered{text};
+    sql::number_parameters(sql::parse_statement(text), numbered);
+    const sql::optimize::Names names{*schema_, [](std::string_view) { return false; }};
+    const sql::optimize::StatisticsByTable none;
+    sql::optimize::FunctionTraits functions{ours()};
+    sql::optimize::Constants constants{ours()};
+    constants.bind({});
+    sql::optimize::Rewrite rewrite{numbered.apply(), {names, functions, constants, none}};
+    for (const auto& block : rewrite.blocks.all()) sql::optimize::name_expressions(rewrite, block);
+    return rewrite.result();
   }
 
  private:

@@ -308,11 +308,11 @@ TEST_CASE("an index on an expression is read where a query compares the expressi
   fill(pair);
   pair.both("CREATE INDEX t_x ON t(upper(b), id)");
   const auto reads_it = [&](const std::string& query) { return run(*pair.session, "EXPLAIN QUERY PLAN " + query).find("t_x(upper(b)") != std::string::npos; };
-  for (const char* condition : {"upper(b) = 'TEXT 3'", "UPPER(t.b) = 'TEXT 8' AND id < 700", "upper(b) BETWEEN 'TEXT 2' AND 'TEXT 3'"}) {
+  for (const char* condition : {"upper(b) = 'TEXT 3'", "upper(b) IN ('TEXT 1')", "UPPER(t.b) = 'TEXT 8' AND id < 700", "upper(b) BETWEEN 'TEXT 2' AND 'TEXT 3'"}) {
     CHECK(reads_it(std::string{"SELECT b FROM t WHERE "} + condition));
     pair.both(std::string{"SELECT count(*), min(id), max(id) FROM t WHERE "} + condition);
   }
-  for (const char* condition : {"upper(b) IN ('TEXT 1')", "upper(a) = 'TEXT 3'", "upper(b) || '' = 'TEXT 3'", "upper(b) = 'TEXT 3' COLLATE NOCASE"}) {
+  for (const char* condition : {"upper(a) = 'TEXT 3'", "upper(b) || '' = 'TEXT 3'", "upper(b) = 'TEXT 3' COLLATE NOCASE"}) {
     CHECK_FALSE(reads_it(std::string{"SELECT b FROM t WHERE "} + condition));
     pair.both(std::string{"SELECT count(*), min(id), max(id) FROM t WHERE "} + condition);
   }

@@ -1,0 +1,335 @@
+#include "sql/optimize/estimator.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include "sql/parse/rewriter.hpp"
+#include "sql/read/selectivity.hpp"
+
+namespace ddb::sql::optimize {
+
+namespace {
+
+// Shares of conditions that statistics say nothing about.
+constexpr double token_share = 0.001;
+constexpr double computed_equal_share = 0.005;
+constexpr double pattern_share = 0.05;
+constexpr double unknown_share = 0.5;
+
+constexpr size_t listed_values_max = 16;  // the values of a longer list count as average ones
+
+/// Figures within a factor of four share a plan.
+Constants::Measure ranked(double figure) { return {figure, std::ilogb(std::max(figure, 1e-15)) >> 1}; }
+
+/// The constant as the column's affinity converts it.
+Bytes as_sampled(const ValueView& value, Affinity affinity, Collation collation) {
+  if (const auto* text = std::get_if<std::string_view>(&value); text != nullptr && affinity >= Affinity::numeric) {
+    double number = 0;
+    const char* const end = text->data() + text->size();
+    if (std::from_chars(text->data(), end, number).ptr == end && !std::isnan(number)) return sampled_form(number, collation);
+  }
+  const auto* real = std::get_if<double>(&value);
+  const auto* integer = std::get_if<int64_t>(&value);
+  if (real != nullptr && std::isnan(*real)) return sampled_form({}, collation);
+  if (affinity != Affinity::text || (real == nullptr && integer == nullptr)) return sampled_form(value, collation);
+  return sampled_form(std::string_view{real != nullptr ? fmt::to_string(*real) : fmt::to_string(*integer)}, collation);
+}
+
+Affinity compared_affinity(const StoredColumn& column) {
+  return column.declared() != nullptr ? column.declared()->affinity : Affinity::blob;
+}
+
+double raise_to(std::optional<double>& hint, double figure) {
+  hint = std::max(hint.value_or(0), figure);
+  return figure;
+}
+
+Relation& relation_of(Estimate& estimate, const Source* source) {
+  return *std::ranges::find(estimate.relations, source, &Relation::source);
+}
+
+void restrict_to(Estimate& estimate, const StoredColumn& column, double share) {
+  double& known = relation_of(estimate, column.source).shares.try_emplace(column.id, 1).first->second;
+  known = std::min(known, share);
+}
+
+void merge_hints(const TableHints& from, TableHints& into) {
+  if (from.other_share) raise_to(into.other_share, *from.other_share);
+  for (const auto& [id, column] : from.columns) into.columns.try_emplace(id, column).first->second.joined |= column.joined;
+}
+
+}  // namespace
+
+bool leads_key(const Table& table, uint32_t column, const std::set<uint32_t>& fixed) {
+  return std::ranges::any_of(key_paths(table), [&](const KeyPath& path) {
+    const auto part = std::ranges::find_if(
+        path.parts, [&](const KeyColumn& one) { return one.column == column || !fixed.contains(one.column); });
+    return part != path.parts.end() && part->column == column;
+  });
+}
+
+double Relation::share() const {
+  double product = other_share;
+  for (const auto& [column, one] : shares) product *= one;
+  return product;
+}
+
+double Relation::access_cost() const {
+  double cost = rows;
+  for (const auto& [column, one] : shares)
+    if (leads_key(*source->table, column)) cost = std::min(cost, rows * one * (1 + costs::lookup));
+  return costs::request + cost;
+}
+
+const Relation& Estimate::of(const Source* source) const { return *std::ranges::find(relations, source, &Relation::source); }
+
+double Estimate::rows() const {
+  double product = join_share;
+  for (const Relation& one : relations) product *= one.optional ? one.share() : std::max(one.rows * one.share(), 1.0);
+  return product >= 1 ? std::min(product, 1e18) : 1;
+}
+
+double Estimate::cost() const {
+  double least = HUGE_VAL;
+  const double per_row = static_cast<double>(relations.size() - 1) * (1 + costs::seek);
+  for (const Relation& one : relations)
+    if (!one.optional) least = std::min(least, one.access_cost() + std::max(one.rows * one.share(), rows()) * per_row);
+  return least;
+}
+
+std::shared_ptr<const Distribution> Estimator::distribution(const StoredColumn& column) const {
+  const auto found = statistics_.find(column.table().id);
+  if (found == statistics_.end()) return nullptr;
+  return {found->second, distribution_of(column.table(), *found->second, column.id)};
+}
+
+double Estimator::average_share(const StoredColumn& column) const {
+  if (const auto sampled = distribution(column)) return sampled->average_share();
+  const auto& key = column.table().key_columns();
+  return (key.size() == 1 && key.front().column == column.id ? 1 : guessed::equal_rows) / guessed::table_rows;
+}
+
+const Estimate& Estimator::of(const Block& block) {
+  const auto [at, is_new] = estimates_.try_emplace(block.whole.first);
+  if (is_new) add_block(block, false, false, at->second);
+  return at->second;
+}
+
+void Estimator::add_block(const Block& block, bool optional, bool pinned, Estimate& estimate) {
+  for (const Source& source : block.sources) {
+    if (source.table != nullptr) {
+      const auto found = statistics_.find(source.table->id);
+      const double rows = found != statistics_.end() ? static_cast<double>(found->second->rows) : guessed::table_rows;
+      estimate.sampled &= found != statistics_.end();
+      estimate.relations.push_back({&source, std::max(rows, 1.0), optional || source.optional, pinned || source.pinned});
+      // USING mostly follows a foreign key, and finds one row.
+      if (block.merges_columns && source.on.empty() && &source != &block.sources.front() && !estimate.relations.back().optional)
+        estimate.join_share /= std::min(estimate.relations.front().rows, estimate.relations.back().rows);
+    } else if (source.query != nullptr && resolver_.is_mergeable(*source.query)) {
+      add_block(*source.query, optional || source.optional, pinned || source.pinned, estimate);
+    } else {
+      const bool is_lateral = source.is_function && !s_.references(source.item).empty();
+      estimate.complete &= optional || source.optional || is_lateral;
+    }
+  }
+  // The conditions of an outer join give hints, but remove no rows.
+  const auto add = [&](TokenSpan conditions, bool removes) {
+    Estimate ignored = removes || conditions.empty() ? Estimate{} : estimate;
+    add_conditions(block, conditions, removes ? estimate : ignored);
+  };
+  add(block.where, !optional);
+  for (const Source& source : block.sources) add(source.on, !optional && !source.optional);
+}
+
+void Estimator::add_conditions(const Block& block, TokenSpan conditions, Estimate& estimate) {
+  std::vector<Bounds> ranges;
+  for (const TokenSpan condition : s_.conjuncts(conditions)) {
+    const auto comparison = s_.comparison(condition);
+    if (comparison && add_comparison(block, *comparison, ranges, estimate)) continue;
+    const auto mirrored = comparison ? comparison->mirrored() : std::nullopt;
+    if (!mirrored || !add_comparison(block, *mirrored, ranges, estimate)) add_other(block, condition, estimate);
+  }
+  for (const Bounds& bounds : ranges)
+    restrict_to(estimate, bounds.column, raise_to(hints_of(bounds.column).range_share, range_share(bounds)));
+}
+
+/// False: its left side is no column, or its right side is of the same table.
+bool Estimator::add_comparison(const Block& block, Comparison comparison, std::vector<Bounds>& ranges, Estimate& estimate) {
+  using enum ConstraintOp;
+  const ConstraintOp op = comparison.op;
+  for (TokenSpan* const side : {&comparison.left, &comparison.right}) {  // row values compare by their first elements
+    const bool is_row =
+        op != in && s_.symbol(side->first, "(") && s_.skip(side->first) == side->last && !s_.begins_query(side->first + 1);
+    if (is_row && !side->empty()) *side = s_.list({side->first + 1, side->last - 1}).front();
+  }
+  const auto column = resolver_.column(block, comparison.left);
+  if (!column || resolver_.only_table(block, comparison.right) == column->source) return false;
+  Relation& relation = relation_of(estimate, column->source);
+  if (op == in) {
+    restrict_to(estimate, *column, raise_to(hints_of(*column).list_share, list_share(*column, comparison.right)));
+  } else if (!s_.contains(comparison.right, "SELECT") && !s_.references(comparison.right).empty()) {
+    add_join(block, *column, comparison, estimate);
+  } else if (op == eq || op == is) {
+    relation.fixed.insert(column->id);
+    restrict_to(estimate, *column, raise_to(hints_of(*column).equal_share, equal_share(*column, {comparison.right})));
+  } else if (op == ne) {
+    relation.other_share *= std::max(1 - equal_share(*column, {comparison.right}), token_share);
+  } else if (op == is_null || op == not_null) {
+    const auto sampled = column->optional ? nullptr : distribution(*column);
+    const double nulls = sampled ? sampled->null_share() : unknown_share;
+    if (op == is_null) relation.fixed.insert(column->id);
+    restrict_to(estimate, *column, op == is_null ? nulls : 1 - nulls);
+  } else {
+    auto bounds = std::ranges::find(ranges, *column, &Bounds::column);
+    if (bounds == ranges.end()) bounds = ranges.insert(bounds, Bounds{*column});
+    (op == gt || op == ge ? bounds->lower : bounds->upper) = comparison.right;
+    if (!comparison.upper.empty()) bounds->upper = comparison.upper;
+  }
+  return true;
+}
+
+void Estimator::add_join(const Block& block, const StoredColumn& column, const Comparison& comparison, Estimate& estimate) {
+  const bool equals = comparison.op == ConstraintOp::eq || comparison.op == ConstraintOp::is;
+  const auto other = resolver_.column(block, comparison.right);
+  hints_of(column).joined = true;
+  if (other) hints_of(*other).joined = true;
+  if (!other && resolver_.only_table(block, comparison.right) == nullptr) {
+    estimate.correlated = true;
+    if (equals) relation_of(estimate, column.source).fixed.insert(column.id);
+  } else if (!column.optional && !(other && other->optional)) {
+    estimate.join_share *= equals ? std::min(average_share(column), other ? average_share(*other) : 1) : unknown_share;
+  }
+}
+
+void Estimator::add_other(const Block& block, TokenSpan condition, Estimate& estimate) {
+  if (s_.is_call(condition.first) && s_.name(condition.first) == internal::narrow_function) {
+    for (Relation& one : estimate.relations)
+      if (std::ranges::any_of(one.source->table->indexes, [](const Index& index) { return index.tokens != Tokens::none; }))
+        one.other_share *= token_share;
+    return;
+  }
+  const Source* const source = resolver_.only_table(block, condition);
+  if (source == nullptr) return;
+  Relation& relation = relation_of(estimate, source);
+  double share = unknown_share;
+  if (const auto arms = s_.disjuncts(condition); arms.size() > 1) {
+    share = 0;
+    for (const TokenSpan arm : arms) {
+      Estimate alone{.relations = {{source, relation.rows}}};
+      add_conditions(block, arm, alone);
+      share += (1 - share) * alone.relations.front().share();
+    }
+  } else if (const auto comparison = s_.comparison(condition); comparison && comparison->op == ConstraintOp::eq) {
+    share = computed_equal_share;
+  } else if (s_.find(condition, {"LIKE", "GLOB", "REGEXP", "pg_like", "pg_ilike"}) < s_.find(condition, {"NOT"})) {
+    share = pattern_share;
+  }
+  relation.other_share *= share;
+}
+
+double Estimator::equal_share(const StoredColumn& column, const std::vector<TokenSpan>& values) {
+  const double average = std::min(static_cast<double>(values.size()) * average_share(column), 1.0);
+  const auto sampled = distribution(column);
+  if (!sampled || sampled->common.empty() || values.size() > listed_values_max) return average;
+  std::vector<std::string_view> texts;
+  for (const TokenSpan value : values) {
+    if (!resolver_.is_constant(value)) return average;
+    texts.push_back(s_.cut(value));
+  }
+  const auto measuring = [sampled, affinity = compared_affinity(column)](std::span<const ValueView> given) {
+    double sum = 0;
+    for (const ValueView& value : given) sum += sampled->equal_share(as_sampled(value, affinity, sampled->collation));
+    return ranked(std::min(sum, 1.0));
+  };
+  return constants_.measure(texts, measuring).value_or(average);
+}
+
+double Estimator::list_share(const StoredColumn& column, TokenSpan list) {
+  if (!s_.begins_query(list.first)) {
+    const auto values = s_.list(list);
+    raise_to(hints_of(column).list_size, static_cast<double>(values.size()));
+    return equal_share(column, values);
+  }
+  double size = guessed::list_size;
+  if (const Block* query = blocks_.find(list); query != nullptr && query->having.empty()) {
+    if (const Estimate& inner = of(*query); inner.complete && inner.sampled && !inner.correlated) size = inner.rows();
+    if (const auto result = resolver_.column(*query, query->results.front().expression))
+      size = std::min(size, 1 / average_share(*result));
+    size = std::min(size, limit_of(*query).value_or(size));
+  }
+  return std::min(raise_to(hints_of(column).list_size, size) * average_share(column), 1.0);
+}
+
+double Estimator::range_share(const Bounds& bounds) {
+  const bool has_lower = !bounds.lower.empty(), has_upper = !bounds.upper.empty();
+  const double guess = has_lower && has_upper ? guessed::two_bounds : guessed::one_bound;
+  const auto sampled = distribution(bounds.column);
+  std::vector<std::string_view> texts;
+  for (const TokenSpan bound : {bounds.lower, bounds.upper}) {
+    if (bound.empty()) continue;
+    if (!sampled || !resolver_.is_constant(bound)) return guess;
+    texts.push_back(s_.cut(bound));
+  }
+  const auto measuring = [=, affinity = compared_affinity(bounds.column)](std::span<const ValueView> given) {
+    return ranked(sampled->range_share(has_lower ? as_sampled(given.front(), affinity, sampled->collation) : "",
+                                       has_upper ? as_sampled(given.back(), affinity, sampled->collation) : ""));
+  };
+  return constants_.measure(texts, measuring).value_or(guess);
+}
+
+std::optional<double> Estimator::limit_of(const Block& block) {
+  if (block.limit.empty()) {
+    const Block* const outer = block.reader != nullptr ? block.reader->block : nullptr;
+    const bool passes_on =
+        outer != nullptr && outer->sources.size() == 1 && outer->order.empty() && !resolver_.aggregates(*outer);
+    return passes_on ? limit_of(*outer) : std::nullopt;
+  }
+  if (!resolver_.is_constant(block.limit) || (!block.offset.empty() && !resolver_.is_constant(block.offset))) return std::nullopt;
+  const auto measuring = [](std::span<const ValueView> given) -> std::optional<Constants::Measure> {
+    double rows = 0;
+    for (const ValueView& value : given) {
+      const auto* count = std::get_if<int64_t>(&value);
+      if (count == nullptr || *count < 0 || *count > INT32_MAX) return std::nullopt;
+      rows += static_cast<double>(*count);
+    }
+    return ranked(std::max(rows, 1.0));
+  };
+  return constants_.measure({s_.cut(block.limit), block.offset.empty() ? "0" : s_.cut(block.offset)}, measuring);
+}
+
+bool Estimator::add_order_hint(const Block& block) {
+  const auto column = block.order.empty() ? std::nullopt : resolver_.sorted_column(block, block.order.front().expression);
+  auto needed = column ? limit_of(block) : std::nullopt;
+  if (!needed) return false;
+  const Block* merged = &block;
+  while (merged->reader != nullptr && resolver_.is_mergeable(*merged)) merged = merged->reader->block;
+  const Estimate& estimate = of(*merged);
+  const Relation& relation = estimate.of(column->source);
+  if (!estimate.complete || relation.optional || relation.pinned) return false;
+  const double passing = std::max(relation.rows * relation.share(), 1.0);
+  if (resolver_.aggregates(block)) {  // only groups that arrive in the wanted order are complete before the end
+    if (block.group_by.empty() || resolver_.sorted_column(block, s_.list(block.group_by).front()) != column) return false;
+    *needed *= std::max(passing * average_share(*column), 1.0);
+  }
+  raise_to(hints_of(*column).rows_needed, *needed * std::max(passing / estimate.rows(), 1.0));
+  hints_of(*column).lookups_per_row = static_cast<double>(estimate.relations.size() - 1);
+  return true;
+}
+
+bool Estimator::add_hints(PlanHints& hints, bool limits) {
+  bool matters = !statistics_.empty();
+  for (const Block& block : blocks_.all()) matters |= limits && add_order_hint(block);
+  if (!matters) return false;
+  for (const Block& block : blocks_.all()) {
+    if (block.reader != nullptr && resolver_.is_mergeable(block)) continue;
+    for (const Relation& one : of(block).relations) raise_to(hints_[one.source->table->id].other_share, one.other_share);
+  }
+  for (const auto& [table, own] : hints_) merge_hints(own, hints.tables[table]);
+  for (const auto& [table, statistics] : statistics_) hints.tables[table].statistics = statistics;
+  return true;
+}
+
+}  // namespace ddb::sql::optimize

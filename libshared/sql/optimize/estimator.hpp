@@ -1,0 +1,93 @@
+// Estimates how many rows each block of a statement yields, and turns that into hints for xBestIndex.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "sql/optimize/constants.hpp"
+#include "sql/optimize/resolver.hpp"
+#include "sql/read/plan_hints.hpp"
+
+namespace ddb::sql::optimize {
+
+/// By the table's id. A table without statistics is absent.
+using StatisticsByTable = std::map<uint64_t, std::shared_ptr<const TableStatistics>>;
+
+/// One table of a block. A share is the fraction of its rows that pass some conditions.
+struct Relation {
+  const Source* source = nullptr;
+  double rows = 0;  // of the whole table
+  bool optional = false;
+  bool pinned = false;
+  std::map<uint32_t, double> shares = {};  // of comparisons with constants, by column
+  double other_share = 1;                  // of all other conditions on this table alone
+  std::set<uint32_t> fixed = {};           // columns that equal a constant or a value of an outer block
+
+  double share() const;
+  /// Of reading the rows that pass, by a scan or by the best index.
+  double access_cost() const;
+};
+
+/// A block together with the subqueries that SQLite merges into it. Conditions on values of outer blocks do not count.
+struct Estimate {
+  std::vector<Relation> relations;
+  double join_share = 1;
+  bool complete = true;  // no source of unknown size restricts the rows
+  bool sampled = true;   // all tables have statistics
+  bool correlated = false;
+
+  const Relation& of(const Source* source) const;
+  /// Before grouping and LIMIT.
+  double rows() const;
+  /// Of finding them all.
+  double cost() const;
+};
+
+/// Borrows its arguments.
+class Estimator {
+ public:
+  Estimator(const Syntax& s, const QueryBlocks& blocks, const Resolver& resolver, Constants& constants,
+            const StatisticsByTable& statistics)
+      : s_{s}, blocks_{blocks}, resolver_{resolver}, constants_{constants}, statistics_{statistics} {}
+
+  const Estimate& of(const Block& block);
+  /// LIMIT plus OFFSET, of the block or of one that only passes its rows on. nullopt: there is none, or it is negative or huge.
+  std::optional<double> limit_of(const Block& block);
+  /// Of rows that have one value of the column.
+  double average_share(const StoredColumn& column) const;
+
+  /// Adds what all blocks tell. `limits`: also how early ordered reads may stop. False: the hints would change nothing.
+  bool add_hints(PlanHints& hints, bool limits);
+
+ private:
+  struct Bounds {
+    StoredColumn column;
+    TokenSpan lower = {}, upper = {};
+  };
+
+  void add_block(const Block& block, bool optional, bool pinned, Estimate& estimate);
+  void add_conditions(const Block& block, TokenSpan conditions, Estimate& estimate);
+  bool add_comparison(const Block& block, Comparison comparison, std::vector<Bounds>& ranges, Estimate& estimate);
+  void add_join(const Block& block, const StoredColumn& column, const Comparison& comparison, Estimate& estimate);
+  void add_other(const Block& block, TokenSpan condition, Estimate& estimate);
+  double equal_share(const StoredColumn& column, const std::vector<TokenSpan>& values);
+  double list_share(const StoredColumn& column, TokenSpan list);
+  double range_share(const Bounds& bounds);
+  bool add_order_hint(const Block& block);
+  std::shared_ptr<const Distribution> distribution(const StoredColumn& column) const;
+  ColumnHints& hints_of(const StoredColumn& column) { return hints_[column.table().id].columns[column.id]; }
+
+  const Syntax& s_;
+  const QueryBlocks& blocks_;
+  const Resolver& resolver_;
+  Constants& constants_;
+  const StatisticsByTable& statistics_;
+  std::map<size_t, Estimate> estimates_;  // by the first token of the block
+  std::map<uint64_t, TableHints> hints_;
+};
+
+/// Some key of the table has this column right behind columns of `fixed`.
+bool leads_key(const Table& table, uint32_t column, const std::set<uint32_t>& fixed = {});
+
+}  // namespace ddb::sql::optimize

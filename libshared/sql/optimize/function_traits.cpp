@@ -1,0 +1,46 @@
+#include "sql/optimize/function_traits.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "sql/row/query.hpp"
+
+namespace ddb::sql::optimize {
+
+FunctionKind FunctionTraits::look_up(const std::string& name, int64_t arguments) const {
+  constexpr int name_at = 0, type_at = 2, arguments_at = 4, flags_at = 5;
+  std::optional<FunctionKind> exact, variadic;
+  const auto list = Query::prepare(db_, "PRAGMA function_list");
+  while (list && *list && list->step() == SQLITE_ROW) {
+    const int64_t takes = list->integer(arguments_at);
+    if ((takes >= 0 && takes != arguments) || !equal_nocase(list->text(name_at), name)) continue;
+    FunctionKind kind = (list->integer(flags_at) & SQLITE_DETERMINISTIC) != 0 ? FunctionKind::deterministic : FunctionKind::other;
+    if (list->text(type_at) != "s") kind = FunctionKind::aggregate;
+    auto& found = takes >= 0 ? exact : variadic;
+    found = std::max(found.value_or(kind), kind);  // the program's own may hide a built-in one
+  }
+  return exact.value_or(variadic.value_or(FunctionKind::other));
+}
+
+FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
+  // SQLite has no flag for PostgreSQL's clock, which stands still in a transaction.
+  if (s.is_any(call, {"now", "transaction_timestamp", "pg_current_timestamp", "pg_localtimestamp", "pg_current_date"}))
+    return FunctionKind::stable;
+  const size_t close = s.skip(call + 1) - 1;
+  const size_t count = s.symbol(call + 2, "*") ? 0 : s.list({call + 2, s.find({call + 2, close}, {"ORDER"})}).size();
+  const auto [at, is_new] = known_.try_emplace({to_lower(s.name(call)), static_cast<int64_t>(count)});
+  if (is_new) at->second = look_up(at->first.first, at->first.second);
+  return at->second;
+}
+
+FunctionKind FunctionTraits::of_span(const Syntax& s, TokenSpan span) {
+  FunctionKind kind = FunctionKind::deterministic;
+  for (size_t i = span.first; i < span.last && kind != FunctionKind::other; ++i) {
+    if (s.is_any(i, {"REGEXP", "MATCH"})) return FunctionKind::other;
+    if (s.is_call(i)) kind = std::max(kind, of_call(s, i));
+  }
+  return kind;
+}
+
+}  // namespace ddb::sql::optimize

@@ -1,0 +1,39 @@
+// What the functions of a connection do, as far as a rewrite must know: SQLite's own list tells.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "sql/optimize/syntax.hpp"
+
+struct sqlite3;
+
+namespace ddb::sql::optimize {
+
+/// Most harmless first.
+enum class FunctionKind : uint8_t {
+  deterministic,
+  stable,     // the same throughout a statement
+  aggregate,  // or a window function
+  other,      // it may have effects, or another result at each call
+};
+
+/// Borrows the connection. Not thread-safe.
+class FunctionTraits {
+ public:
+  explicit FunctionTraits(sqlite3* db) : db_{db} {}
+
+  /// `call`: a token for which Syntax::is_call() holds.
+  FunctionKind of_call(const Syntax& s, size_t call);
+  /// The least harmless of all that the span calls.
+  FunctionKind of_span(const Syntax& s, TokenSpan span);
+
+ private:
+  FunctionKind look_up(const std::string& name, int64_t arguments) const;
+
+  sqlite3* db_;
+  std::map<std::pair<std::string, int64_t>, FunctionKind> known_;  // by name and number of arguments
+};
+
+}  // namespace ddb::sql::optimize

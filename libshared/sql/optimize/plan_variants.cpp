@@ -1,0 +1,158 @@
+#include "sql/optimize/plan_variants.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+
+namespace ddb::sql::optimize {
+
+namespace {
+
+constexpr size_t variants_max = 8;
+constexpr size_t rewritten_bytes_max = 64 << 10;  // no rule is applied to a longer text
+constexpr int view_depth_max = 8;
+
+/// A text on its way through the rules.
+class RulePipeline {
+ public:
+  RulePipeline(std::string text, const Knowledge& knowledge)
+      : knowledge_{knowledge}, rewrite_{std::in_place, std::move(text), knowledge} {}
+
+  Rewrite* operator->() { return &*rewrite_; }
+
+  /// True: it has changed the text. `nested`: also to blocks in parentheses.
+  bool apply(Rule& rule, bool nested = true) {
+    if (rewrite_->sql.size() > rewritten_bytes_max) return false;
+    for (const Block& block : rewrite_->blocks.all())
+      if (nested || block.whole.last == rewrite_->s.tokens.size()) rule(*rewrite_, block);
+    if (!rewrite_->changed()) return false;
+    rewrite_.emplace(rewrite_->result(), knowledge_);
+    return true;
+  }
+
+ private:
+  const Knowledge& knowledge_;
+  std::optional<Rewrite> rewrite_;
+};
+
+/// SELECT "max(a)" FROM (SELECT max(a) ...): a column without an alias is named by its text, which must then stay.
+bool names_column_by_text(const Syntax& s) {
+  return std::ranges::any_of(s.references(s.all()), [&](TokenSpan reference) {
+    return s.at(reference.last - 1).find_first_of("(?:@") != std::string_view::npos;
+  });
+}
+
+}  // namespace
+
+PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes)
+    : changes_{changes}, constants_{connection.db} {
+  for (Query* const query : queries)
+    if (*query) add_slot(connection, *query);
+}
+
+void PlanVariants::add_slot(const Connection& connection, Query& query) {
+  const std::string_view written = sqlite3_sql(query.get());
+  if (std::ranges::search(written, std::string_view{"from"}, {}, lower).empty()) return;
+  const ParsedStatement s = parse_statement(written);
+  Edits numbered{written};
+  number_parameters(s, numbered);
+  const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
+  RulePipeline text{numbered.apply(), knowledge};
+  for (int depth = 0; depth < view_depth_max && text.apply(inline_views);) ++depth;
+  size_t sources = 0;
+  for (const Block& block : text->blocks.all()) {
+    for (const Source& source : block.sources) {
+      if (source.table == nullptr) continue;
+      const bool selects = !block.where.empty() || !block.order.empty() || block.reader != nullptr;
+      needs_statistics_ |= ++sources > 1 || (selects && !source.table->indexes.empty());
+      if (std::ranges::count(tables_, source.table) == 0) tables_.push_back(source.table);
+    }
+  }
+  // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
+  const bool joins_stage = text->blocks.all().empty() && s.head.kind == StatementKind::update && !s.head.dml.from.empty();
+  if (sources > 0 || joins_stage)
+    slots_.push_back({&query, std::string{written}, text->sql, !names_column_by_text(text->s), joins_stage});
+}
+
+void PlanVariants::use_statistics(StatisticsByTable statistics) {
+  swap_queries();
+  variants_.clear();
+  statistics_ = std::move(statistics);
+}
+
+void PlanVariants::swap_queries() {
+  for (size_t i = 0; !variants_.empty() && i < variants_.front().queries.size(); ++i)
+    std::swap(*slots_[i].query, variants_.front().queries[i]);
+}
+
+void PlanVariants::choose(const Connection& connection, std::span<const ValueView> parameters) {
+  constants_.bind(parameters);
+  const auto fitting = std::ranges::find_if(variants_, [&](const Variant& variant) {
+    return std::ranges::all_of(variant.guards, [&](const Constants::Guard& guard) { return constants_.holds(guard); });
+  });
+  swap_queries();
+  if (fitting != variants_.end()) variants_.splice(variants_.begin(), variants_, fitting);
+  else variants_.push_front(make_variant(connection));
+  if (variants_.size() > variants_max) variants_.pop_back();
+  swap_queries();
+}
+
+std::shared_ptr<const PlanHints> PlanVariants::hints(const Query& query) const {
+  for (size_t i = 0; !variants_.empty() && i < variants_.front().queries.size(); ++i)
+    if (slots_[i].query == &query) return variants_.front().hints[i];
+  return nullptr;
+}
+
+PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
+  const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
+  const Mechanisms on = connection.tables.mechanisms();
+  const bool is_editable = std::ranges::all_of(slots_, &Slot::is_editable);
+  Variant variant;
+  PlanHints hints;
+  bool has_hints = false;
+  std::optional<double> loaded_rows;
+  std::vector<std::string> written, rewritten;
+  for (const Slot& slot : slots_) {
+    RulePipeline text{slot.expanded, knowledge};
+    const auto apply = [&](Mechanism mechanism, Rule& rule, bool nested = true) {
+      return is_editable && on.has(mechanism) && text.apply(rule, nested);
+    };
+    apply(Mechanism::conditions, fold_conditions);
+    apply(Mechanism::conditions, add_implied_conditions);
+    apply(Mechanism::semi_joins, turn_semi_joins,
+          !changes_);  // a change's subqueries may see its own rows, so their timing stays
+    variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
+    has_hints |= text->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
+    if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = text->estimator.of(text->blocks.all().back()).rows();
+    apply(Mechanism::expressions, name_expressions);
+    apply(Mechanism::limits, bound_partial_order);
+    apply(Mechanism::null_order, name_sort_keys);
+    written.push_back(slot.written);
+    rewritten.push_back(text->sql == slot.expanded ? slot.written : text->sql);
+  }
+  variant.guards = constants_.take_guards();
+  for (const Slot& slot : slots_) {
+    hints.stage_rows = slot.joins_stage ? loaded_rows : std::nullopt;
+    variant.hints.push_back(has_hints ? std::make_shared<const PlanHints>(hints) : nullptr);
+  }
+  if (rewritten != written && prepare(connection, rewritten, variant)) return variant;
+  variant.reads_extremes = false;
+  if (has_hints) prepare(connection, written, variant);
+  return variant;
+}
+
+/// All of them, or none.
+bool PlanVariants::prepare(const Connection& connection, const std::vector<std::string>& texts, Variant& variant) const {
+  std::vector<Query> queries;
+  for (size_t i = 0; i < texts.size(); ++i) {
+    connection.tables.use_hints(variant.hints[i]);
+    auto query = Query::prepare(connection.db, texts[i], true);
+    connection.tables.use_hints(nullptr);
+    if (!query || query->columns() != slots_[i].query->columns()) return false;
+    queries.push_back(*std::move(query));
+  }
+  variant.queries = std::move(queries);
+  return true;
+}
+
+}  // namespace ddb::sql::optimize

@@ -1,0 +1,73 @@
+// The prepared forms of one statement: one for each class of parameter values that it has been run with.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "sql/optimize/rewrite.hpp"
+#include "sql/read/read_table.hpp"
+
+namespace ddb::sql::optimize {
+
+/// What a session plans with.
+struct Connection {
+  sqlite3* db;
+  ReadTables& tables;
+  FunctionTraits& functions;
+  const Names& names;  // the same for all uses of a PlanVariants
+};
+
+/// Not thread-safe.
+class PlanVariants {
+ public:
+  /// `queries`: all that the statement runs, prepared as they were written; they must outlive this. `changes`: it changes rows.
+  PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes);
+
+  /// Those that it reads, also through views. None: there is nothing to choose.
+  const std::vector<const Table*>& tables() const { return tables_; }
+  /// There is more than one way to read them.
+  bool needs_statistics() const { return needs_statistics_; }
+  const StatisticsByTable& statistics() const { return statistics_; }
+  /// Forgets the variants that were made with others.
+  void use_statistics(StatisticsByTable statistics);
+
+  /// Puts the variant for these values in place of the queries, none of which may be running. If SQLite refuses a rewritten
+  /// text, the statement keeps its own.
+  void choose(const Connection& connection, std::span<const ValueView> parameters);
+  /// Of the chosen variant, for when SQLite prepares one of its queries again; nullptr: none.
+  std::shared_ptr<const PlanHints> hints(const Query& query) const;
+  /// The chosen variant reads its min() or max() from an index.
+  bool reads_extremes() const { return !variants_.empty() && variants_.front().reads_extremes; }
+
+ private:
+  struct Slot {
+    Query* query;
+    std::string written;
+    std::string expanded;  // with numbered parameters, and the queries of its views
+    bool is_editable;
+    bool joins_stage;
+  };
+  struct Variant {
+    std::vector<Constants::Guard> guards;
+    std::vector<Query> queries;  // by slot; none: the statement's own serve. While it is chosen, these are the statement's own
+    std::vector<std::shared_ptr<const PlanHints>> hints;  // by slot
+    bool reads_extremes = false;
+  };
+
+  void add_slot(const Connection& connection, Query& query);
+  Variant make_variant(const Connection& connection);
+  bool prepare(const Connection& connection, const std::vector<std::string>& texts, Variant& variant) const;
+  void swap_queries();
+
+  const bool changes_;
+  Constants constants_;
+  std::vector<Slot> slots_;
+  std::vector<const Table*> tables_;
+  bool needs_statistics_ = false;
+  StatisticsByTable statistics_;
+  std::list<Variant> variants_;  // most recently used first; that one is chosen
+};
+
+}  // namespace ddb::sql::optimize

@@ -1,0 +1,190 @@
+// BI5: seeded random queries give stock SQLite's answers with each mechanism on and off, and with false statistics.
+#include <fmt/format.h>
+
+#include "env/random.hpp"
+#include "sql/row/mechanisms.hpp"
+#include "sql/statistics/stored_statistics.hpp"
+#include "sql/statistics/table_sample.hpp"
+#include "unit/sql/optimize/sampling.hpp"
+#include "unit/sql/twin.hpp"
+#include "unit/support/setting.hpp"
+
+using namespace ddb;
+using namespace ddb::test;
+
+namespace {
+
+/// Expands a grammar: a capital letter after % stands for one of its alternatives. Every answer is fully determined.
+class QueryGrammar {
+ public:
+  explicit QueryGrammar(uint64_t seed) : random_{seed} {}
+
+  /// `alias` replaces @. %2 is a condition on y; # is one column throughout a pattern.
+  std::string expand(std::string_view pattern, const std::string& alias = "x") {
+    const std::string column = pattern.contains('#') ? expand("%C", alias) : "";
+    std::string out;
+    for (size_t i = 0; i < pattern.size(); ++i) {
+      if (pattern[i] == '@') out += alias;
+      else if (pattern[i] == '#') out += column;
+      else if (pattern[i] != '%') out += pattern[i];
+      else if (pattern[++i] == '2') out += expand("%W", "y");
+      else out += expand(alternative(pattern[i]), alias);
+    }
+    return out;
+  }
+
+  sql::Value value() {
+    const std::array<sql::Value, 6> odd{sql::Value{}, sql::Value{}, "a", "B", "3", 2.5};
+    return random_.one_in(2) ? odd[random_.below(odd.size())] : sql::Value{static_cast<int64_t>(random_.below(5))};
+  }
+
+ private:
+  std::string_view pick(std::initializer_list<std::string_view> all) { return all.begin()[random_.below(all.size())]; }
+
+  std::string_view alternative(char symbol) {
+    switch (symbol) {
+      case 'N': return pick({"0", "1", "2", "3", "4", "7"});
+      case 'S': return pick({"'a'", "'A'", "'b'", "'B'", "'3'", "'3.0'", "''", "NULL"});
+      case 'A': return pick({"%N", "%N", "%N", "%S", "NULL", "2.5"});
+      case 'V': return pick({"%A", "%A", "?1", "?2", "?1", "lower(?2)", "CAST(?1 AS TEXT)", "?2 + 1"});
+      case 'M': return pick({"a", "a", "b", "n", "s", "u", "id"});
+      case 'K': return pick({"%M", "%M", "%M", "%M", "c"});
+      case 'E': return pick({"lower(@.s)", "@.a + @.b", "CAST(@.s AS INT)", "coalesce(@.a, 0)"});
+      case 'C': return pick({"@.%K", "@.%K", "@.%K", "%E"});
+      case 'P': return pick({"=", "=", "<", "<=", ">", ">=", "<>", "IS"});
+      case 'D': return pick({"", " DESC", " NULLS LAST", " DESC NULLS FIRST", " NULLS LAST", " DESC NULLS LAST"});
+      case 'I':
+        return pick({"%K", "%K DESC", "%K, %K", "%K, %K DESC", "lower(s)", "a + b, n", "CAST(s AS INT)", "coalesce(a, 0) DESC",
+                     "s COLLATE NOCASE"});
+      case 'R': return pick({"a IS NOT NULL", "a = %N", "s = '3'"});
+      case 'T': return pick({"p", "p", "q", "q", "plain", "renamed", "joined", "(SELECT * FROM p WHERE n <> 3)"});
+      case 'J': return pick({"JOIN", "JOIN", "LEFT JOIN", "CROSS JOIN"});
+      case 'L': return pick({"LIMIT %N", "LIMIT 5 OFFSET %N", "LIMIT ?3", "LIMIT 30", "LIMIT ?3, 2"});
+      case 'O': return pick({"%C%D, x.id%D", "%C%D, x.id", "%C%D, %C%D, x.id DESC"});
+      case 'X':
+        return pick(
+            {"min(@.%M)", "max(@.%M)", "min(%E)", "max(%E)", "max(@.%M) = '3'", "lower(min(@.c))", "coalesce(max(@.a), 0) + 1"});
+      case 'W': return pick({"1", "%F", "%F", "%F", "%F AND %F", "(%F OR %F)", "NOT (%F)"});
+      case 'F': return condition();
+      default: return query();
+    }
+  }
+
+  std::string_view condition() {
+    return pick({"# %P %V", "# %P %V", "%V %P #", "# IS NULL", "# IS NOT NULL", "# IN (%V, %V, %N)", "# BETWEEN %V AND %V",
+                 "(?1 IS NULL OR # %P ?1)", "(# = ?2 OR ?2 > 2 AND %F)", "# = coalesce(?1, #)",
+                 "CASE WHEN ?1 THEN %F WHEN ?2 = 1 THEN 1 END", "CASE WHEN ?2 IS NULL THEN %F ELSE %F END",
+                 "(# < ?1 OR # = ?2 AND %F)", "(# > 1 AND %F OR # > 1 AND %F)"});
+  }
+
+  std::string_view query() {
+    return pick({"SELECT * FROM %T x WHERE %W ORDER BY %O %L", "SELECT * FROM %T x ORDER BY %O %L",
+                 "SELECT %M AS b FROM %T x WHERE %W ORDER BY b%D %L", "SELECT DISTINCT x.%M FROM %T x WHERE %W ORDER BY 1%D %L",
+                 "SELECT x.id FROM %T x WHERE %W AND %W ORDER BY 1",
+                 "WITH x AS (SELECT * FROM %T y WHERE %2) SELECT x.* FROM x WHERE %W ORDER BY %O %L",
+                 "SELECT x.*, y.id FROM %T x %J %T y ON y.%K = %C AND %2 WHERE %W ORDER BY %O, y.id %L",
+                 "SELECT x.id, y.id FROM %T y %J %T x ON %C = y.%K AND %W WHERE %2 ORDER BY %O, y.id %L",
+                 "SELECT x.id, y.id FROM p x, q y WHERE x.a = y.n AND %W AND %2 OR x.a = y.n AND %W ORDER BY 1, 2",
+                 "SELECT id, x.a FROM p x %J q y USING (id) WHERE %2 ORDER BY %O %L", "SELECT %X, %X FROM %T x WHERE %W",
+                 "SELECT %X FROM %T x WHERE x.%K = %V",
+                 "SELECT id, (SELECT %X FROM %T x WHERE x.%K = y.%K) FROM q y WHERE %2 ORDER BY 1",
+                 "SELECT id, (SELECT x.id FROM p x WHERE x.%K = y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
+                 "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
+                 "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
+                 "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",
+                 "SELECT id FROM %T x WHERE %W AND %C IN (SELECT %K FROM %T y WHERE %2) ORDER BY 1"});
+  }
+
+  Random random_;
+};
+
+/// Stores statistics that look fresh, and have nothing to do with the rows.
+void falsify_statistics(Database& database, Random& random) {
+  const auto any = [&](uint64_t bits) { return random.below(uint64_t{1} << random.below(bits)); };
+  for (const auto& [id, table] : database.catalog->schema()->tables) {
+    auto statistics = sql::sample_table(database.kv, table, [] { return Result<void>{}; }).value();
+    statistics.rows = any(random.one_in(8) ? 64 : 30);
+    for (sql::Distribution& column : statistics.distributions) {
+      column.distinct = any(30);
+      column.sampled = static_cast<uint32_t>(any(20));
+      if (random.one_in(4)) std::ranges::reverse(column.bounds);
+    }
+    const sql::StatisticsHead head{.taken = *database.kv.now(), .rows = 1'000'000, .shape = sql::sampled_shape(table)};
+    REQUIRE(sql::StoredStatistics{database.meta, id}.write(head, statistics));
+  }
+}
+
+class PlannedBesideStock {
+ public:
+  explicit PlannedBesideStock(uint64_t seed) : random_{seed}, grammar_{seed} {
+    REQUIRE(stock_.run("PRAGMA automatic_index = OFF") == "");
+    create_tables();
+    falsify_statistics(database_, random_);
+    database_.catalog = sampling_gateway(database_);
+    std::string all;
+    for (const std::string_view name : sql::mechanism_names) all.append(name) += ',';
+    const std::string one{sql::mechanism_names[seed % sql::mechanism_names.size()]};
+    for (const std::string& disabled : {std::string{}, std::string{"statistics"}, one, all})
+      REQUIRE(sessions_.emplace_back(database_.session())->execute("PRAGMA disabled_mechanisms = '" + disabled + "'"));
+  }
+
+  /// With several sets of values, so that plans are reused.
+  void compare(const std::string& pattern, int runs) {
+    const std::string sql = grammar_.expand(pattern);
+    for (int run = 0; run < (sql.contains('?') ? runs : 1); ++run) {
+      std::vector<sql::Value> values{grammar_.value(), grammar_.value(), static_cast<int64_t>(random_.below(8)) - 1};
+      if (random_.one_in(3)) values[1] = values[0];
+      values.resize(sql::parameter_names(sql::parse_statement(sql)).size());
+      const std::string expected = show(run_query(stock_.get(), sql, values));
+      for (size_t i = 0; i < sessions_.size(); ++i) {
+        INFO(indexes_, sql, "\nwith ", show(RowSet{values}), "in session ", i);
+        Rows rows;
+        const auto done = sessions_[i]->execute(sql, positional(values), rows);
+        CHECK((done ? show(rows.rows) : done.error().error.message) == expected);
+      }
+    }
+  }
+
+ private:
+  /// Stock SQLite gets no indexes, so that its answers do not depend on a planner either.
+  void create_tables() {
+    std::string text = R"(
+      CREATE TABLE p(id INTEGER PRIMARY KEY, a INT, b INT, n INT NOT NULL, s TEXT, c TEXT COLLATE NOCASE, u);
+      CREATE TABLE q(id INT, a INT, b INT, n INT NOT NULL, s TEXT, c TEXT COLLATE NOCASE, u, PRIMARY KEY(n, id)) WITHOUT ROWID;
+      CREATE VIEW plain AS SELECT * FROM p WHERE id <> 5;
+      CREATE VIEW renamed(id, b, a, n, s, c, u) AS SELECT id, a, b, n, lower(s), c, u FROM plain;
+      CREATE VIEW joined AS SELECT q.id, p.a, q.b, p.n, q.s, q.c, p.u FROM q LEFT JOIN p ON p.id = q.a;)";
+    for (const std::string table : {"p", "q"}) {
+      for (int id = 1; id <= 24; ++id)
+        text += grammar_.expand(fmt::format("INSERT INTO {} VALUES ({}, %A, %A, %N, %S, %S, %A);", table, id));
+      for (int i = 0; i < 7; ++i)
+        indexes_ +=
+            grammar_.expand(fmt::format("CREATE INDEX {0}{1} ON {0}(%I){2};\n", table, i, random_.one_in(7) ? " WHERE %R" : ""));
+    }
+    REQUIRE(stock_.script(text) == "");
+    REQUIRE(script(*database_.session(), text + indexes_) == "");
+  }
+
+  Random random_;
+  QueryGrammar grammar_;
+  Stock stock_;
+  Database database_;
+  std::string indexes_;
+  std::vector<std::unique_ptr<sql::Session>> sessions_;
+};
+
+}  // namespace
+
+TEST_CASE("optimizer: random queries give SQLite's answers, whatever the mechanisms and statistics are (BI5)") {
+  const uint64_t first = setting("DDB_SEED", 1);
+  for (uint64_t seed = first; seed < first + setting("DDB_PLAN_SEEDS", 2 * sql::mechanism_names.size()); ++seed) {
+    CAPTURE(seed);
+    PlannedBesideStock both{seed};
+    for (int i = 0; i < 60; ++i) both.compare("%Q", 3);
+    both.compare("BEGIN", 1);  // each session reads its own writes
+    both.compare("UPDATE p AS x SET a = %A, s = %S WHERE %W", 1);
+    both.compare("UPDATE p AS x SET b = %A FROM q y WHERE y.%K = x.%K AND %2", 1);
+    both.compare("DELETE FROM q AS x WHERE %F AND EXISTS (SELECT 1 FROM p y WHERE y.%K = x.%K AND %2)", 1);
+    for (int i = 0; i < 20; ++i) both.compare("%Q", 2);
+  }
+}
