@@ -71,7 +71,7 @@ test_expect_success 'end rolls back and frees the locks; the slow statement is l
 	test_within 30 eval "session id=$waiter seconds | awk \"{ exit \\\$1 < 0.7 }\"" &&
 	ddb-route end "$holder" && ! session "id=$holder" id && say waiter COMMIT && await "id=$waiter" state=idle &&
 	test "$(answer "SELECT n FROM stock WHERE id = 7")" = 2 &&
-	grep "event=slow_statement .* lock_ms=[1-9][0-9][0-9].* rows=1 session=$waiter user=bob .*statement=\"UPDATE stock SET n = n + .1 WHERE id = .2\"" two.log &&
+	grep "event=slow_statement .* lock_ms=[1-9][0-9][0-9].* rows=1 examined=[1-9] session=$waiter user=bob .*statement=\"UPDATE stock SET n = n + .1 WHERE id = .2\"" two.log &&
 	test_expect_code 1 ddb-route end "$holder" 2>err && grep "no session $holder" err &&
 	test_expect_code 1 ddb-route end --cancel "$waiter" 2>err && grep "runs no statement" err
 '

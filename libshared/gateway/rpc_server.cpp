@@ -308,13 +308,15 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     statement_at_ = unix_microseconds();
     if (!session_->in_transaction()) transaction_at_ = statement_at_;
     Statements::Run measured{server_.options.statements, *account_};
+    const uint64_t before = session_->rows_examined();
     executing_ = true;
     auto result = session_->execute(call.sql, call.parameters, rows);
     executing_ = false;
+    const uint64_t examined = session_->rows_examined() - before;
     if (result) {
-      measured.end({.text = call.sql, .rows = std::max<uint64_t>(result->rows, result->changes)});
+      measured.end({.text = call.sql, .rows = std::max<uint64_t>(result->rows, result->changes), .examined = examined});
     } else {
-      measured.end({.text = call.sql, .sqlstate = result.error().sqlstate});
+      measured.end({.text = call.sql, .sqlstate = result.error().sqlstate, .examined = examined});
       server_.options.statements.add_error(result.error().sqlstate);
     }
     return result;

@@ -129,6 +129,7 @@ void Statements::log_slow(const Account& account, const Ending& ending, Duration
                     paused.rounds, in_milliseconds(paused.turn), in_milliseconds(paused.sleep), in_milliseconds(run->locked_));
   }
   line += ending.sqlstate.empty() ? fmt::format(" rows={}", ending.rows) : " error=" + net::log_value(ending.sqlstate);
+  if (run != nullptr) line += fmt::format(" examined={}", ending.examined);
   if (entry.unlogged > 0) line += fmt::format(" skipped={}", std::exchange(entry.unlogged, 0));
   slow_->write(line + fmt::format(" session={} user={} database={} shape={} statement={}", account.session,
                                   net::log_value(entry.totals.user), net::log_value(entry.totals.database),

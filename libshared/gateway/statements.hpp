@@ -39,6 +39,7 @@ struct Ending {
   std::string_view text;
   uint64_t rows = 0;
   std::string_view sqlstate{};  // empty: it succeeded
+  uint64_t examined = 0;        // rows and index entries, by the nodes
 };
 
 /// Used on its loop's thread. A statement whose text came lately costs one hash of it and two table look-ups.

@@ -57,10 +57,13 @@ Backend::Tag Backend::measure(Statement& statement, std::span<const sql::Paramet
   if (surroundings_.statements == nullptr || std::holds_alternative<ExecuteCommand>(statement.command))
     return perform(statement, parameters, rows, alone);
   gateway::Statements::Run measured{*surroundings_.statements, *account_};
+  const auto so_far = [this] { return session_ ? session_->rows_examined() : 0; };
+  const uint64_t before = so_far();
   auto tag = perform(statement, parameters, rows, alone);
+  const uint64_t examined = std::max(so_far(), before) - before;  // the statement may have replaced the session
   // Not the statement's own text: DEALLOCATE may have ended its life.
-  if (tag) measured.end({.text = last_statement_, .rows = rows_in_tag(*tag)});
-  else measured.end({.text = last_statement_, .sqlstate = tag.error().sqlstate});
+  if (tag) measured.end({.text = last_statement_, .rows = rows_in_tag(*tag), .examined = examined});
+  else measured.end({.text = last_statement_, .sqlstate = tag.error().sqlstate, .examined = examined});
   return tag;
 }
 
