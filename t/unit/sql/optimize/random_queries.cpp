@@ -88,7 +88,8 @@ class QueryGrammar {
                  "SELECT id, x.a FROM p x %J q y USING (id) WHERE %2 ORDER BY %O %L", "SELECT %X, %X FROM %T x WHERE %W",
                  "SELECT %X FROM %T x WHERE x.%K = %V",
                  "SELECT id, (SELECT %X FROM %T x WHERE x.%K = y.%K) FROM q y WHERE %2 ORDER BY 1",
-                 "SELECT id, (SELECT x.id FROM p x WHERE x.%K = y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
+                 // Without the plus, stock SQLite does not sort '3' and '3.0' if both equal the outer 3.
+                 "SELECT id, (SELECT x.id FROM p x WHERE x.%K = +y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
                  "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
                  "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
                  "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",
