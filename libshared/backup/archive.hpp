@@ -1,4 +1,4 @@
-// Backups as they are read: a directory, or a stream of a full backup and the increments after it.
+// Reads a chain of backups, from a directory or from a stream of a full backup and its increments.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// A backup gives the processors to the servers on its machine whenever they want them (J16).
+// Lowers a backup's CPU priority below that of the servers on its machine (J16).
 #pragma once
 
 namespace ddb::backup {

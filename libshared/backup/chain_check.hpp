@@ -1,4 +1,4 @@
-// Up to when a directory can be restored, by the names and the last bytes of its files (J18).
+// Finds the latest restorable time of a backup directory, from the names and last bytes of its files (J18).
 #pragma once
 
 #include <cstdint>

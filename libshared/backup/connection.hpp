@@ -1,4 +1,4 @@
-// A cluster, for a program that does one long job there.
+// A connection to a cluster, for a program that runs one long job.
 #pragma once
 
 #include <functional>

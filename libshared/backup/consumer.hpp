@@ -1,4 +1,4 @@
-// Where the lines of a feed go, and how it learns that they have arrived.
+// Delivers the lines of a change feed, and detects when the consumer has received them.
 #pragma once
 
 #include <cstdio>

@@ -1,4 +1,4 @@
-// How far a feed's consumer is, in a file.
+// Stores the position of a change feed in a file.
 #pragma once
 
 #include <optional>

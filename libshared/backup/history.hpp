@@ -1,4 +1,4 @@
-// What a chain of backups can restore, and what was dropped or emptied in that time.
+// Lists the times that a chain of backups can restore, and the objects dropped or truncated in them.
 #pragma once
 
 #include <cstdint>

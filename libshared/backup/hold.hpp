@@ -1,4 +1,4 @@
-// Old versions kept for a reader that comes back in another process (J5).
+// Protects old row versions from garbage collection until a later process reads them (J5).
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// What a feed says, as text: JSON lines, or SQL that keeps a copy. ddb-changes(1) describes both.
+// Formats a change feed as JSON lines, or as SQL that maintains a copy. ddb-changes(1) describes both.
 #pragma once
 
 #include <functional>

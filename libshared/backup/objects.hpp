@@ -1,4 +1,4 @@
-// Single tables and views out of a saved schema: what comes with them, and how they fit into a database that has other objects.
+// Selects tables and views from a saved schema, with their dependencies, and merges them into an existing database.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What ddb-backup and ddb-changes share of their command lines: where the cluster is.
+// The options by which ddb-backup and ddb-changes locate the cluster.
 #pragma once
 
 #include <chrono>

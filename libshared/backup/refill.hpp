@@ -1,4 +1,4 @@
-// Gives tables that exist the rows of a backup that they lack: the way back from a DELETE or TRUNCATE (J19).
+// Inserts the missing rows of existing tables from a backup, to undo a DELETE or TRUNCATE (J19).
 #pragma once
 
 #include <cstdint>

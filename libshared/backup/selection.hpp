@@ -1,4 +1,4 @@
-// What of a backup is restored: which moment, and which objects.
+// Selects the moment and the objects to restore.
 #pragma once
 
 #include <set>

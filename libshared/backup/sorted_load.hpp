@@ -1,4 +1,4 @@
-// Takes writes in any order, and gives them to a load in the order of keys, the last one of each key.
+// Sorts writes by key for a bulk load, and keeps the last write of each key.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// What to do about stores that are damaged: advice that loses nothing, even where they hold what nobody else has.
+// Hints for errors about damaged stores. They are safe to follow even if the store has the only copy of its data.
 #pragma once
 
 namespace ddb {

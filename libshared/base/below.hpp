@@ -1,4 +1,4 @@
-// The order of keys, for loops that compare each row of a scan with a bound.
+// Fast key comparison, for loops that compare each row of a scan with a bound.
 #pragma once
 
 #include <bit>

@@ -1,4 +1,4 @@
-// Which members of a struct are stored and sent, in their order: what its fields() returns.
+// The result of a struct's fields(): the members to serialize, in order.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// How a run went, step by step: what a drawing of it is made from.
+// The time series of a benchmark run, for plots.
 #pragma once
 
 #include <cstddef>

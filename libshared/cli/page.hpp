@@ -1,4 +1,4 @@
-// A report that fits one screen, however much there is to tell.
+// Lays out a report so that it fits on one screen.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// What systemd wants to hear of a service.
+// Notifies systemd of a service's state.
 #pragma once
 
 namespace ddb::cli {

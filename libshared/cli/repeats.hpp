@@ -1,4 +1,4 @@
-// Counts what a log would say again and again.
+// Suppresses and counts repeated log lines.
 #pragma once
 
 #include <cstddef>

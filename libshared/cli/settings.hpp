@@ -1,4 +1,4 @@
-// Where the cluster is, for programs that are not told.
+// Finds default settings, such as the cluster's address, in the environment and in configuration files.
 #pragma once
 
 #include <optional>

@@ -1,3 +1,4 @@
+// Formats numbers in few characters.
 #pragma once
 
 #include <fmt/format.h>

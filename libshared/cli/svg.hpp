@@ -1,4 +1,4 @@
-// What our drawings have in common.
+// Helpers shared by the SVG charts.
 #pragma once
 
 #include <string>

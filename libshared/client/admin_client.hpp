@@ -12,7 +12,7 @@ namespace ddb::client {
 
 class AdminClient : public keeper::Cluster {
  public:
-  /// Both must outlive it.
+  /// `cluster` and `scheduler` must outlive this object.
   AdminClient(ClusterClient& cluster, Scheduler& scheduler)
       : cluster_{cluster}, scheduler_{scheduler}, meta_{cluster.oracle(), scheduler} {}
 
@@ -33,7 +33,7 @@ class AdminClient : public keeper::Cluster {
   ClusterClient& cluster_;
   Scheduler& scheduler_;
   MetaClient meta_;
-  bool ending_ = false;  // somebody could not wait
+  bool ending_ = false;  // a wait was cut short by shutdown
 };
 
 }  // namespace ddb::client

@@ -7,7 +7,8 @@
 
 namespace ddb::client {
 
-/// Until the end of a scope this thread waits by `scheduler` wherever a fiber would be suspended. It has the loop to itself.
+/// While it exists, this thread blocks on `scheduler` where a fiber would be suspended. The thread needs exclusive use of the
+/// loop.
 class BlockingScope {
  public:
   explicit BlockingScope(Scheduler* scheduler) : before_{std::exchange(now, scheduler)} {}
@@ -15,7 +16,7 @@ class BlockingScope {
   BlockingScope(const BlockingScope&) = delete;
   BlockingScope& operator=(const BlockingScope&) = delete;
 
-  static Scheduler* scheduler() { return now; }  // nullptr: the thread is none
+  static Scheduler* scheduler() { return now; }  // nullptr: this thread is in no such scope
 
  private:
   static inline thread_local Scheduler* now = nullptr;

@@ -1,4 +1,4 @@
-// Bulk writes of keys that nobody else knows: env::KvLoad over the ranges.
+// Implements env::KvLoad: bulk writes of keys that no other client can see yet.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// The transactions of this process that have locked rows, or wait for some: looked at several times a second, by one timer for all.
+// One timer that checks, several times a second, all transactions of this process that hold or await row locks.
 #pragma once
 
 #include <vector>

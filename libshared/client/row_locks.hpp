@@ -1,4 +1,4 @@
-// Who has locked which rows, as the leaders of all ranges tell it (K5).
+// Collects the row locks from the leaders of all ranges (K5).
 #pragma once
 
 #include "client/cluster.hpp"

@@ -1,4 +1,4 @@
-// Stacks for fibers: those of fibers that have ended serve the next ones.
+// A pool of reusable fiber stacks.
 #pragma once
 
 #include <boost/context/protected_fixedsize_stack.hpp>

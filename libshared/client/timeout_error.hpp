@@ -12,8 +12,9 @@
 
 namespace ddb::client {
 
-/// Adds the range that holds `key`, its nodes and the remedy to an error that is unavailable or unknown_outcome; others stay as
-/// they are. `detail` becomes the key, by which SQL names the table. Recovery discards data, so it is only named if no quorum is in reach.
+/// Adds the range that holds `key`, its nodes and a remedy to an unavailable or unknown_outcome error; other errors are
+/// unchanged. Sets `detail` to the key, from which SQL finds the table. Recovery discards data, so it is suggested only if no
+/// quorum is reachable.
 inline void name_range(Error& error, Router& router, const Bytes& key) {
   const auto* route =
       error.code == Code::unavailable || error.code == Code::unknown_outcome ? router.cache().map().find(key) : nullptr;

@@ -7,7 +7,7 @@
 
 namespace ddb::client {
 
-/// What so many bytes may take on their way and at a busy node, beside what anything may.
+/// The time to add to the base timeout for sending `bytes` and processing them on a busy node.
 constexpr Duration time_for(size_t bytes) {
   constexpr size_t bytes_per_second = 1 << 20;
   return std::chrono::milliseconds{bytes * 1000 / bytes_per_second};

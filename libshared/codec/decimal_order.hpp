@@ -1,4 +1,4 @@
-// Texts by the numbers that they say: COLLATE decimal, as sqlite3's shell has it.
+// COLLATE decimal, as in sqlite3's shell: orders texts by their numeric value.
 //
 // From below: -Infinity, numbers, Infinity, NaN, and then what is no number, by its bytes. 1.5, " 1.50" and 15e-1 are equal. Beyond 16 383
 // digits before the point a number is infinite, and behind as many zeros it is zero.

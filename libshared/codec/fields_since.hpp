@@ -1,4 +1,4 @@
-// What replicas store and compare (H1), as programs of an earlier level write it (UP2).
+// Encodes the records that replicas store and compare (H1) as programs of an earlier level would (UP2).
 //
 // A struct that replicas store says how many of its fields() there were at which level (proto::program_level), lowest first:
 //

@@ -1,4 +1,4 @@
-// Goes by a Selection over the rows of one page.
+// Applies a Selection to the rows of one page.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What has to follow each call of ISA-L.
+// Resets the processor's vector state, which is necessary after each call of ISA-L.
 #pragma once
 
 namespace ddb::codec {

@@ -1,4 +1,4 @@
-// What gateways tell each other, and people, about their sessions and statements. Append only: these are in the metadata.
+// The records in which gateways report their sessions and statements. Append only: they are stored in the metadata.
 #pragma once
 
 #include <algorithm>

@@ -9,9 +9,9 @@ namespace ddb::gateway {
 namespace {
 
 constexpr size_t nonce_bytes = 18;
-constexpr size_t hash_salt_bytes = 4;  // as PostgreSQL's protocol has it
+constexpr size_t hash_salt_bytes = 4;  // fixed by PostgreSQL's protocol
 
-/// Printable, and no comma.
+/// Maps random bytes to printable characters other than the comma.
 std::string printable(BytesView drawn) {
   constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/";
   std::string text;
@@ -51,7 +51,7 @@ Error Authenticator::turned_away(const std::string& role) {
 Result<std::optional<uint64_t>> Authenticator::recognize(const LoginAttempt& who) const {
   const auto access = room_.access();
   const sql::Role* const role = access ? access->find(who.role) : nullptr;
-  // Who may read all rows by his key may do so in SQL.
+  // A certificate that can read all rows directly needs no password for SQL.
   const bool runs_the_cluster = who.party && who.party->rank > proto::PeerRole::user;
   if (room_.method == Method::trust || runs_the_cluster) return role == nullptr ? sql::everybody : role->id;
   const bool known = (who.party && who.party->name == who.role) || (!who.local_user.empty() && who.local_user == who.role);

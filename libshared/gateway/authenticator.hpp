@@ -17,20 +17,20 @@
 namespace ddb::gateway {
 
 enum class Method : uint8_t {
-  trust,        // everybody is who he says
-  password,     // by SCRAM; or as below
-  certificate,  // of that name; or, over a local socket, by the system's user
+  trust,        // any claimed role is accepted
+  password,     // SCRAM, or what `certificate` accepts
+  certificate,  // a certificate with the role's name, or the system user of a local socket
 };
 
 struct LoginAttempt {
-  std::string role;                            // that he says he is
+  std::string role;                            // claimed by the client
   std::string address;                         // without a port; empty: a local socket
-  std::optional<proto::PeerIdentity> party{};  // by his certificate
+  std::optional<proto::PeerIdentity> party{};  // from the client's certificate
   std::string local_user{};                    // of the process at the other end of a local socket; empty: unknown
   Bytes binding{};                             // net::Connection::binding()
 };
 
-/// Failed log-ins, by role and address: the next one has to wait for twice as long as the last.
+/// Exponential backoff after failed logins, by role and address.
 class Failures {
  public:
   static constexpr Duration first_wait = std::chrono::milliseconds{100};
@@ -38,7 +38,7 @@ class Failures {
   static constexpr Duration forgotten_after = std::chrono::minutes{10};
   static constexpr size_t known_max = 10'000;
 
-  /// How long the next attempt has to wait; it counts as one that waits.
+  /// Returns the delay of the next attempt, and queues later attempts behind it.
   Duration wait(const std::string& role, const std::string& address, Instant now);
   void failed(const std::string& role, const std::string& address, Instant now);
   void succeeded(const std::string& role, const std::string& address) { known_.erase({role, address}); }
@@ -47,7 +47,7 @@ class Failures {
   struct Known {
     uint32_t count = 0;
     Instant last{};
-    Instant free{};  // for the next attempt
+    Instant free{};  // earliest time of the next attempt
   };
   std::map<std::pair<std::string, std::string>, Known> known_;
 };
@@ -56,7 +56,7 @@ class Authenticator {
  public:
   struct Room {
     Method method = Method::trust;
-    std::function<std::shared_ptr<const sql::Access>()> access;  // with the roles; nullptr: there are none
+    std::function<std::shared_ptr<const sql::Access>()> access;  // returns the roles; nullptr if there are none
     std::function<Bytes(size_t)> random;
     std::function<int64_t()> unix_seconds;
   };
@@ -64,19 +64,21 @@ class Authenticator {
 
   Method method() const { return room_.method; }
 
-  /// A role's id, or sql::everybody for all rights; nullopt: he has to prove himself by SCRAM. refused: what is missing.
+  /// Returns the role's id, sql::everybody for all rights, or nullopt if the client must pass SCRAM. Errors: refused, naming what
+  /// is missing.
   Result<std::optional<uint64_t>> recognize(const LoginAttempt& who) const;
-  /// Whether the role exists is not to be seen from what it asks (SE11).
+  /// The challenge does not reveal whether the role exists (SE11).
   sql::ScramServer challenge(const LoginAttempt& who) const;
-  /// For a role that came with an MD5 verifier; nullopt: the challenge above is for him. It tells that there is such a role.
+  /// The challenge for a role with an MD5 verifier, which reveals that the role exists. Other roles get nullopt, and use
+  /// challenge().
   struct HashChallenge {
     Bytes drawn;
-    std::string answer;  // of who knows the password
+    std::string answer;  // the correct response
   };
   std::optional<HashChallenge> hash_challenge(const LoginAttempt& who) const;
-  /// After its last answer. refused: as a wrong password.
+  /// Returns the role's id once the challenge is passed. Errors: refused, with the message of a wrong password.
   Result<uint64_t> admit(const LoginAttempt& who) const;
-  /// What is said to whoever did not come in, whatever the reason.
+  /// The error of every failed login, whatever its cause.
   static Error turned_away(const std::string& role);
 
  private:

@@ -1,4 +1,4 @@
-// Whom a server talks to, from their first connection to the end of the last.
+// Tracks the client connections of a server.
 #pragma once
 
 #include <algorithm>

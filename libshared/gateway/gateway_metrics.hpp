@@ -1,4 +1,4 @@
-// The figures of a gateway in ddb-metrics(7), beside those of its statements.
+// The metrics of a gateway in ddb-metrics(7), except those of statements.
 #pragma once
 
 #include "client/figures.hpp"

@@ -1,4 +1,4 @@
-// Log-ins at one gateway, whatever protocol they come by: decided, slowed when they fail, counted and told (SE11).
+// Handles a gateway's logins for all protocols: authenticates, delays after failures, counts and logs them (SE11).
 #pragma once
 
 #include "gateway/authenticator.hpp"

@@ -1,4 +1,4 @@
-// One database as a gateway has it open: its schema under a lease, which a fiber keeps up.
+// A database that a gateway has open: its schema, under a lease that a fiber renews.
 #pragma once
 
 #include <functional>

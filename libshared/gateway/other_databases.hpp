@@ -1,4 +1,4 @@
-// The databases beside the main one that this gateway's clients work in: open as long as somebody does.
+// Keeps databases other than the main one open while clients of this gateway use them.
 #pragma once
 
 #include <functional>

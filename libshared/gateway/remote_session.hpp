@@ -1,4 +1,4 @@
-// An SQL session at a gateway that serves, with the rights of who has logged in there.
+// An SQL session at a remote gateway, with the rights of the logged-in user.
 #pragma once
 
 #include <memory>

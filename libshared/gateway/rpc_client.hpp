@@ -1,4 +1,4 @@
-// A conversation with a gateway that serves, in MessagePack-RPC: one request at a time, each from a fiber.
+// A MessagePack-RPC client of a gateway. It sends one request at a time, from a fiber.
 #pragma once
 
 #define MSGPACK_NO_BOOST

@@ -1,4 +1,4 @@
-// The sessions of one gateway, of both protocols, by the numbers that people and locks know them by.
+// The registry of a gateway's sessions of both protocols, by session id.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Where a program's SQL sessions come from: a gateway of its own, which speaks to the cluster, or one that serves, as a user there.
+// Opens a program's SQL sessions, either on an embedded gateway or as a user of a remote one.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// Does what the upkeep of ranges has decided, by the steps that people take with ddb-split.
+// Carries out a decision of upkeep, by the same steps as the commands of ddb-split.
 #pragma once
 
 #include "keeper/gather.hpp"

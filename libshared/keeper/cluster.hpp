@@ -1,4 +1,4 @@
-// A cluster as those see it who act on its ranges: tools have it by network, the simulator by chance.
+// The interface for administering a cluster's ranges. Tools implement it over the network, and the simulator in memory.
 //
 // Calls look synchronous, as in env/kv.hpp. Once the program is to end each of them fails at once, and whoever is lost with what he
 // had begun leaves nothing that another one could not go on with.

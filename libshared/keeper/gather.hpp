@@ -1,4 +1,4 @@
-// What the upkeep of ranges goes by, asked of nodes and metadata.
+// Collects the input of upkeep from the nodes and the metadata.
 #pragma once
 
 #include "keeper/cluster.hpp"

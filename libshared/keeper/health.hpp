@@ -1,4 +1,4 @@
-// What is wrong with a cluster, how bad it is, and what helps: the judgement behind ddb-status(1).
+// Diagnoses a cluster's problems for ddb-status(1), each with its severity and remedy.
 #pragma once
 
 #include <cstdint>

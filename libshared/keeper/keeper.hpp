@@ -1,4 +1,4 @@
-// Looks after the ranges of a cluster, round by round: has policy::Upkeep decide, and does what it says.
+// Runs the rounds of upkeep: calls policy::Upkeep, and carries out its decisions.
 #pragma once
 
 #include <functional>

@@ -7,28 +7,28 @@
 
 namespace ddb::keeper {
 
-/// A key in the metadata under a lease: gone with whoever held it.
+/// The leader holds this metadata key under a lease, so the key disappears when the leader dies.
 inline constexpr const char* office_key = "claim/upkeep";
 
 class LeaderElection {
  public:
-  /// So long after its holder is lost somebody else may have it.
+  /// The duration of the lease: another process can take over this long after the leader is lost.
   static constexpr Duration term = std::chrono::seconds{15};
 
   explicit LeaderElection(Cluster& cluster) : cluster_{cluster} {}
 
-  /// Takes it if it is free. Returns whether it is ours; `holder()` says whose it is otherwise.
+  /// Becomes the leader if there is none. Returns whether this process leads; otherwise holder() names the leader.
   Result<bool> take();
-  /// As of now: who slept has lost it, and hears so. Errors: not_found, and what keeps the oracle from answering.
+  /// Checks that this process still leads, which it may not after a pause. Errors: not_found if it does not; those of the oracle.
   Result<void> confirm();
   void leave();
 
-  /// Writes what whoever comes next goes by. Who slept has lost the office, and writes nothing over what the next one knows by now.
-  /// Errors: not_found: it is lost.
+  /// Writes state for later leaders, but only while this process leads: a paused leader must not overwrite its successor's state.
+  /// Errors: not_found if leadership is lost.
   Result<void> write(std::vector<env::MetaOp> ops);
 
   bool held() const { return static_cast<bool>(lease_); }
-  /// At which it was last taken: whoever has it anew goes by what was written meanwhile.
+  /// The revision at which this process last became leader. When it changes, the saved state must be read again.
   Revision since() const { return taken_; }
   const std::string& holder() const { return holder_; }
 

@@ -1,4 +1,4 @@
-// What is asked of nodes themselves.
+// Administrative requests to nodes.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// The rules of places, as the metadata has them (Y2).
+// Access to the placement rules in the metadata (Y2).
 #pragma once
 
 #include "keeper/cluster.hpp"

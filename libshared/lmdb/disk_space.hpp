@@ -1,4 +1,4 @@
-// What a store knows and does about the space on its disk: its reserve, its free pages, and the two marks (A7, A10).
+// Manages a store's disk space: its reserve, its free pages, and the two low-space marks (A7, A10).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The free pages of LMDB's file, which never shrinks: how much disk they take, and giving that back (A10).
+// Measures the free pages of LMDB's file, which never shrinks, and returns their space to the file system (A10).
 #pragma once
 
 #include <array>

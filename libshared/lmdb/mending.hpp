@@ -1,4 +1,4 @@
-// Writes the state of a store anew, without what the disk has damaged: LMDB itself cannot let go of a page that it cannot read.
+// Rewrites a store's state without its damaged pages, because LMDB cannot free a page that it cannot read.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// LMDB's data format 1 (LMDB 0.9) of a machine with 64 bits, for those who read it without LMDB.
+// The layout of LMDB's data format 1 (LMDB 0.9) on 64-bit machines, for code that reads pages directly.
 //
 // The file is an array of pages; 0 and 1 are heads, and the one of the later transaction is in force. A tree is branch pages over
 // leaves; longer values have pages of their own.

@@ -1,4 +1,4 @@
-// LMDB's pages, each with a checksum beside it: LMDB 0.9 has none, and believes what the disk gives back.
+// Checksums for LMDB's pages, stored separately: LMDB 0.9 has none, and trusts the disk.
 //
 // DIR/state/sums has 4 bytes for each page of data.mdb by its number, zero where nothing is known. A page is read through here:
 // one that is not what was written last is never believed, whether it changed, was lost on its way to the disk, or is another's.

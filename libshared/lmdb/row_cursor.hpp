@@ -1,4 +1,4 @@
-// A table's rows in the order of their keys, short and long ones as one.
+// A cursor that merges a table's rows with short and with long keys, in key order.
 #pragma once
 
 #include <optional>

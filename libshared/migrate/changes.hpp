@@ -1,4 +1,4 @@
-// Two schemas whose objects have the same ids, compared: a line for each thing that differs.
+// Lists the differences between two schemas whose objects have matching ids.
 #pragma once
 
 #include <functional>

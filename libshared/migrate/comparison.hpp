@@ -1,4 +1,4 @@
-// Whether clients fare worse on the schema after a migration than on the one before it.
+// Decides whether statements fail more often or run slower on a migration's new schema than on the old one.
 #pragma once
 
 #include <deque>

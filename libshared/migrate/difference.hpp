@@ -1,4 +1,4 @@
-// What migrations change between two schemas, whatever statements their files take for it.
+// The net schema change of migrations, independent of the statements in their files.
 //
 // SQLite in memory has the schema and no rows. The files run there, and each table remembers what its rows and columns are made
 // of, by ALTER TABLE, UPDATE, or the rebuild that tools write (a new table, INSERT ... SELECT, DROP, RENAME). What is there

@@ -1,4 +1,4 @@
-// How long a migration will go through the rows of a table: an estimate, from how fast they can be read.
+// Estimates the time of a table's backfill from its read speed.
 #pragma once
 
 #include <cstdint>

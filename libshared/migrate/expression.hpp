@@ -1,4 +1,4 @@
-// Expressions over one row, said anew in terms of the row that this one is made of.
+// Rewrites expressions over a row in terms of the source row from which it is computed.
 #pragma once
 
 #include <cstdint>

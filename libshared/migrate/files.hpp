@@ -1,4 +1,4 @@
-// Migrations as applications keep them: names, order, and the parts that lead up and down.
+// An application's migration files: their names, order, and up and down sections.
 //
 //   0012-name.sql                      `-- migrate:up` and `-- migrate:down` part it (dbmate; also `-- +goose Up`, `-- +migrate Up`)
 //   NAME.up.sql, NAME.down.sql         golang-migrate

@@ -1,4 +1,4 @@
-// What one had better know of a migration before it runs anywhere.
+// Finds the risks of a migration before it runs.
 #pragma once
 
 #include <string>

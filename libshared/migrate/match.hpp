@@ -1,5 +1,4 @@
-// The schema after the scripts, said in the ids of the one before: what goes on is the same object, whatever became of it
-// meanwhile.
+// Matches the objects of the migrated schema to those of the old one, so that surviving objects keep their ids.
 #pragma once
 
 #include <cstdint>

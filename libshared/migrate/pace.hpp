@@ -1,4 +1,4 @@
-// How much of its time a migration works on rows, by what its clients feel.
+// Throttles a migration's backfill by the latency that clients see.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Which of the migrations that there are have yet to be done.
+// Finds the migrations that have not been applied yet.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// A migration on its way through a cluster: both schemas served over the same rows, then the new one alone.
+// The phases of an online migration: both schemas are served over the same rows, and then only the new one.
 //
 //   start --> filling --> serving --advance--> serving at more gateways --finish--> done
 //                '-----------'------abort--> as it was

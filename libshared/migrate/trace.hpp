@@ -1,4 +1,4 @@
-// Scripts run on a schema without rows, and what the rows that are not there would have become.
+// Runs migration scripts on an empty schema, and traces how they would transform rows.
 #pragma once
 
 #include <cstdint>

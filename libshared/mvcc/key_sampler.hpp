@@ -10,16 +10,16 @@ namespace ddb::mvcc {
 
 class KeySampler {
  public:
-  /// Without `chance` keys are counted, and none is kept.
+  /// If `chance` is null, keys are only counted.
   void begin(Random* chance) { chance_ = chance, count_ = 0, next_drawn_ = chance != nullptr ? 1 : 0; }
-  /// False: no key is looked at.
+  /// If false, callers need not decode keys.
   bool keeps_keys() const { return chance_ != nullptr; }
   void note(const Bytes& key) { counts() ? draw(key) : reach(key); }
 
-  // The same in steps, for a scan that does not decode each key: it has to reach() only its last one.
-  /// One more key. True: draw() is to follow.
+  // note() in separate steps, for scans that do not decode every key. These call reach() only for their last key.
+  /// Counts one key. If it returns true, the caller must call draw().
   bool counts() { return ++count_ == next_drawn_; }
-  /// The n-th key replaces the drawn one with a chance of 1/n, so it is known at once which will do so next.
+  /// Reservoir sampling: the n-th key replaces the sample with probability 1/n. The next such n is computed in advance.
   void draw(const Bytes& key) {
     constexpr uint64_t steps = 1 << 20;
     if (count_ == 1) first_ = last_ = key;
@@ -33,10 +33,10 @@ class KeySampler {
   }
 
   uint64_t count() const { return count_; }
-  // Of at least one.
+  // These need at least one key.
   const Bytes& first() const { return first_; }
   const Bytes& last() const { return last_; }
-  const Bytes& drawn() const { return drawn_; }  // any of them, each as likely as the others
+  const Bytes& drawn() const { return drawn_; }  // a uniformly random one
 
  private:
   Random* chance_ = nullptr;

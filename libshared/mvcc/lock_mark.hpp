@@ -1,4 +1,4 @@
-// Tells an attempt's locks from others without reading them whole: a large transaction has very many.
+// Recognizes an attempt's locks without decoding them fully, because a large transaction has very many.
 #pragma once
 
 #include "codec/archive.hpp"

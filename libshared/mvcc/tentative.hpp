@@ -1,4 +1,4 @@
-// The writes of a large transaction, stored once: as versions at its C0, which one entry of their range gives a meaning (T1 to T6).
+// Stores a large transaction's writes once, as versions at its C0. One entry per range decides their visibility (T1 to T6).
 //
 //   pending     each of them is the attempt's lock on its key, and no version
 //   committed   each is a version at C; the entry goes when the threshold has passed C

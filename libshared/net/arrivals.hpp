@@ -1,4 +1,4 @@
-// Those who have connected and are yet to show that they may be here (SE1, SE5); not for use outside net/.
+// Accepted connections that have not authenticated yet (SE1, SE5). Internal to net/.
 #pragma once
 
 #include <list>

@@ -1,5 +1,5 @@
-// Which keys a program goes by from now on, by what lies in its directory and what it has gone by so far (SE2). A core: it looks at no file and
-// no clock. Not for use outside net/.
+// Chooses a program's TLS keys from its current ones and those in its directory (SE2). It uses no file or clock. Internal to
+// net/.
 #pragma once
 
 #include <boost/asio/ssl/context.hpp>

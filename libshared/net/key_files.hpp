@@ -1,4 +1,4 @@
-// What lies in a directory of keys, as one look finds it; key_choice.hpp says what follows from that. Not for use outside net/.
+// Reads a snapshot of a directory of keys, for key_choice.hpp. Internal to net/.
 #pragma once
 
 #include <optional>

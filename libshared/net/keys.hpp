@@ -1,4 +1,4 @@
-// Who this program is to others, and whom it believes: certificates of the cluster's own authority (SE1, SE2).
+// This program's TLS identity, and the cluster's certificate authorities that it trusts (SE1, SE2).
 //
 //   DIR/ca.crt     authorities whose certificates count; several while they are being replaced
 //   DIR/NAME.crt   this program's certificate, and those between it and the authority

@@ -1,4 +1,4 @@
-// Names of local sockets: what stands at a path is replaced only if it is a socket that nobody listens on any more.
+// Paths of Unix sockets. An existing file is replaced only if it is a socket without a listener.
 #pragma once
 
 #include <sys/types.h>

@@ -1,4 +1,4 @@
-// Events as key=value pairs, for rooms that tell a log through a callback.
+// Formats events as key=value pairs, for code that logs through a callback.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Figures in Prometheus' text format, version 0.0.4. Their names are in ddb-metrics(7).
+// Writes metrics in Prometheus' text format, version 0.0.4. ddb-metrics(7) lists their names.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// Addresses that a cluster has left, and where its processes are now (Z4): DDB_MOVED in ddb(7).
+// Maps a cluster's former addresses to its current ones (Z4); see DDB_MOVED in ddb(7).
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// What a connection has yet to send, in pieces: small frames share one, and a large one is never copied, nor moved by those behind it.
+// A connection's send queue. Small frames share a buffer; a large frame is never copied or moved.
 #pragma once
 
 #include <deque>

@@ -1,4 +1,4 @@
-// The figures that every server has: what the kernel knows of the process, and when its certificate ends.
+// The metrics of every server: the kernel's statistics of the process, and the expiry of its certificate.
 #pragma once
 
 #include "net/metrics.hpp"

@@ -1,5 +1,5 @@
-// When a connection renews the keys that it encrypts with (KeyUpdate of TLS 1.3): they are good for so many records (RFC 8446, 5.5), and a
-// connection lasts for months.
+// Decides when a connection renews its traffic keys (KeyUpdate of TLS 1.3). A key is safe for a limited number of records (RFC
+// 8446, 5.5), and a connection may last for months.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Which gateways the oracle lets in, for those whose programs look at no level themselves (SC11).
+// Refuses gateways that are too old for the schema, including those that do not check its level themselves (SC11).
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Ids that an oracle may have given and has not heard of, because it has lost most of its members (N5).
+// Prevents the reuse of ids that an oracle has forgotten after losing most of its members (N5).
 //
 //   succession: every counter goes on well above what this member knows
 //     --> cluster/awaited lists the stores; who takes an id is refused

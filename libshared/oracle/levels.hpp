@@ -1,5 +1,5 @@
-// What may be written in the cluster, and who knows it (UP1). The number is cluster/level, once somebody has raised it. Until then it is
-// what the release knew that had the oracle's state before this one: so every member can go back to that (UP3).
+// The cluster's format level, and the levels of its members (UP1). Once raised, it is stored in cluster/level. Until then it is
+// the level of the release that wrote the oracle's state before, so every member can go back to that release (UP3).
 #pragma once
 
 #include <string>

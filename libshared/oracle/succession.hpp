@@ -1,4 +1,4 @@
-// Another oracle in place of one that has lost most of its members for ever (N4): its last member goes on alone, with what it knows.
+// Recovers an oracle that has lost most of its members for good (N4): one survivor continues alone with its state.
 //
 // 1. It has a cluster id of its own, and remembers those before. A store that registers is taken over for good, so of the old oracle's
 //    members, should they come back, none can serve a store that has gone on: there are never two oracles for one.

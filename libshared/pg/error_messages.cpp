@@ -8,7 +8,7 @@ namespace ddb::pg {
 
 namespace {
 
-/// What SQLite says stands around one or two names, and so does what PostgreSQL says: $1 and $2 are the names.
+/// The fragments of SQLite's message around one or two names, and PostgreSQL's message with $1 and $2 for these names.
 struct Wording {
   std::array<std::string_view, 3> found;
   std::string_view said;
@@ -44,7 +44,7 @@ std::string worded(std::string message, std::string_view rest) {
     const bool second = said.contains("$2");
     if (!second && behind != message.size()) continue;
     std::string name = sql::unquote(std::string_view{message}.substr(first, end - first));
-    // A word of the statement's was told in lower case (see folding.hpp).
+    // Restores the client's spelling of a name that was folded to lower case.
     if (sql::equal_nocase(name, rest.substr(0, name.size()))) name = rest.substr(0, name.size());
     std::string out{said};
     if (const size_t at = out.find("$1"); at != out.npos) out.replace(at, 2, name);

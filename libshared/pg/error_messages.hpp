@@ -6,8 +6,8 @@
 
 namespace ddb::pg {
 
-/// relation "t" does not exist, of "no such table: t". What has no other words stays. `rest`: the client's text from where the error is,
-/// if that is known: its words are told as he wrote them.
+/// For example, "no such table: t" becomes: relation "t" does not exist. Unknown messages are unchanged. `rest` is the client's
+/// text from the error's position on, if known; it supplies the original spelling of names.
 std::string worded(std::string message, std::string_view rest);
 
 }  // namespace ddb::pg

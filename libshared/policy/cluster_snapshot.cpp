@@ -11,9 +11,9 @@ namespace ddb::policy {
 namespace {
 
 constexpr uint64_t replicas_many = 5000;
-constexpr uint64_t mark_bytes = 64 << 20;  // below so much room a store is full (A7)
+constexpr uint64_t mark_bytes = 64 << 20;  // a store with less free space is full (A7)
 constexpr uint64_t ranges_to_spare = 16;
-constexpr double weight_of_none = 1.0 / 16;  // a range without rows has a log, and is looked after
+constexpr double weight_of_none = 1.0 / 16;  // even an empty range costs a log and upkeep
 
 bool knows_more(const RangeView& known, const proto::RangeFigures& other) {
   const auto& a = known.range.epoch;
@@ -31,7 +31,7 @@ void subtract(proto::LoadStep& from, const proto::LoadStep& what) {
   less(from.past, what.past);
 }
 
-/// U10. Those of a replica that knows an older epoch are of other keys.
+/// U10. Ignores a replica with another epoch, whose figures may cover other keys.
 void add_reads(RangeView& view, const proto::RangeFigures& said, const Thresholds& limits) {
   if (said.descriptor.epoch != view.range.epoch || said.steps.size() < steps_to_split) return;
   const std::vector<proto::LoadStep> minute{said.steps.begin(), said.steps.begin() + steps_to_split};
@@ -46,7 +46,7 @@ void add_reads(RangeView& view, const proto::RangeFigures& said, const Threshold
   if (view.busiest == nullptr || asked(said) > asked(*view.busiest)) view.busiest = &said;
 }
 
-/// U2: a store's own sums stand for what it does not tell one by one.
+/// U2: a store's totals account for the ranges that it does not report individually.
 void sum_up(NodeView& node, const proto::FiguresReply& said, const Thresholds& limits, uint64_t range_bytes) {
   std::vector<proto::LoadStep> rest{
       said.steps.begin(), said.steps.begin() + static_cast<std::ptrdiff_t>(std::min(said.steps.size(), steps_to_split))};
@@ -61,7 +61,7 @@ void sum_up(NodeView& node, const proto::FiguresReply& said, const Thresholds& l
       weight_of_none * static_cast<double>(said.replicas) + static_cast<double>(said.bytes) / static_cast<double>(range_bytes);
 }
 
-/// A store that was away may still have what has become part of another range.
+/// Drops ranges that were merged away, but are still reported by a store that was offline.
 void drop_absorbed(std::vector<RangeView>& ranges) {
   std::map<Bytes, const RangeView*> led;
   for (const RangeView& view : ranges) {
@@ -112,14 +112,14 @@ ClusterSnapshot::ClusterSnapshot(const Figures& figures, const Thresholds& limit
   std::map<RangeId, RangeView> found;
   for (const auto& said : figures.said) {
     const auto node = nodes.find(said.node);
-    // At its address may be another store by now.
+    // Another store may have taken over the address.
     if (node == nodes.end() || node->second.store.place.store != said.store) continue;
     node->second.store.answers = true;
     node->second.store.replicas = said.replicas;
     node->second.store.full = is_cramped(said, range_bytes);
     node->second.store.sheds = said.full;
     for (const auto& range : said.ranges) {
-      if (!range.descriptor.id) continue;  // waits for what its range is
+      if (!range.descriptor.id) continue;  // an uninitialised replica
       RangeView& view = found[range.descriptor.id];
       const bool leads = range.leader && range.leader == range.replica;
       if (view.range.id && knows_more(view, range)) continue;
@@ -127,7 +127,7 @@ ClusterSnapshot::ClusterSnapshot(const Figures& figures, const Thresholds& limit
       if (newer || view.range.id != range.descriptor.id) view = {};
       view.range = range.descriptor;
       if (!leads) continue;
-      // Two that both say so: one of them has yet to hear. Neither is believed.
+      // If two replicas claim to lead, one is stale. Trust neither.
       const bool contested = view.figures != nullptr || view.busy;
       view.busy = contested;
       view.leader = contested ? ReplicaId{} : range.replica;

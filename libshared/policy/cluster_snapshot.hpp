@@ -11,34 +11,34 @@
 
 namespace ddb::policy {
 
-/// Of one round (U2).
+/// The input of one round of upkeep (U2).
 struct Figures {
-  std::vector<proto::NodeInfo> nodes;     // all that the cluster has
-  std::set<NodeId> drained;               // of them
-  std::vector<proto::FiguresReply> said;  // by those that answered
+  std::vector<proto::NodeInfo> nodes;     // all nodes of the cluster
+  std::set<NodeId> drained;               // a subset of `nodes`
+  std::vector<proto::FiguresReply> said;  // the reports of the nodes that answered
 };
 
 struct NodeView {
   StoreState store;
-  Duration silent{};   // for so long; it answers: zero
-  std::string region;  // as its locality says; empty: it does not
+  Duration silent{};   // time without an answer; zero if it answers
+  std::string region;  // from its locality; may be empty
   uint64_t leaders = 0;
-  uint64_t unmeasured = 0;  // of them, whose figures go back less than a minute; where not all of its ranges are told
-  Load load;                // U4: the sum of its ranges' own
+  uint64_t unmeasured = 0;  // leaders with less than a minute of figures, if the report is partial
+  Load load;                // U4: the sum of its ranges' loads
   double weight = 0;        // of all its replicas, in ranges of full size
-  uint32_t snapshots = 0;   // on their way in and out
+  uint32_t snapshots = 0;   // being sent or received
 };
 
 struct RangeView {
   proto::RangeDescriptor range;
-  ReplicaId leader;                              // zero: nobody who answers leads it
+  ReplicaId leader;                              // zero: no reachable replica leads
   const proto::RangeFigures* figures = nullptr;  // the leader's; null: there is none
-  const proto::RangeFigures* busiest = nullptr;  // of its replicas, the one that is asked most; null: none tells a minute
-  double past = 0;           // U10: what reads of the past ask of all replicas together, in shares of the thresholds
-  std::optional<Load> load;  // nullopt: what is known is too young
-  double weight = 0;         // in ranges of full size
-  bool busy = false;         // something is under way, or decided
-  bool together = false;     // U16: it is led where those are that it is written with, or is to be
+  const proto::RangeFigures* busiest = nullptr;  // the replica with most requests; null: none has a minute of figures
+  double past = 0;                               // U10: reads of the past on all replicas, as a fraction of the thresholds
+  std::optional<Load> load;                      // nullopt: not measured for long enough
+  double weight = 0;                             // in ranges of full size
+  bool busy = false;                             // a change is in progress or planned
+  bool together = false;                         // U16: its leader is, or will be, on the node that leads its tied ranges
 
   NodeId led_by() const;
   bool has(NodeId node) const;
@@ -47,12 +47,13 @@ struct RangeView {
 /// U5: the size of a full range doubles while a store has more than 5000 replicas.
 uint64_t full_size(const Figures& figures, const Thresholds& limits);
 
-/// U14: the store gets nothing before it is as full as that.
+/// U14: whether the store is too close to full to receive replicas.
 bool is_cramped(const proto::FiguresReply& said, uint64_t range_bytes);
 
-/// Figures must outlive it. Where a store tells some of its ranges only, what the others come to is in its sums (U2).
+/// `figures` must outlive the snapshot. Ranges that a store does not report individually count through its totals (U2).
 struct ClusterSnapshot {
-  /// `known`: what was found of ranges before, to which this is added. It stands for those whose figures are too young (U4).
+  /// `known` holds the loads of earlier rounds, and is updated. It is used for ranges that were not measured for long enough
+  /// (U4).
   ClusterSnapshot(const Figures& figures, const Thresholds& limits, std::map<RangeId, KnownLoad>& known);
 
   RangeView* find(RangeId range);
@@ -61,11 +62,11 @@ struct ClusterSnapshot {
 
   std::map<NodeId, NodeView> nodes;
   std::vector<RangeView> ranges;  // by key
-  uint64_t range_bytes = 0;       // that a full one has
-  bool whole = true;              // every store has told all of its ranges
+  uint64_t range_bytes = 0;       // the size of a full range
+  bool whole = true;              // every store reported all its ranges
 
  private:
-  std::map<RangeId, size_t> index_;  // of `ranges`
+  std::map<RangeId, size_t> index_;  // positions in `ranges`
 };
 
 }  // namespace ddb::policy

@@ -1,4 +1,4 @@
-// What nodes are asked, so that a round costs by nodes, and not by ranges (U2).
+// Chooses the figures to request, so that the cost of a round grows with the number of nodes, not of ranges (U2).
 //
 //   all of them: sums, and what is worth a word --> some are silent or full: what they have --> ranges whose leader has yet to be heard
 #pragma once

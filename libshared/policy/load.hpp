@@ -1,4 +1,4 @@
-// What ranges do, as their nodes measure it (U1), and which keys would share it out (U6, U7).
+// The measured load of ranges (U1), and the split keys that would divide it (U6, U7).
 #pragma once
 
 #include <optional>

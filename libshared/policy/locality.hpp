@@ -1,4 +1,4 @@
-// Where stores stand, and how far apart (Y1).
+// The locality labels of stores, and the distance between them (Y1).
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What the upkeep of ranges remembers from one round to the next, and leaves to who takes over: a few keys in the metadata.
+// The state that upkeep keeps between rounds. It is saved in the metadata for the next leader.
 //
 //   upkeep/cut/<key, in hexadecimal>    Cut; of a long key its first part, ~ and a checksum, and both in the value
 //   upkeep/lead/<range, 20 digits>      Moves, of its leader

@@ -1,4 +1,4 @@
-// What operators want of where rows are kept, and which keys that is about.
+// Placement rules, and the key spans that they apply to.
 //
 // Y2. A rule is about a table, an index, or rows whose keys begin alike. Of several the innermost counts, whole: nothing is inherited in
 //     part. Ranges are cut where a rule begins or ends, and never merged across.

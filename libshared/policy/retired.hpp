@@ -1,4 +1,4 @@
-// Nodes that nobody misses: drained, and left without any replica.
+// Finds retired nodes: those that are drained and have no replica left.
 #pragma once
 
 #include <set>

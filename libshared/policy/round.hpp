@@ -1,4 +1,4 @@
-// One round of upkeep: what the jobs share, each of which has a file of its own.
+// The state that the jobs of one round of upkeep share. Each job has its own file.
 #pragma once
 
 #include "policy/replaced.hpp"

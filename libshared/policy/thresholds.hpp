@@ -1,4 +1,4 @@
-// When ranges are worth a change: settings in the metadata, as text (ddb-oracle(1)).
+// The thresholds of upkeep, stored as text settings in the metadata (ddb-oracle(1)).
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Ranges that look after themselves: what is to be done for them, and why (U3).
+// Decides which ranges to split, merge, move and repair, and gives the reasons (U3).
 //
 // Nobody else decides: who acts, who shows what would be done and who explains a range all ask here, and print what is said.
 //

@@ -1,4 +1,4 @@
-// A scan that asks for changes instead of rows (J1): what it says in ReadRequest::select, and what it is answered in ReadReply::rows.
+// The format of a scan for changes (J1): its request in ReadRequest::select, and its result in ReadReply::rows.
 //
 // It is a read at read_ts like any other, so it is routed, waits for locks, and is answered by any replica where that time is closed.
 // On the wire: append fields only.

@@ -1,4 +1,4 @@
-// What a store measures of its ranges, for whoever looks after them. Append only.
+// The statistics of ranges that a store reports to upkeep. Append only.
 //
 // Ranges are cut, merged and moved by what is said here, and by nothing else.
 #pragma once

@@ -1,4 +1,4 @@
-// What the metadata say of each SQL gateway, beside the schema version that it is at (proto::gateway_prefix); under its lease.
+// A gateway's metadata entries other than its schema version (proto::gateway_prefix). All are under its lease.
 #pragma once
 
 namespace ddb::proto {

@@ -1,4 +1,4 @@
-// What a store tells an oracle that has lost most of its members: the ids that it holds (N5), and who was written off (N6).
+// A store's report to an oracle that has lost most of its members: the ids in use (N5), and the written-off stores (N6).
 //
 //   cluster/awaited        AwaitedStores: until all have told, no ids are given. The oracle sends it along with the lease, or instead
 //   cluster/told/<store>   HeldIds: what the store answers. It is never there: the oracle draws its conclusions, and forgets it

@@ -1,4 +1,4 @@
-// What the programs of a cluster know, and what may be written there: numbers of one kind, which wire.hpp lists (UP1).
+// The format levels that programs support and that the cluster may write. wire.hpp lists them (UP1).
 //
 //   cluster/level           the level of what may be written, as text; not there: as oracle/levels.hpp says
 //   cluster/knows/<store>   KnownLevel, of a node's store or of a member of the oracle

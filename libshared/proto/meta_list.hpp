@@ -1,4 +1,4 @@
-// Every metadata key and every field of SchemaHead: who must know of it, beside the programs that use it.
+// Lists every metadata key and every field of SchemaHead, with the other components that must handle it, such as backups.
 //
 //   recovery         an oracle that has lost most of its members keeps what one of them knows, and skips what else may have been given
 //                    (N5): oracle/given_ids.cpp goes by `gives` and `skipped`

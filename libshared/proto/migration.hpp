@@ -1,4 +1,4 @@
-// What the metadata knows of migrations: a record for each, which stays when it is done.
+// The metadata record of a migration, which is kept after it has finished.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a node that has too much to do says, and how those take it who asked (U11).
+// The reply of an overloaded node, and how clients back off (U11).
 #pragma once
 
 #include <algorithm>

@@ -8,15 +8,15 @@
 
 namespace ddb::proto {
 
-/// Each may do what those before it may. Numbers are compared, and neither sent nor stored.
+/// Each role includes the permissions of those before it. The values are compared, but never sent or stored.
 enum class PeerRole : uint8_t {
-  user,       // speaks SQL at a gateway, with the rights of the role that has its name
-  gateway,    // reads and writes rows, takes timestamps, keeps the schema
+  user,       // runs SQL at a gateway, as the SQL role of the same name
+  gateway,    // reads and writes rows, gets timestamps, changes the schema
   operator_,  // changes members, ranges and settings as well
   member,     // an oracle or a node: everything
 };
 
-/// As certificates and ddb-keys say it.
+/// The name used in certificates and by ddb-keys.
 constexpr std::string_view to_string(PeerRole rank) {
   switch (rank) {
     case PeerRole::user: return "user";

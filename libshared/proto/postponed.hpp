@@ -1,4 +1,4 @@
-// What is known of attempts that commit later than their locks say (J3).
+// Describes attempts that have promised to commit later than their locks indicate (J3).
 #pragma once
 
 #include <algorithm>

@@ -31,7 +31,7 @@ void GrantedReadLeases::begin(Timestamp until) { by_clock_ = std::max(by_clock_,
 std::optional<proto::Ahead> GrantedReadLeases::promise(const Member& to, Term term, Timestamp until, LogIndex at) {
   Holder& holder = holders_[to.id];
   if (holder.silent && DDB_KEEPS("E2.silent")) return std::nullopt;
-  // What it was read at before its restart it does not know any more.
+  // A restarted holder has forgotten its read timestamps, so its old lease must expire.
   if (holder.to != to.incarnation && DDB_KEEPS("E2.restart")) by_clock_ = std::max(by_clock_, holder.until);
   taking_back_ = false;
   holder = {to.incarnation, {term, ++count_}, until, false};

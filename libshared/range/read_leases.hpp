@@ -1,11 +1,11 @@
 // Read leases let any replica serve current reads. The leader grants them, and revokes them before a write (E1 to E4, in ../replica/README.md).
 //
-//   leader   promise(): up to T ----------------> HeldReadLease::hear()        each member is read up to T
-//            something is to be written:
+//   leader   promise(): up to T ----------------> HeldReadLease::hear()        each member serves reads up to T
+//            a write arrives:
 //            take_back() -----------------------> HeldReadLease::take_back()
-//            answered() <------------------------ the highest timestamp that it was read at: the floor
-//            pass(): a clock past T, for the silent
-//            out() is false: it is written, above the floor
+//            answered() <------------------------ its highest read timestamp, which becomes the floor
+//            pass(): time passes T, for members that do not answer
+//            out() is false: the write proceeds, above the floor
 #pragma once
 
 #include <map>
@@ -17,16 +17,16 @@
 
 namespace ddb::range {
 
-/// What a replica was promised, and read at by that. Lost with its process: so promises name the incarnation of its store.
+/// A replica's lease, and the highest timestamp read under it. A restart loses both, so each grant names the store's incarnation.
 class HeldReadLease {
  public:
-  /// The log is applied up to `applied`.
+  /// Accepts a grant. `applied` is the replica's applied index.
   void hear(const proto::Ahead& promise, Incarnation self, LogIndex applied);
-  /// E2: from here on nothing counts that was promised before.
+  /// E2: revokes all earlier grants.
   proto::TakenBack take_back(const proto::TakeBack& asked, Incarnation self);
-  /// Up to where it may be read; zero: it was promised nothing that counts.
+  /// The highest timestamp at which the replica may serve reads; zero without a valid lease.
   Timestamp at(LogIndex applied) const { return promised_.at(applied); }
-  /// To be called before it answers at `ts`.
+  /// Must be called before serving a read at `ts`.
   void read(Timestamp ts);
 
  private:
@@ -35,7 +35,7 @@ class HeldReadLease {
   Timestamp read_at_;
 };
 
-/// What a leader has promised, of one leadership. Numbers go on from one to the next.
+/// The leases granted during one leadership. Their sequence numbers continue across leaderships.
 class GrantedReadLeases {
  public:
   struct Member {
@@ -43,35 +43,35 @@ class GrantedReadLeases {
     Incarnation incarnation;  // of its store, as last heard
   };
 
-  /// E3: earlier leaders may have promised as much.
+  /// E3: earlier leaders may have granted leases up to `until`.
   void begin(Timestamp until);
-  /// Nullopt: that member has yet to say what it was read at before (E2).
+  /// Grants a lease. Returns nullopt if the member has not answered the last revocation yet (E2).
   std::optional<proto::Ahead> promise(const Member& to, Term term, Timestamp until, LogIndex at);
-  /// E2: whom to ask, again and again until out() is false, and who has yet to answer even then.
+  /// E2: returns the revocations to send. Repeat until out() is false; members that have not answered are listed even then.
   std::vector<std::pair<ReplicaId, proto::TakeBack>> take_back(Term term);
   void answered(ReplicaId by, const proto::TakenBack& answer);
-  /// The oracle has given `now`: nobody is read any more by what was promised below.
+  /// Expires the leases that end below `now`, a timestamp from the oracle.
   void pass(Timestamp now);
 
-  /// Somebody may be read at timestamps that nobody here knows of.
+  /// Whether a lease is outstanding, so that a replica may serve reads unknown to the leader.
   bool out() const;
-  /// Who was silent when it was taken back, and has not answered since.
+  /// Whether a member has missed a revocation and not answered since.
   bool any_silent() const;
-  /// Of what others were read at: nothing commits at or below it once out() is false.
+  /// The highest read timestamp of other replicas. Once out() is false, commits must be above it.
   Timestamp floor() const { return floor_; }
-  /// Leadership is lost; whoever is next waits for the clock (E3).
+  /// Called when leadership is lost. The next leader waits for the leases to expire (E3).
   void forget();
 
  private:
   struct Holder {
     Incarnation to;
     proto::AheadNumber last;
-    Timestamp until;      // zero: it has answered, or the clock is past it
-    bool silent = false;  // it gets nothing until it answers
+    Timestamp until;      // zero: revoked or expired
+    bool silent = false;  // gets no lease until it answers
   };
 
   std::map<ReplicaId, Holder> holders_;
-  Timestamp by_clock_;  // promised to who may have forgotten, or to nobody knows whom: only the clock ends it
+  Timestamp by_clock_;  // the end of leases of restarted or unknown holders, which can only expire
   Timestamp floor_;
   uint64_t count_ = 0;
   bool taking_back_ = false;

@@ -8,7 +8,7 @@
 
 namespace ddb::range {
 
-/// In a leader's memory, as resolves tell it: the newest few, for it is needed only while they go on.
+/// A leader fills it from resolve requests. It keeps only the newest entries, which are needed only during resolution.
 class TxnStatusCache {
  public:
   static constexpr size_t kept_max = 64;
@@ -19,12 +19,12 @@ class TxnStatusCache {
   };
 
   void note(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts);
-  /// Null: not heard of. Valid until the next note().
+  /// Returns null for an unknown attempt. The pointer is valid until the next note().
   const Verdict* find(const proto::Attempt& attempt) const;
   void clear() { newest_.clear(); }
 
  private:
-  std::deque<Verdict> newest_;  // in front
+  std::deque<Verdict> newest_;  // newest first
 };
 
 }  // namespace ddb::range

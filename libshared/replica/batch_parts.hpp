@@ -1,4 +1,4 @@
-// What a store says to another in one turn, in parts that a link can carry.
+// Splits a batch of messages for another store into parts that fit a connection's size limit.
 #pragma once
 
 #include <vector>

@@ -1,5 +1,5 @@
-// Rows that come and go in bulk, in bounded pieces: those of a snapshot, put in place (I3), and those that belong to nobody here
-// any more (C3). Both are in memory until they are flushed, and so there is a bound for what may be done between two flushes.
+// Installs the rows of snapshots (I3) and deletes orphaned rows (C3), in bounded pieces. Both use memory until they are flushed,
+// so the work between two flushes is limited.
 #pragma once
 
 #include <set>

@@ -1,4 +1,4 @@
-// What one flush makes durable of a store's replicas, beside their rows.
+// The state of a store's replicas, other than rows, that one flush makes durable.
 #pragma once
 
 #include <map>

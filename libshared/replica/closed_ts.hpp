@@ -1,4 +1,4 @@
-// How far a replica can be read whoever leads: what leaders have promised, and the log has reached (F6, F7).
+// Tracks a replica's closed timestamp, from leaders' promises and its applied index (F6, F7).
 #pragma once
 
 #include <vector>

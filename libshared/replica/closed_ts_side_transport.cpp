@@ -12,7 +12,7 @@ constexpr size_t rounds_kept = 8;  // an answer may take that many intervals
 
 size_t part_of(RangeId range) { return range.value % ClosedTsSideTransport::parts; }
 
-/// One term of a sum. Chance alone makes two sums equal that are not over the same.
+/// One replica's term of a checksum. Different sets of replicas collide only by chance.
 uint64_t term_of(RangeId range, ReplicaId replica, Term term, const proto::Base& last) {
   uint64_t mixed = 0;
   for (const uint64_t value : {range.value, replica.value, term.value, last.index.value, last.term.value})
@@ -29,7 +29,7 @@ Sums of_store(const std::map<StoreId, Sums>& sums, StoreId store) {
 
 std::vector<uint64_t> listed(const Sums& sums) { return {sums.begin(), sums.end()}; }
 
-/// A bit for each part where both have the same at rest, and anything.
+/// Returns a bit for each non-empty part whose checksums are equal.
 uint64_t equal_parts(const Sums& own, const std::vector<uint64_t>& told) {
   uint64_t equal = 0;
   for (size_t part = 0; part < std::min(own.size(), told.size()); ++part) {
@@ -40,7 +40,7 @@ uint64_t equal_parts(const Sums& own, const std::vector<uint64_t>& told) {
 
 }  // namespace
 
-// Who rests.
+// Quiesced replicas.
 
 void ClosedTsSideTransport::rests(const Replica& replica, const std::vector<ReplicaId>& without) {
   forget(replica.range());
@@ -109,7 +109,8 @@ void ClosedTsSideTransport::tick(Instant now) {
   });
 }
 
-/// F11: of the newest round that all have answered. Who is silent wakes those that rely on him (Q2), and is then asked nothing.
+/// F11: uses the newest round that all stores have answered. Ranges that rely on a silent store wake (Q2), so it drops out of the
+/// rounds.
 void ClosedTsSideTransport::close() {
   closed_parts_ = 0;
   const auto round = std::find_if(rounds_.rbegin(), rounds_.rend(), [](const Round& one) {
@@ -121,7 +122,7 @@ void ClosedTsSideTransport::close() {
   take(outbox_.self().store, closed_parts_, closed_);
 }
 
-/// Those in which all other members' stores had the same at rest, and nobody has woken or gone to rest since.
+/// The parts whose checksums all other stores confirmed, and in which no replica has woken or quiesced since.
 uint64_t ClosedTsSideTransport::agreed_parts(const Round& round) const {
   uint64_t agreed = ~uint64_t{0};
   for (const auto& [store, sums] : led_) {
@@ -152,7 +153,7 @@ void ClosedTsSideTransport::hear(StoreId from, const proto::RestRound& round) {
   const auto asked = std::ranges::find(rounds_, round.answered, &Round::number);
   if (asked != rounds_.end()) asked->agreed[from] = equal_parts(of_store(asked->sums, from), round.own);
   if (round.number == 0) return;
-  // F12: its word is taken where both mean the same.
+  // F12: accept the closed timestamp only for parts whose checksums match.
   const Sums own = of_store(followed_, from);
   take(from, round.closed_parts & (DDB_KEEPS("F12") ? equal_parts(own, round.sums) : ~uint64_t{0}), round.closed);
   proto::RestRound& reply = outbox_.rest_round(from);

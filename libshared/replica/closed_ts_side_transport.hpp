@@ -1,14 +1,14 @@
 // Advances the closed timestamps of all quiesced ranges at once, by a few messages between stores and outside Raft (F11, F12).
 //
-// Ranges fall into 64 parts by their ids. Over each part goes a sum of what rests there: range, replica, term and last entry. While
-// a store leads groups at rest, it sends each other store, in rounds,
+// Ranges are divided into 64 parts by id. Each part has a checksum of its quiesced replicas: range, replica, term and last entry.
+// A store that leads quiesced ranges exchanges these messages with every other store, in rounds:
 //
-//   the sums over what rests under it there -->
-//                                            <-- the other store's own sums over that
-//   T, and the parts for which all agreed  -->   taken for those parts whose sum is still its own
+//   checksums of its followers there       -->
+//                                          <-- the other store's checksums of the same replicas
+//   T, and the parts on which all agreed   --> accepted for parts whose checksum is unchanged
 //
-// Who answers with an equal sum had voted for nobody else by then: that would have raised his term. So no other leader had been elected
-// when T was heard from the oracle, which was before the round left; and whoever is elected later begins above it (L2).
+// An equal checksum proves that the followers had not voted for another leader, because that raises the term. So no other leader
+// existed when the oracle assigned T, before the round was sent, and any later leader starts above T (L2).
 #pragma once
 
 #include <array>
@@ -28,13 +28,13 @@ class ClosedTsSideTransport {
 
   ClosedTsSideTransport(Outbox& outbox, TimestampQueue& timestamps) : outbox_{outbox}, timestamps_{timestamps} {}
 
-  /// From now on, and until wakes(), the replica changes in nothing. `without`: other members that its group rests without; the rest are a
-  /// quorum, so nobody is elected whom none of them has voted for.
+  /// Registers a quiesced replica, which must not change until wakes(). `without` lists members that did not quiesce with it. The
+  /// others are a quorum, so an election needs one of their votes.
   void rests(const Replica& replica, const std::vector<ReplicaId>& without = {});
-  /// To be called before it does anything: what was closed for it stays so, and if it leads nothing commits below that.
+  /// Must be called before the replica does anything. It keeps its closed timestamp, and as a leader commits nothing below it.
   void wakes(Replica& replica);
   void forget(RangeId range);
-  /// What was closed while it rested; zero: nothing.
+  /// The timestamp closed while the replica was quiesced, or zero.
   Timestamp closed(const Replica& replica) const;
 
   /// Sends a round when one is due.
@@ -46,15 +46,15 @@ class ClosedTsSideTransport {
   using Sums = std::array<uint64_t, parts>;
   using ByStore = std::map<StoreId, Sums>;
 
-  /// A replica at rest.
+  /// A quiesced replica.
   struct Resting {
     StoreId under;                                    // its leader's store
-    uint64_t since;                                   // as turn_ was
-    std::vector<std::pair<StoreId, uint64_t>> terms;  // of sums, of a leader one for each other member; else its own
+    uint64_t since;                                   // turn_ when it quiesced
+    std::vector<std::pair<StoreId, uint64_t>> terms;  // checksum terms: a follower's own, or a leader's for each other member
   };
   struct Round {
     uint64_t number = 0;
-    Timestamp heard;  // from the oracle, before it left
+    Timestamp heard;  // from the oracle, before the round was sent
     ByStore sums;
     std::map<StoreId, uint64_t> agreed;  // parts, a bit each
   };
@@ -70,14 +70,14 @@ class ClosedTsSideTransport {
 
   Outbox& outbox_;
   TimestampQueue& timestamps_;
-  ByStore led_;       // what rests under this store, by where it does
-  ByStore followed_;  // what rests here, by whom it follows
+  ByStore led_;       // ranges led here, by the follower's store
+  ByStore followed_;  // ranges followed here, by the leader's store
   std::map<RangeId, Resting> resting_;
-  std::map<StoreId, std::array<Taken, parts>> taken_;  // by the leaders' store; this one's own word too
-  uint64_t turn_ = 0;                                  // tells what was taken after a replica went to rest
+  std::map<StoreId, std::array<Taken, parts>> taken_;  // by the leader's store, including this one
+  uint64_t turn_ = 0;                                  // a counter that orders closing and quiescing
 
   std::deque<Round> rounds_;  // that may still be answered
-  Timestamp closed_;          // F12: to be told
+  Timestamp closed_;          // F12: announced in the next round
   uint64_t closed_parts_ = 0;
   uint64_t last_round_ = 0;
   Timestamp heard_;

@@ -1,4 +1,4 @@
-// Closes timestamps in all ranges that are awake and led here, by one from the oracle for all of them (F5).
+// Advances the closed timestamps of all active ranges led by this store, with one timestamp from the oracle (F5).
 #pragma once
 
 #include "replica/oracle_calls.hpp"

@@ -1,4 +1,4 @@
-// What a range of data says about itself, beside its replica's own record.
+// The stored state of a data range, in addition to its replica's record.
 #pragma once
 
 #include <cstdint>

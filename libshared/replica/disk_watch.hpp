@@ -1,5 +1,5 @@
-// Whether the disk answers (A8). Where a sync takes an election timeout or longer, others should lead: the store hands over, and
-// then keeps calm for as long again, without heartbeats or campaigns.
+// Detects a stalled disk (A8). If a sync takes an election timeout or longer, the store transfers its leaderships, and neither
+// sends heartbeats nor campaigns for as long again.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Keys that cut a run of rows into pieces of about as many bytes each, found on one walk, of which nobody knows how long it is.
+// Finds keys that divide rows into parts of about equal size, in one pass and without knowing the total size.
 #pragma once
 
 #include <cstdint>

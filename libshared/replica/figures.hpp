@@ -1,4 +1,4 @@
-// What a store tells of the load on its ranges (U2), and how it shares out the time that it has computed.
+// Reports the load of a store's ranges (U2), and attributes its CPU time to them.
 #pragma once
 
 #include <set>

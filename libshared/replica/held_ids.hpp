@@ -1,4 +1,4 @@
-// What a store keeps for an oracle that has lost most of its members, and tells it (N5, N6): proto/held_ids.hpp.
+// Keeps and reports what an oracle needs after losing most of its members (N5, N6); see proto/held_ids.hpp.
 #pragma once
 
 #include <set>

@@ -1,4 +1,4 @@
-// How replicas come to live on a store, and how they end (C1, C2, C3, C5).
+// Creates and destroys the replicas of a store (C1, C2, C3, C5).
 //
 //   create, replace --flush--+
 //   start -------------------+--> lives --destroy, ...--> dead --flush--> nothing but a tombstone

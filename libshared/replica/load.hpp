@@ -1,4 +1,4 @@
-// What one replica does, and to which rows (U1): counted in steps of ten seconds, which begin together all over a store.
+// Measures a replica's load and samples its keys (U1), in intervals of ten seconds that are aligned across the store.
 #pragma once
 
 #include <algorithm>

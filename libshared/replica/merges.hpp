@@ -1,5 +1,5 @@
-// What a merge means for the stores it happens on: the right half's replica is brought to where it was frozen, and is no more
-// from then on (A5, C4, I4, M2). A snapshot may bring merges along that this store has slept through.
+// Applies a merge on a store: the right half's replica catches up to its freeze, and is then destroyed (A5, C4, I4, M2). A
+// snapshot may include merges that this store has missed.
 #pragma once
 
 #include <map>

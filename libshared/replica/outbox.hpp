@@ -1,4 +1,4 @@
-// What leaves a store: messages to others, and what goes into its log.
+// Collects a store's output: messages to other stores, and records for its log.
 //
 // The log is written a batch at a time. While one is being made durable the next one is gathered; what a replica promises, as a
 // vote, leaves only once the batch that it stands in is durable (B1).

@@ -1,4 +1,4 @@
-// What a store knows of the lives of others (Q2): one heartbeat of a store stands for all its groups.
+// Tracks the liveness of other stores (Q2). One heartbeat of a store covers all its Raft groups.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// Which of a store's groups are awake (Q1, Q2, Q3, L4). Those have time go by.
+// Tracks which of a store's Raft groups are awake (Q1, Q2, Q3, L4). Only these receive ticks.
 //
 //            a leader at rest for a while; a follower told so, and agreeing (Q1)
 //   awake ---------------------------------------------------------------------> quiesced

@@ -1,4 +1,4 @@
-// The ranges that the metadata know, as they were read at once.
+// A consistent snapshot of the range descriptors in the metadata.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// Who is no member of a range any more: he is told, or asks, and his replica ends (C4, D3, N3).
+// Destroys replicas that were removed from their range, once they are notified or have asked (C4, D3, N3).
 //
 // Not for an oracle's own store: whom the oracle has removed asks it by himself, and his process ends.
 #pragma once

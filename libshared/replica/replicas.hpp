@@ -1,4 +1,4 @@
-// The replicas that live on a store: by range, and by the first key of theirs; and which of them are to be looked at.
+// Indexes a store's replicas by range id and by start key, and tracks those that need processing.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// A few of the requests of one step, each as likely as any other to be among them.
+// A uniform random sample of the requests of one interval.
 #pragma once
 
 #include <utility>

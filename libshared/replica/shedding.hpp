@@ -1,4 +1,4 @@
-// Refuses a part of what is new while requests wait too long for the core (U11).
+// Load shedding: refuses a fraction of new requests while the queueing delay is too long (U11).
 //
 //   calm --requests waited over 100 ms for a second--> counting --for another one--> refusing --all of it is borne--> calm
 //

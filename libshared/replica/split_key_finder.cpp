@@ -10,9 +10,9 @@ namespace ddb::replica {
 
 namespace {
 
-constexpr size_t slice_versions = 4'000;  // a millisecond's work, for nothing else goes on meanwhile
+constexpr size_t slice_versions = 4'000;  // about a millisecond, during which the store is blocked
 
-/// Where a range may begin for that row to be its first; `row` and the one before it are encoded. Nullopt: the two differ too late.
+/// Returns a split key between the encoded keys `before` and `row`, or nullopt if their common prefix is too long for one.
 std::optional<Bytes> cut_before(BytesView row, BytesView before) {
   const auto key = mvcc::decode_key(row), left = mvcc::decode_key(before);
   if (!key) return std::nullopt;

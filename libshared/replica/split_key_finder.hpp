@@ -10,12 +10,12 @@
 
 namespace ddb::replica {
 
-/// One range after the other, a slice of its rows at a time.
+/// Scans one range at a time, in slices.
 class SplitKeyFinder {
  public:
   static constexpr uint32_t pieces_max = 2'000;
   static constexpr size_t waiting_max = 100;
-  static constexpr Duration interval = std::chrono::milliseconds{5};  // from slice to slice
+  static constexpr Duration interval = std::chrono::milliseconds{5};  // between slices
 
   using Reply = std::function<void(RequestToken to, proto::AdminReply reply)>;
 
@@ -30,15 +30,15 @@ class SplitKeyFinder {
  private:
   struct Job {
     RequestToken from;
-    env::KeySpan range;  // as it was when it was asked for
+    env::KeySpan range;  // its bounds at the time of the request
     RangeId id;
     EvenCuts cuts;
-    env::KeySpan left;  // stored versions that were not looked at
-    Bytes row{};        // the key of the last one that was, encoded
+    env::KeySpan left;  // stored versions not scanned yet
+    Bytes row{};        // the encoded key of the last scanned version
   };
 
   Result<const Replica*> find(RangeId range) const;
-  /// True: that was all.
+  /// Scans one slice. Returns true when the job is complete.
   bool look(Job& job);
 
   const StoreTurn& turn_;

@@ -1,4 +1,4 @@
-// What the split of a range means for the stores it happens on: the right half's replica is born (A5, C1, S1, S2, S3).
+// Applies a split on a store, by creating the right half's replica (A5, C1, S1, S2, S3).
 #pragma once
 
 #include <functional>

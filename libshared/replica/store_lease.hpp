@@ -1,4 +1,4 @@
-// The lease that a store has from the oracle (D5): heartbeats renew it, and bring what the oracle orders (N4).
+// A store's lease from the oracle (D5). Heartbeats renew it, and their replies carry recovery orders (N4).
 #pragma once
 
 #include <functional>

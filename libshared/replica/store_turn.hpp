@@ -1,4 +1,4 @@
-// What the parts of a store have in common while it deals with an input: the time, and what the store itself has to tell.
+// The context that a store's components share while it handles one input: the time, and the store's own output.
 #pragma once
 
 #include <optional>

@@ -12,7 +12,7 @@ namespace ddb::server {
 namespace {
 
 constexpr Duration look_interval = std::chrono::milliseconds{250};
-constexpr Duration look_interval_a_replica = std::chrono::microseconds{500};  // a thousand times what its look takes
+constexpr Duration look_interval_a_replica = std::chrono::microseconds{500};  // 1000 times the cost of polling one
 constexpr Duration gather_time = std::chrono::seconds{2};                     // the elections after one loss
 constexpr Duration leaderless_max = std::chrono::seconds{5};                  // longer than an election
 constexpr Duration unheard_max = std::chrono::seconds{5};                     // of a new peer
@@ -63,17 +63,17 @@ void EventLog::compare(const replica::Store& core, Instant now) {
 void EventLog::compare_rows(const replica::Replica& replica, Range& range, bool is_new, Instant now) {
   const bool whole = !replica.installing();
   const bool was_whole = std::exchange(range.whole, whole);
-  if (looks_ == 1 && whole) return;  // as the store was left
+  if (looks_ == 1 && whole) return;  // unchanged since the last shutdown
   if (is_new && replica.begun() && whole) gather({Kind::split, 0}, replica.range(), now);
   else if (is_new || whole != was_whole) gather({whole ? Kind::built : Kind::building, 0}, replica.range(), now);
 }
 
-/// Only the winner and the loser tell of an election, so that the logs of all nodes together have it twice, however many there are.
+/// Only the new and the old leader log an election, so it appears twice in the cluster's logs, whatever the number of nodes.
 void EventLog::compare_leader(const replica::Replica& replica, Range& range, Instant now) {
   const auto& members = replica.descriptor().replicas;
   const auto leader = std::ranges::find(members, replica.leader(), &proto::ReplicaInfo::id);
   if (leader == members.end()) {
-    if (replica.leader() || !range.whole) return;  // a member that it has yet to hear of, or it hears nobody for now
+    if (replica.leader() || !range.whole) return;  // the leader is not in the descriptor yet, or the replica is being built
     if (!range.leaderless_since) range.leaderless_since = now;
     if (now - *range.leaderless_since >= leaderless_max && !std::exchange(range.told_leaderless, true))
       gather({Kind::leaderless, 0}, replica.range(), now);
@@ -153,13 +153,13 @@ void EventLog::space(replica::Space left, uint64_t room, bool waits, Instant now
 
 void EventLog::woke(Duration late) {
   if (late < standstill_min) return;
-  writing_since_.reset();  // it may have been done long ago
+  writing_since_.reset();  // the write may have finished during the pause
   tell(true, "event=stood_still for=" + brief_time(late));
 }
 
 void EventLog::gather(Change change, RangeId range, Instant now) {
   if (gathered_.empty()) gathered_since_ = now;
-  // Lines are told in the order of their kinds, which must not turn round what happened to one range.
+  // Events are logged in the order of their kinds. Flush first if that would reorder the events of this range.
   const auto is_told_later = [&](const auto& at) { return at.first > change && at.second.contains(range); };
   if (std::ranges::any_of(gathered_, is_told_later)) {
     tell_gathered();
@@ -168,7 +168,7 @@ void EventLog::gather(Change change, RangeId range, Instant now) {
   gathered_[change].insert(range);
 }
 
-/// What was gathered happened before.
+/// Flushes pending events first, because they happened earlier.
 void EventLog::tell(bool trouble, const std::string& line) {
   tell_gathered();
   tell_(trouble, line);

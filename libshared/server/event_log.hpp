@@ -13,26 +13,27 @@
 
 namespace ddb::server {
 
-/// Loop's thread only. What happens to many ranges at once is one line. What is over before the next look is not told.
+/// Use it only on the loop's thread. An event of many ranges becomes one line. A state that ends before the next poll is not
+/// logged.
 class EventLog {
  public:
-  /// `trouble`: a warning; else information. `line`: "event=NAME key=value ...".
+  /// `trouble` selects the level warning instead of info. `line` is "event=NAME key=value ...".
   using Tell = std::function<void(bool trouble, const std::string& line)>;
 
-  /// `of_node`: else the store is an oracle's.
+  /// `of_node` is false for an oracle's store.
   EventLog(Tell tell, bool of_node) : tell_{std::move(tell)}, of_node_{of_node} {}
 
-  /// Often: it looks four times a second, or more seldom if there are thousands of replicas.
+  /// Call it often. It polls four times a second, or less often with thousands of replicas.
   void look(const replica::Store& core, Instant now);
-  /// Tells what it has gathered, before the store stops.
+  /// Logs the pending events before the store stops.
   void finish(const replica::Store& core, Instant now);
 
   /// A write of the log, from its start to the end of its sync.
   void began_write(Instant now) { writing_since_ = now; }
   void wrote(Instant now);
-  /// A7. `room`: in bytes. `waits`: a write does, for room.
+  /// Reports the disk space (A7). `room` is in bytes; `waits` means that a write is waiting for space.
   void space(replica::Space left, uint64_t room, bool waits, Instant now);
-  /// A timer ran out so much later than it should have.
+  /// Reports that a timer fired `late` after its deadline.
   void woke(Duration late);
 
  private:
@@ -41,16 +42,16 @@ class EventLog {
 
   struct Range {
     Who leader = 0;      // the last one known
-    bool leads = false;  // that is this store
+    bool leads = false;  // this store is the leader
     bool whole = false;  // it has its rows
     std::optional<Instant> leaderless_since{};
     bool told_leaderless = false;
-    uint64_t look = 0;  // that found it last
+    uint64_t look = 0;  // the last poll that saw it
   };
   struct Peer {
     Who who = 0;
     Incarnation incarnation{};
-    bool heard = false;  // since it has ranges in common with this store
+    bool heard = false;  // has answered since it began to share ranges with this store
     std::optional<Instant> silent_since{};
     bool told_silent = false;
     bool full = false;
@@ -62,7 +63,7 @@ class EventLog {
     uint64_t count = 0;
     Duration slowest{};
   };
-  /// In the order in which they are told.
+  /// In logging order.
   enum class Kind : uint8_t { split, building, built, dropped, deposed, elected, leaderless, led_again };
   using Change = std::pair<Kind, Who>;
 
@@ -91,7 +92,7 @@ class EventLog {
   std::optional<Instant> writing_since_;
   std::optional<SlowWrites> slow_;
   replica::Space space_ = replica::Space::ample;
-  Instant short_since_{};  // of space
+  Instant short_since_{};  // when disk space became low
 };
 
 }  // namespace ddb::server

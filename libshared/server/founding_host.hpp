@@ -1,4 +1,4 @@
-// A member's part in the founding of an oracle (Z2): oracle/founding.hpp decides, and this is its connections, clock and file.
+// Provides connections, a clock and a file to oracle/founding.hpp, which bootstraps an oracle (Z2).
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// What a server says that it knows (UP1).
+// The format level that a server reports (UP1).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A node whose disk has damaged pages of the state goes on with what is left: the other replicas have the rest.
+// Repairs a node's state by dropping damaged pages. Other replicas supply the lost rows.
 #pragma once
 
 #include <optional>

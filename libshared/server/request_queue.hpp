@@ -1,4 +1,4 @@
-// What clients ask for, in front of the core, in the order in which it came.
+// The queue of client requests that wait for the core, in order of arrival.
 //
 // Between two slices of that the loop looks after connections, the disk and other nodes: so nobody takes a leader for dead whom many
 // clients ask, and it is known how long they wait (U11).

@@ -1,4 +1,4 @@
-// The figures of nodes and oracles in ddb-metrics(7).
+// The metrics of nodes and oracles in ddb-metrics(7).
 #pragma once
 
 #include <cstdint>

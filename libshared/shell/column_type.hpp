@@ -1,4 +1,4 @@
-// The type of a new column, from all the values that a file has for it.
+// Infers the type of a new column from all its values in a file.
 #pragma once
 
 #include <cstddef>

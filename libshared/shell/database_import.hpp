@@ -1,4 +1,4 @@
-// A SQLite database into ddb, table by table: each is there whole, with all its rows and indexes, or not at all.
+// Imports a SQLite database. Each table is imported atomically, with its rows and indexes.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// What dumps say about themselves: that another database's program wrote them, or that theirs has given up.
+// Recognizes dumps of other database systems, and dumps whose writer failed.
 #pragma once
 
 #include <optional>

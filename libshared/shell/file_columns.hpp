@@ -1,4 +1,4 @@
-// The columns that the records of a file have, for a table that is yet to be made.
+// Derives the columns of a new table from the records of a file.
 #pragma once
 
 #include <map>

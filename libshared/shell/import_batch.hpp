@@ -1,4 +1,4 @@
-// Records that go into a table together: at full speed, or, where one is bad, one by one to know which.
+// Inserts a batch of records at once, or one by one to find a bad record.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The columns of a table that a file has values for, and what these become there.
+// Maps the fields of a file to the columns of a table, and converts their values.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// The INSERTs of a dump, a row each, taken apart at once: nothing but literals is in them, and most of a dump is they.
+// A fast parser for single-row INSERTs of literals, which make up most of a dump.
 #pragma once
 
 #include <deque>

@@ -1,4 +1,4 @@
-// Where the objects of a JSON text are: one a line, the elements of an array, or one after the other over many lines.
+// Splits JSON input into objects: one per line, elements of an array, or concatenated over several lines.
 #pragma once
 
 #include <cstddef>

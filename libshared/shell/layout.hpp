@@ -1,4 +1,4 @@
-// How people's CSV differs: what stands between fields, and where the names of the columns are.
+// Detects the separator and the header line of a CSV file.
 #pragma once
 
 #include <optional>

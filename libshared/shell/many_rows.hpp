@@ -1,4 +1,4 @@
-// INSERT of many rows at once, by parameters: the statement is planned once for all that are as wide.
+// Multi-row INSERTs with parameters. Statements of the same size share one plan.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// How far a load has got, for who waits for it: a line that rewrites itself on a terminal, or a line now and then.
+// Shows the progress of a load: one updating line on a terminal, or periodic lines elsewhere.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// A table as stock SQLite can have it: without the definitions that call ddb's own functions or collations, and with the same values.
+// Adapts a table for stock SQLite: removes definitions that use ddb's functions or collations, and keeps the values.
 #pragma once
 
 #include <cstdint>

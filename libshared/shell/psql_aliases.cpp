@@ -12,8 +12,8 @@ namespace {
 
 struct Habit {
   std::string_view word;
-  std::string_view alone;  // the command for it
-  std::string_view with;   // and if more follows, which goes behind it; empty: nothing may
+  std::string_view alone;  // the dot command if there is no argument
+  std::string_view with;   // the dot command that takes the argument; empty: none is allowed
 };
 
 constexpr std::array habits{

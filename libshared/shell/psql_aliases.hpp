@@ -12,8 +12,8 @@ struct ResolvedAlias {
   std::string advice;  // whole lines, to be shown first; may be empty
 };
 
-/// `help`, `exit`, `quit`, and psql's commands with a backslash, as commands with a dot. Inside a statement such words may be
-/// names: they stay, and get advice. nullopt: the line is none of these.
+/// Translates `help`, `exit`, `quit` and psql's backslash commands to dot commands. Inside a statement such words may be
+/// identifiers, so they are kept and only advice is added. Returns nullopt for other lines.
 std::optional<ResolvedAlias> resolve_alias(std::string_view line, bool inside_statement);
 
 }  // namespace ddb::shell

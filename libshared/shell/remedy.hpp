@@ -1,4 +1,4 @@
-// What an error of SQLite's leaves to guess: the name that was meant, the column that has a type.
+// Adds hints to SQLite's errors, such as the name that was probably meant, or the column whose type does not match.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What the rows of a table are made of when they leave or enter as a whole.
+// The columns that make up a complete row, for dumps and imports.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Rows of a dump that go in together, as long as their statements look the same; and their text, for when one of them is wrong.
+// Batches consecutive INSERTs of a dump that have the same form, and keeps their text for errors.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Whether a table of ddb and one of a SQLite file hold the same.
+// Compares the rows of a ddb table with those of a table in a SQLite file.
 #pragma once
 
 #include "shell/sqlite_file.hpp"

@@ -1,4 +1,4 @@
-// A SQLite database in a temporary file that has no name, for what is on its way and may not fit into memory.
+// A SQLite database in an unnamed temporary file, for intermediate data that may not fit in memory.
 #pragma once
 
 #include <functional>

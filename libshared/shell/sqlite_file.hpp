@@ -1,4 +1,4 @@
-// A SQLite database as it lies on disk, read by SQLite itself and never written to.
+// Read-only access to a SQLite database file, through SQLite.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What users wrote in tables stays text on a terminal: nothing in it moves the cursor, or types for who looks at it.
+// Escapes control characters, so that stored text cannot move a terminal's cursor or inject input.
 #pragma once
 
 #include <string>

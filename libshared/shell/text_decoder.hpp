@@ -1,4 +1,4 @@
-// What a file begins with tells how its text is written: a mark, UTF-16, or that it is no text at all.
+// Detects a file's encoding from its first bytes: a byte order mark, UTF-16, or binary data.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A full-text table from ddb into a dump.
+// Writes a full-text table to a dump.
 //
 // A table with its own documents is dumped as any other. One without has only its tokens. FTS5 builds its index of them here, and the dump
 // has the tables that FTS5 keeps it in, as the dumps of sqlite3 do.

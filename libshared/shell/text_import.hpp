@@ -1,4 +1,4 @@
-// A full-text table from SQLite into ddb. Documents are indexed anew. Where the table has none, its tokens are read from FTS5's index.
+// Imports a full-text table from SQLite, and reindexes its documents. Without documents, it reads the tokens from FTS5's index.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Virtual tables that are not loaded: what of a dump is theirs, and has to be left out.
+// Finds the statements of a dump that belong to skipped virtual tables.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Dates and times as files write them.
+// Recognizes the formats of dates and times in imported files.
 #pragma once
 
 #include <string_view>

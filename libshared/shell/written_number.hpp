@@ -1,4 +1,4 @@
-// Numbers as people write them: 1234.5 is 1,234.50 to some and 1.234,50 to others.
+// Parses numbers with local separators, such as 1,234.50 and 1.234,50.
 #pragma once
 
 #include <optional>

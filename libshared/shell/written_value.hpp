@@ -1,4 +1,4 @@
-// Values as files write them, and what they become in a column: the same rows, whatever the file's format.
+// Converts imported values for their columns, in the same way for every file format.
 #pragma once
 
 #include <cstdint>

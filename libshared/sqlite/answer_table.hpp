@@ -1,4 +1,4 @@
-// The table behind every SELECT that stands for a program's statement: when SQLite begins to read it, the statement runs.
+// The virtual table behind the SELECT that represents a program's statement. Scanning it runs the statement.
 //
 //   SELECT c0 AS "id", c1 AS "name" FROM ddb WHERE statement = 7 AND arguments = ddb_arguments(7, 0, ?1)
 #pragma once

@@ -16,14 +16,14 @@ namespace {
 
 std::set<std::string> attached_to(sqlite3* outer) {
   std::set<std::string> names;
-  for (int i = 2;; ++i) {  // behind main and temp
+  for (int i = 2;; ++i) {  // after main and temp
     const char* const name = sqlite3_db_name(outer, i);
     if (name == nullptr) return names;
     names.insert(sql::to_lower(name));
   }
 }
 
-/// The names in front of a point that begin a chain, and whether one of them is in the set.
+/// Whether a qualified name in the statement begins with one of `databases`.
 bool names_one_of(const sql::ParsedStatement& s, const std::set<std::string>& databases) {
   for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
     const bool begins = s.is_name(i) && s.symbol(i + 1, ".") && (i == 0 || !s.symbol(i - 1, "."));
@@ -77,7 +77,7 @@ std::set<std::string> virtual_tables(sqlite3* outer) {
   return names;
 }
 
-/// The statement creates, changes or drops one of those.
+/// Whether the statement creates, changes or drops a temporary virtual table.
 bool aims_at_virtual(sqlite3* outer, const sql::ParsedStatement& s) {
   const bool drops = s.head.kind == sql::StatementKind::drop && !s.head.object.empty();
   const std::string database = drops ? (s.head.object.size() == 2 ? s.head.object.front() : "") : s.head.dml.schema;
@@ -86,10 +86,10 @@ bool aims_at_virtual(sqlite3* outer, const sql::ParsedStatement& s) {
          (may_be && virtual_tables(outer).contains(sql::to_lower(drops ? s.head.object.back() : s.head.dml.table)));
 }
 
-/// The shown tables that stand for SQLite's own tables have this before their names, because SQLite reserves those.
+/// The prefix of shown tables that represent SQLite's system tables, whose names are reserved.
 constexpr std::string_view own_table_mark = "$";
 
-/// Shows each table or view of the session that the statement may mean.
+/// Exposes to the outer connection each table or view of the session that the statement may refer to.
 Result<void> show_tables(Connection& connection, ShownTables& tables, const sql::Schema& schema,
                          const sql::ParsedStatement& statement) {
   std::set<std::string> seen;
@@ -110,14 +110,14 @@ Result<void> show_tables(Connection& connection, ShownTables& tables, const sql:
   return {};
 }
 
-/// Hears what SQLite would do to run a statement. Its own main and temp databases are not the program's, so it must not change them, nor
-/// show their schema.
+/// An authorizer for the outer connection. Its main and temp databases are not the program's, so a statement must neither change
+/// them nor read their schema.
 struct Warden {
   const Modules& modules;
-  int calls;  // of modules, when the statement came: one may run others while SQLite plans
+  int calls;  // module calls in progress at the start; a module may run statements while SQLite plans
   Authorizer authorizer;
   bool defines = false;
-  bool is_virtual = false;  // what it is about
+  bool is_virtual = false;  // the statement's target is a virtual table
   bool strays = false;
   static int ask(void* warden, int action, const char* a, const char* b, const char* database, const char* view) {
     auto& self = *static_cast<Warden*>(warden);
@@ -179,7 +179,7 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
          (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
 }
 
-/// SQLite's own connection has the setting only for this step, because shown tables are made there.
+/// Sets query_only for this step alone, because the outer connection must still be able to create shown tables.
 int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
   (void)run_outer(outer, "PRAGMA query_only = ON");
   const int code = own.sqlite3_step(stmt);
@@ -211,7 +211,7 @@ std::string with_shown_schema(const sql::ParsedStatement& statement) {
   return edits.apply();
 }
 
-/// Not under a module, whose own table might go.
+/// Does nothing during a call of a module, whose own table might be dropped.
 void AttachedDatabases::keep_up(Connection& connection) {
   if (connection.modules.calls() > 0) return;
   const auto schema = connection.schema();

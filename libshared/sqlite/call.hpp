@@ -1,4 +1,4 @@
-// The library's own functions, under the names of SQLite's. For a database that is no adopted file each calls SQLite's.
+// The replacements of SQLite's functions. For a database that is not adopted, each calls the original.
 #pragma once
 
 #include "sqlite/calls.hpp"

@@ -1,5 +1,5 @@
-// SQLite's functions that the library has its own of: those that the database in memory behind an adopted file cannot answer. All others
-// remain SQLite's. t/unit/sqlite/calls.cpp has every function of sqlite3.h, and says which.
+// Lists the functions of SQLite that the library replaces, because the outer connection cannot answer them for an adopted file.
+// t/unit/sqlite/calls.cpp classifies every function of sqlite3.h.
 #pragma once
 
 #include <sqlite3.h>

@@ -33,7 +33,7 @@ Homes& homes() {
     pthread_atfork([] { homes().mutex.lock(); }, [] { homes().mutex.unlock(); },
                    [] {
                      ++forks;
-                     // The parent's sockets and threads: nothing of them is touched here, not even to end them.
+                     // The sockets and threads belong to the parent, so the child leaks these clients instead of destroying them.
                      new std::map<std::string, std::shared_ptr<ClusterClient>>{std::move(homes().by_oracles)};
                      homes().by_oracles.clear();
                      homes().mutex.unlock();
@@ -43,7 +43,7 @@ Homes& homes() {
   return *all;
 }
 
-/// A thread of the library's hears no signal: the program's handlers run where it expects them.
+/// Blocks signals for the library's threads, so that the program's handlers run on its own threads.
 class NoSignals {
  public:
   NoSignals() {
@@ -88,7 +88,7 @@ Result<std::shared_ptr<ClusterClient>> ClusterClient::find(const std::string& or
   options.oracles = *std::move(addresses);
   std::shared_ptr<ClusterClient> made{new ClusterClient{options}};
   if (auto started = made->start(); !started) {
-    // What it has begun may still be under way.
+    // Leaked on purpose: its requests may still be in flight.
     new std::shared_ptr<ClusterClient>{std::move(made)};
     started.error().message = "no answer from the cluster of " + oracles + ": " + started.error().message;
     return std::unexpected(started.error());

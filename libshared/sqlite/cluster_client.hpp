@@ -20,29 +20,30 @@ struct Seat {
 
 class ClusterClient {
  public:
-  /// That of this process, for as long as it runs: a program opens its database again and again. Errors: unavailable and others, with the addresses.
+  /// Returns this process's client of the cluster. It is cached until exit, because programs often reopen their database. Errors:
+  /// unavailable and others, naming the addresses.
   static Result<std::shared_ptr<ClusterClient>> find(const std::string& oracles);
   ~ClusterClient();
   ClusterClient(const ClusterClient&) = delete;
   ClusterClient& operator=(const ClusterClient&) = delete;
 
   LoopLock& loop_lock() { return loop_lock_; }
-  /// With the loop lock. Errors: not_found, no such database; of the cluster.
+  /// Needs the loop lock. Errors: not_found if there is no such database; those of the cluster.
   Result<Seat> open(const std::string& database, sql::SessionOptions options);
-  /// With the loop lock. exists: it is there.
+  /// Needs the loop lock. Errors: exists.
   Result<void> create(const std::string& database) { return gateway_.others().create(database); }
-  /// With the loop lock. The lock that BEGIN IMMEDIATE takes, one for each database, held until the result is destroyed. It only orders
-  /// transactions: each is still validated at its commit. busy: another one has held it for all of `wait`.
+  /// Needs the loop lock. Takes the database's lock of BEGIN IMMEDIATE until the result is destroyed. The lock only orders
+  /// transactions: each is still validated at its commit. Errors: busy if it is not free within `wait`.
   Result<std::unique_ptr<env::KvTxn>> lock_database(const std::string& database, Duration wait,
                                                     const std::atomic<bool>& interrupted);
-  /// With the loop lock: so long it gives way to others.
+  /// Needs the loop lock, and yields it to other threads meanwhile.
   void sleep(Duration time) { gateway_.sleep(time); }
   Result<Timestamp> now() { return gateway_.kv().now(); }
 
-  /// The process has forked since: all here is the parent's, and it goes on with it.
+  /// Whether this is a forked child. The client then belongs to the parent, which still uses it.
   bool is_inherited() const;
 
-  /// The program ends: no thread of the library's is left. `given_back`: no session is, either, and leases can go back.
+  /// Stops the library's threads at exit. `given_back` means that no session is open, so leases can be released.
   static void leave_all(bool given_back);
 
  private:

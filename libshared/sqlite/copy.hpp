@@ -1,4 +1,4 @@
-// Whole databases between a session and SQLite's own connections: for backups, and for databases as bytes.
+// Copies whole databases between a session and a SQLite connection, for backups and serialization.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// A database in a directory, for several programs of one machine: the first one starts a process that has it, and the others find that.
+// Shares a database directory among the programs of one machine: the first starts a server, and the others connect to it.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// ddb's errors as SQLite's result codes, in its words.
+// Translates ddb's errors into SQLite's result codes and messages.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A statement with what is bound in place of its parameters, as sqlite3_expanded_sql() has it.
+// Substitutes bound values for a statement's parameters, like sqlite3_expanded_sql().
 #pragma once
 
 #include <string>

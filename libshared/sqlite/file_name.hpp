@@ -1,4 +1,4 @@
-// The path in what a program opens: a name, or an URI as https://www.sqlite.org/uri.html has it.
+// Extracts the path from a file name or a URI (https://www.sqlite.org/uri.html).
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// What the library knows of SQLite's handles: of those that are not here, nothing, and SQLite has them alone.
+// Maps SQLite's handles to the library's state. Calls on unregistered handles go straight to SQLite.
 #pragma once
 
 #include <mutex>

@@ -1,5 +1,5 @@
-// What the open transaction of a program has done and been told, so that it can be done again after a conflict: unseen, if everything
-// comes out the same.
+// Records the statements and results of an open transaction, to replay it after a conflict. The program does not notice a replay
+// whose results are the same.
 #pragma once
 
 #include <cstdint>

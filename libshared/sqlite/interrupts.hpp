@@ -1,5 +1,5 @@
-// sqlite3_interrupt() of one connection. SQLite ends its SELECT with SQLITE_INTERRUPT wherever that is, also after the session has committed
-// the change that it stands for. So SQLite only hears of an interrupt while that answer can still be made true.
+// Implements sqlite3_interrupt() for one connection. SQLite would fail the outer SELECT with SQLITE_INTERRUPT even after the
+// session has committed its change. So an interrupt is passed to SQLite only while the change can still be undone.
 #pragma once
 
 #include <atomic>

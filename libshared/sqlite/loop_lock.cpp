@@ -10,12 +10,12 @@ namespace ddb::sqlite {
 
 namespace {
 
-/// Between two calls of a busy program nobody else runs the loop: it would have to be woken for the second one.
+/// The background thread stays off the loop this long after a call, or a busy program's next call would have to wake it.
 constexpr Duration quiet = std::chrono::milliseconds{10};
 
 }  // namespace
 
-/// Hands the lock to whoever is next. The mutex is held.
+/// Passes the lock to the next waiter. The caller holds the mutex.
 void LoopLock::pass() {
   Waiter* next = nullptr;
   if (!ready_.empty()) {
@@ -72,7 +72,7 @@ bool LoopLock::park(const std::shared_ptr<Parking>& parking) {
       continue;
     }
     Waiter self;
-    parking->resume = [&] {  // by who has the lock
+    parking->resume = [&] {  // called by the lock's holder
       const std::lock_guard again{mutex_};
       if (const auto at = std::ranges::find(parked_, &self); at != parked_.end()) {
         parked_.erase(at);

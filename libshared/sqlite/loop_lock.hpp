@@ -1,7 +1,7 @@
 // The lock by which the threads of a program share one event loop: each works on its own stack, one at a time.
 //
-// Who holds the lock may use all that belongs to the loop. A thread that waits for an answer runs the loop meanwhile, unless another one
-// has something to do; so a program with one thread never waits for a second one to wake up.
+// The holder may use the loop and its objects. A thread that waits for a reply runs the loop meanwhile, unless another thread is
+// ready. So a single-threaded program never waits for a second thread to wake up.
 #pragma once
 
 #include <condition_variable>
@@ -20,15 +20,15 @@ class LoopLock final : public client::Scheduler {
  public:
   explicit LoopLock(net::Loop& loop) : loop_{loop} {}
 
-  /// Waits until nobody else has it. Any thread that has not got it.
+  /// Blocks until the lock is free. Not recursive.
   void take();
   void give();
-  /// Of the thread that has it. False after stop().
+  /// The caller must hold the lock. Returns false after stop().
   bool park(const std::shared_ptr<Parking>& parking) override;
 
-  /// Runs the loop whenever no thread has done so for a while, until stop(): for a thread that has nothing else to do.
+  /// The body of a background thread: runs the loop whenever no other thread has done so for a while, until stop().
   void look_after();
-  /// Nobody waits from now on. Of a thread that has the lock.
+  /// Ends all present and future waits. The caller must hold the lock.
   void stop();
 
  private:
@@ -41,17 +41,17 @@ class LoopLock final : public client::Scheduler {
   void run_one(std::unique_lock<std::mutex>& lock);
 
   net::Loop& loop_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // guards the members below
   bool taken_ = false;
-  bool sleeps_ = false;  // who has the lock may be asleep in the loop
+  bool sleeps_ = false;  // the holder may be blocked in the loop
   bool stopped_ = false;
   Instant used_{};               // when a thread of the program last had the lock
-  std::deque<Waiter*> ready_;    // have something to do
-  std::vector<Waiter*> parked_;  // wait for an answer: each would run the loop
+  std::deque<Waiter*> ready_;    // threads with work to do
+  std::vector<Waiter*> parked_;  // threads that wait for a reply; any of them can run the loop
   std::condition_variable stopping_;
 };
 
-/// Has the lock until the end of a scope, and works with SQLite's databases alone.
+/// Holds the lock for a scope, in which calls of SQLite are not intercepted.
 class LoopGuard {
  public:
   explicit LoopGuard(LoopLock& loop_lock) : loop_lock_{loop_lock} { loop_lock_.take(); }
@@ -65,7 +65,7 @@ class LoopGuard {
   const ReentrancyGuard inside_;
 };
 
-/// Gives it to others until the end of a scope, in which a function of the program is called.
+/// Releases the lock for a scope, to call a function of the program.
 class LoopUnlock {
  public:
   explicit LoopUnlock(LoopLock& loop_lock) : loop_lock_{loop_lock} { loop_lock_.give(); }

@@ -1,4 +1,4 @@
-// An empty SQLite database with the adopted one's tables: it tells what SQLite would say of a statement, where the session does not.
+// An empty SQLite database with the adopted schema. It answers questions about a statement that the session cannot.
 #pragma once
 
 #include <sqlite3.h>

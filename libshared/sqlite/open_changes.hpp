@@ -1,4 +1,4 @@
-// Statements that do more than read, from their first step to their end. SQLITE_INTERRUPT means that one is undone, with its transaction.
+// Tracks writing statements from their first step to their end. SQLITE_INTERRUPT undoes one together with its transaction.
 //
 //   running --it has rows--> undoable --its transaction commits--> final
 //   running --it has none--> final

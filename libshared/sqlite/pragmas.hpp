@@ -1,4 +1,4 @@
-// PRAGMAs about a file that is none any more.
+// Emulates the PRAGMAs about the database file, which an adopted database does not have.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// Preparing a program's statement: the session says what it returns, and SQLite gets a SELECT of the same form.
+// Prepares a program's statement: the session describes its result, and SQLite prepares a SELECT of the same shape.
 #pragma once
 
 #include <optional>

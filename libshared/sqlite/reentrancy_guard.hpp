@@ -5,8 +5,8 @@
 
 namespace ddb::sqlite {
 
-/// Until the end of a scope this thread's calls of SQLite mean SQLite alone, also for an adopted file; or, with false, no more: a function
-/// of the program is called.
+/// Within its scope, this thread's calls of SQLite are not intercepted, even for an adopted file. With `inside` false they are
+/// intercepted again, for callbacks into the program.
 class ReentrancyGuard {
  public:
   explicit ReentrancyGuard(bool inside = true) : before_{std::exchange(now, inside)} {}

@@ -1,4 +1,4 @@
-// What a connection remembers of rows: the rowids that its transaction has drawn, and the changes of its last statement.
+// Records the rowids that a connection's transaction has allocated, and the changes of its last statement.
 #pragma once
 
 #include <cstdint>

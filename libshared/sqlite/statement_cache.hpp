@@ -1,5 +1,5 @@
-// BEGIN, COMMIT and ROLLBACK, kept after the program has finalized them. Drivers prepare them anew for each transaction, which would be a
-// third of the work of a small one.
+// Caches BEGIN, COMMIT and ROLLBACK after the program finalizes them. Drivers prepare them for each transaction, which would be a
+// third of the cost of a small one.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ struct sqlite3_stmt;
 
 namespace ddb::sqlite {
 
-/// Of one connection, under its mutex.
+/// Belongs to one connection, whose mutex guards it.
 class StatementCache {
  public:
   struct Spare {
@@ -22,14 +22,14 @@ class StatementCache {
     unsigned flags;         // that it was prepared with
   };
 
-  /// False: it is to be finalized.
+  /// Returns false if the statement is not cached, and the caller must finalize it.
   bool keep(const Spare& spare, sql::StatementKind kind) {
     using enum sql::StatementKind;
     if (closed_ || kept_.size() == kept_max || (kind != begin && kind != commit && kind != rollback)) return false;
     kept_.push_back(spare);
     return true;
   }
-  /// nullptr: there is none.
+  /// Returns nullptr on a cache miss.
   sqlite3_stmt* take(std::string_view text, unsigned flags) {
     const auto found = std::ranges::find_if(kept_, [&](const Spare& one) { return one.text == text && one.flags == flags; });
     if (found == kept_.end()) return nullptr;
@@ -38,7 +38,7 @@ class StatementCache {
     return stmt;
   }
   bool has(const sqlite3_stmt* stmt) const { return std::ranges::count(kept_, stmt, &Spare::stmt) > 0; }
-  /// The caller finalizes them, or SQLite would not close the connection. None is kept from now on.
+  /// Disables the cache and returns its statements. The caller must finalize them, or SQLite cannot close the connection.
   std::vector<Spare> close() {
     closed_ = true;
     return std::exchange(kept_, {});

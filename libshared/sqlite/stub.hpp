@@ -1,4 +1,4 @@
-// What stands at the path of a file whose database has moved into a cluster.
+// The stub file that replaces an adopted database, and names its location.
 //
 //   ddb-sqlite 1                              so it begins, or it is none
 //   oracle HOST:PORT,...                      of the cluster

@@ -1,4 +1,4 @@
-// The functions of SQLite that end in 16 have text in the machine's UTF-16. What is no text becomes U+FFFD.
+// Converts native-endian UTF-16 for SQLite's functions that end in 16. Invalid sequences become U+FFFD.
 #pragma once
 
 #include <string>

@@ -11,7 +11,7 @@ namespace {
 
 using Waits = std::vector<proto::Waiting>;
 
-constexpr size_t key_bytes_max = 512;  // of a key that is passed on
+constexpr size_t key_bytes_max = 512;  // of a key in a probe
 constexpr size_t keys_named_max = 8;
 
 const proto::Waiting* find(const Waits& waits, Timestamp id) {
@@ -19,7 +19,7 @@ const proto::Waiting* find(const Waits& waits, Timestamp id) {
   return at == waits.end() ? nullptr : &*at;
 }
 
-/// For whom `from` waits, and they, and so on.
+/// The transactions that `from` waits for, directly or indirectly.
 std::set<Timestamp> awaited_by(const Waits& waits, Timestamp from) {
   std::set<Timestamp> met;
   std::vector<Timestamp> next{from};

@@ -1,12 +1,13 @@
 // Detects deadlocks among transactions that wait for row locks, by edge chasing (K11).
 //
-// Nobody sees all waits. So each transaction that has locks says there for whom it waits, with what it has heard of those: whoever waits for
-// it hears that from the leader, and says it on. What a transaction has said itself comes back to it if it waits in a cycle:
+// No process sees all waits. So a waiting transaction sends a probe to the leaders of its locks, with its own wait and those that
+// it has learned of. A leader passes the probe to the lock's waiters, which forward it. In a cycle it returns to its sender:
 //
-//   A waits for B at b, and says so at a        B waits for A at a, hears it, and says "A for B, B for A" at b        A hears that
+//   A waits for B, and sends "A for B"        B waits for A, and sends "A for B, B for A"        A receives that
 //
-// Some of it may be old by then. So it says so once more, with a higher round. If that comes back too, and they are the same waits, all of them
-// were there when the cycle was first seen: whoever waits does nothing else. Of a cycle the youngest ends.
+// The probe may be stale by then, so the transaction sends another with a higher round. If that returns with the same waits, all
+// of them existed when the cycle was first seen, because a waiting transaction does nothing else. The youngest one in the cycle
+// aborts.
 #pragma once
 
 #include <cstdint>
@@ -25,20 +26,20 @@ class Circle {
 
   /// The transaction starts to wait.
   void begin() { ++wait_; }
-  /// Transaction `self` has been told for whom it waits. True: it has to end.
+  /// Handles a leader's report of the blockers of `self`. Returns true if the transaction must abort.
   bool told(Timestamp self, const proto::GiveWay& way);
-  /// It waits no longer.
+  /// The transaction stops waiting.
   void end();
 
-  /// What it has to say where it has locks; empty: it waits for nobody.
+  /// The probe to send to the leaders of its locks; empty if it is not waiting.
   const std::vector<proto::Waiting>& waits() const { return waits_; }
-  /// After told() was true: the keys that the others wait for, around the cycle; of a long cycle the first ones.
+  /// After told() has returned true: the keys that the other members of the cycle wait for, truncated for a long cycle.
   std::vector<Bytes> others_keys() const;
 
  private:
   struct Seen {
-    uint32_t round = 0;                   // the first one that was said afterwards
-    std::map<Timestamp, uint32_t> waits;  // of its members
+    uint32_t round = 0;                   // the first round sent after the cycle was seen
+    std::map<Timestamp, uint32_t> waits;  // of the cycle's members
   };
 
   uint32_t wait_ = 0;

@@ -9,10 +9,10 @@
 
 namespace ddb::txn {
 
-/// Their keys; null: none. Shared by all who validate them.
+/// The keys of such reads, shared by all validations; null if there are none.
 using ExistenceReads = std::shared_ptr<const std::set<Bytes>>;
 
-/// Of spans that are to be validated, the keys where that is enough.
+/// Returns the keys in `spans` whose validation only has to check that the row exists.
 std::vector<Bytes> existence_reads_in(const ExistenceReads& there, const std::vector<env::KeySpan>& spans);
 
 }  // namespace ddb::txn

@@ -1,4 +1,4 @@
-// --plot: a run as a drawing, throughput and latency over time, with what happened meanwhile.
+// --plot: charts a run's throughput and latency over time, with events.
 #pragma once
 
 #include <cstdint>

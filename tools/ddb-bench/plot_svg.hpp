@@ -1,4 +1,4 @@
-// The drawing itself: two charts over one axis of time.
+// Renders the plot as two SVG charts with a common time axis.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// ddb-migrate lint: what one had better know of migrations, without a cluster.
+// ddb-migrate lint: warns of the risks of migrations, without a cluster.
 #pragma once
 
 #include <string>

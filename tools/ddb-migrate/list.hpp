@@ -1,4 +1,4 @@
-// ddb-migrate list: what the metadata knows of migrations.
+// ddb-migrate list: prints the recorded migrations.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Migration files from where they are kept.
+// Reads migration files.
 #pragma once
 
 #include <string>

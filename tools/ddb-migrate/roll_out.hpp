@@ -1,4 +1,4 @@
-// The phases of a migration, as verbs.
+// The commands that move a migration through its phases.
 #pragma once
 
 #include <cstdint>

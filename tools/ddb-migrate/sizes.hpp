@@ -1,4 +1,4 @@
-// How much is in a table.
+// Measures the size of a table.
 #pragma once
 
 #include <cstdint>

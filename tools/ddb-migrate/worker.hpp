@@ -1,4 +1,4 @@
-// Whoever fills the schema after a migration, as people see it: how far it is, how fast it may go, and until when.
+// The progress display, rate limit and deadline of a migration's backfill.
 #pragma once
 
 #include <cstdint>

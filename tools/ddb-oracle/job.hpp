@@ -1,4 +1,4 @@
-// A command that begins when it is told to, and is ended with all that it has started.
+// A child process that starts on request, and is terminated with its whole process group.
 #pragma once
 
 #include <sys/types.h>

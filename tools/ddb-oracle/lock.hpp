@@ -1,4 +1,4 @@
-// ddb-oracle lock: a command that runs while nobody else runs one under the same key.
+// ddb-oracle lock: runs a command under a cluster-wide lock.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// ddb-oracle recover: the way back when most members are lost for ever.
+// ddb-oracle recover: restores service after the permanent loss of most members.
 #pragma once
 
 #include <string>

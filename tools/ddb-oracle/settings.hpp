@@ -1,4 +1,4 @@
-// The keys under config/, so that a misspelt one is not taken without a word.
+// Validates keys under config/, so that a misspelt setting is not silently accepted.
 #pragma once
 
 #include <string>

@@ -43,15 +43,15 @@ class GatewayThreads {
   }
 
   size_t size() const { return admin_client_.size(); }
-  /// Each `body` has returned, and the first loop has heard of it.
+  /// Whether every `body` has returned, and the first loop has been notified.
   bool has_ended() const { return *ended_ == admin_client_.size(); }
 
-  /// Soon, on each member's thread.
+  /// Posts `what` to each member's thread, without waiting.
   void tell(const std::function<void(Member&)>& what) const {
     for (const auto& hand : admin_client_) hand->loop.post([&member = *hand->member, what] { what(member); });
   }
 
-  /// `each` runs on each member's thread, for one at a time. Then `all` runs here, while they stand still.
+  /// Runs `each` on each member's thread, one at a time. Then runs `all` on this thread, while the others are paused.
   void visit(const std::function<void(Member&)>& each, const std::function<void()>& all = {}) const {
     struct Meeting {
       std::latch arrived;

@@ -1,4 +1,4 @@
-// A SQLite database into ddb.
+// ddb-route import of a SQLite database.
 #pragma once
 
 #include "import.hpp"

@@ -1,4 +1,4 @@
-// ddb-split auto: ranges are cut, merged, moved and repaired without a person.
+// ddb-split auto: splits, merges, moves and repairs ranges automatically.
 #pragma once
 
 #include <chrono>

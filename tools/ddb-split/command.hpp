@@ -1,4 +1,4 @@
-// What people would type to have a decision of upkeep carried out.
+// Formats a decision of upkeep as the equivalent ddb-split command.
 #pragma once
 
 #include <string>

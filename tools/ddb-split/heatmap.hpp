@@ -1,3 +1,4 @@
+// ddb-split heatmap: draws the recorded load by key and time.
 #pragma once
 
 #include <string>

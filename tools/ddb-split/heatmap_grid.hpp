@@ -1,4 +1,4 @@
-// How hot which keys were when: what ddb-split hot has written, laid out as a picture is.
+// Arranges the output of ddb-split hot as a grid of load by key and time.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// Renders a heatmap as SVG.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// ddb-split hot: lists the ranges that exceed a threshold.
 #pragma once
 
 #include "session.hpp"

@@ -1,4 +1,4 @@
-// What the ranges of a cluster do, as their nodes measure it.
+// Collects the load of all ranges from their nodes.
 #pragma once
 
 #include <string>

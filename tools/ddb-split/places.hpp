@@ -1,4 +1,4 @@
-// The rules of places, as the commands of ddb-split go by them (Y2).
+// The placement rules, as used by the commands of ddb-split (Y2).
 #pragma once
 
 #include "policy/placement.hpp"

@@ -1,3 +1,4 @@
+// ddb-split top: a live view of the nodes and the busiest ranges.
 #pragma once
 
 #include "session.hpp"

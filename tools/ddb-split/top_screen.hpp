@@ -1,4 +1,4 @@
-// A terminal that one program has to itself for a while.
+// Full-screen use of a terminal, for ddb-split top.
 #pragma once
 
 #include <termios.h>

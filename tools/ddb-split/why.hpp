@@ -1,4 +1,4 @@
-// ddb-split why: what the upkeep of ranges has to say of one.
+// ddb-split why: explains upkeep's decisions about one range.
 #pragma once
 
 #include "session.hpp"

@@ -1,4 +1,4 @@
-// A SQLite database that nobody else writes to for as long as this lives: by SQLite's own locks.
+// Holds SQLite's locks on a database file, to exclude other writers.
 #pragma once
 
 #include <memory>

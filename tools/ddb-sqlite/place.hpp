@@ -1,4 +1,4 @@
-// A gateway of the tool's own on the cluster that a stub names.
+// An embedded gateway to the cluster that a stub names.
 #pragma once
 
 #include <chrono>

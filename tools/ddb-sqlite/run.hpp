@@ -1,4 +1,4 @@
-// ddb-sqlite run: the library preloaded, and nothing else changed.
+// ddb-sqlite run: runs a program with the library preloaded.
 #pragma once
 
 #include "cli/tool.hpp"

@@ -1,4 +1,4 @@
-// ddb-sqlite serve: what the first program on a directory starts.
+// ddb-sqlite serve: the server of a database directory, started by its first program.
 #pragma once
 
 #include <string>

@@ -26,7 +26,7 @@ int64_t end_of(const X509* certificate) {
   return timegm(&parts);
 }
 
-/// -1: it cannot be reached.
+/// Returns a socket, or -1 if the address is unreachable.
 int connect_to(const net::Address& address) {
   addrinfo wanted{};
   wanted.ai_socktype = SOCK_STREAM;
@@ -44,7 +44,7 @@ int connect_to(const net::Address& address) {
   return -1;
 }
 
-/// Of the server's certificate, then of its authority's; empty: unknown.
+/// The expiry times of the server's certificate and then its authority's; empty if unknown.
 std::vector<int64_t> ends_at(SSL_CTX* context, const std::string& text) {
   const auto address = net::parse_address(text);
   const int fd = address && !address->is_local() ? connect_to(*address) : -1;
@@ -52,7 +52,7 @@ std::vector<int64_t> ends_at(SSL_CTX* context, const std::string& text) {
   std::vector<int64_t> ends;
   const std::unique_ptr<SSL, decltype(&SSL_free)> session{SSL_new(context), SSL_free};
   if (session && SSL_set_fd(session.get(), fd) == 1) {
-    SSL_set_verify(session.get(), SSL_VERIFY_NONE, nullptr);  // nothing is sent, and one that has ended is of most interest
+    SSL_set_verify(session.get(), SSL_VERIFY_NONE, nullptr);  // no data is sent, and expired certificates must be seen
     if (SSL_connect(session.get()) == 1) {
       const STACK_OF(X509)* chain = SSL_get0_verified_chain(session.get());
       const int count = chain == nullptr ? 0 : sk_X509_num(chain);
@@ -60,7 +60,7 @@ std::vector<int64_t> ends_at(SSL_CTX* context, const std::string& text) {
       if (count > 1) ends.push_back(end_of(sk_X509_value(chain, count - 1)));
     }
   }
-  // The server closes first: a reset within its half of the handshake would be a line in its log.
+  // Let the server close first: it would log a reset during its handshake.
   shutdown(fd, SHUT_WR);
   std::array<char, 16 << 10> rest{};
   for (int pieces = 0; pieces < 8 && read(fd, rest.data(), rest.size()) > 0; ++pieces) {

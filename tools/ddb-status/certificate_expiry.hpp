@@ -13,11 +13,11 @@ struct Server {
   std::string address;
 };
 
-/// Of this program's own key, the authority's, and those of the servers that complete a handshake within two seconds. Empty if
-/// this program has no keys.
+/// Returns the expiry of this program's certificate, the authority's, and those of servers that complete a handshake within two
+/// seconds. Empty if this program has no keys.
 std::vector<keeper::KeyEnd> key_ends(const std::vector<Server>& servers);
 
-/// This program has the key of a member, or none.
+/// Whether this program has a member's key, or runs without keys.
 bool has_all_rights();
 
 }  // namespace ddb::status

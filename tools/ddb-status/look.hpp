@@ -1,4 +1,4 @@
-// Asks a cluster how it is. Writes nothing there.
+// Collects the state of a cluster, without changing it.
 #pragma once
 
 #include <vector>

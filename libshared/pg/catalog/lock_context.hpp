@@ -15,15 +15,15 @@ namespace ddb::pg {
 
 constexpr uint32_t row_locks_listed_max = 20'000;  // by one call of LockContext::row_locks
 
-/// They are entries in the metadata store, under the lease by which the gateway itself is known there, and end with it. One that is cut
-/// off from the store, or stands still, for so long that its lease runs out loses them.
+/// Locks are metadata entries under the gateway's lease. A gateway loses them if it is disconnected or paused until the lease
+/// expires.
 struct LockContext {
-  env::Meta* meta = nullptr;             // nullptr: there are none
+  env::Meta* meta = nullptr;             // nullptr: locks are not available
   std::function<std::string()> gateway;  // its name, see sql::Catalog::gateway_name()
   std::function<void(Duration)> sleep;   // suspends the caller
-  /// Has the values heard that are put under a key from a revision on, while the gateway serves. For NOTIFY.
+  /// Calls `heard` with each value written to `key` from revision `from` on, while the gateway serves. Used for NOTIFY.
   std::function<void(std::string key, Revision from, std::function<void(BytesView value)> heard)> watch = {};
-  /// The row locks of the cluster; `awaited`: only of rows that somebody waits for. May be empty.
+  /// Lists the cluster's row locks; with `awaited`, only those of rows with waiters. May be unset.
   std::function<Result<std::vector<proto::RowLock>>(bool awaited)> row_locks = {};
 
   sql::WaitContext waits() const { return {meta, gateway, row_locks}; }

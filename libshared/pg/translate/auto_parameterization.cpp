@@ -15,8 +15,8 @@ using sql::TokenKind;
 
 class Lifter {
  public:
-  static constexpr size_t bytes_max = 4096;  // of a statement: longer ones come once
-  static constexpr size_t numbers_max = 32;  // in it
+  static constexpr size_t bytes_max = 4096;  // longer statements are seldom repeated
+  static constexpr size_t numbers_max = 32;  // per statement
   static constexpr size_t digits_max = 9;    // every such number is an int4
 
   explicit Lifter(std::string_view text) : text_{text}, tokens_{scan(text)} {}
@@ -36,7 +36,7 @@ class Lifter {
       values = values || (inserts && depth == 0 && word(i, "VALUES"));
       condition = condition || word(i, "WHERE");
       if (!condition || !is_number(i) || !ends(i + 1)) continue;
-      const size_t before = symbol(i - 1, "-") && !is_operand(i - 2) ? i - 2 : i - 1;  // of a - 5 it is the operator
+      const size_t before = symbol(i - 1, "-") && !is_operand(i - 2) ? i - 2 : i - 1;  // in a - 5 the minus is binary
       const bool inserted = values && depth == 1 && (symbol(before, "(") || symbol(before, ","));
       if (!inserted && !(is_operator(before) && is_operand(before - 1))) continue;
       int64_t number = 0;
@@ -59,13 +59,13 @@ class Lifter {
   bool symbol(size_t i, std::string_view text) const {
     return i < tokens_.size() && tokens_[i].kind == TokenKind::symbol && at(i) == text;
   }
-  /// Two numbers of the same value are one expression there, or a name is something else.
+  /// Keywords with which parameters could change the meaning, as in GROUP BY, where equal literals are the same expression.
   bool is_other(size_t i) const {
     static constexpr std::array<std::string_view, 10> others{"GROUP",  "DISTINCT", "UNION", "INTERSECT", "EXCEPT",
                                                              "HAVING", "OVER",     "WITH",  "WINDOW",    "TABLESAMPLE"};
     return std::ranges::any_of(others, [&](std::string_view one) { return word(i, one); });
   }
-  /// 'now' is read with the statement, and means another moment each time.
+  /// Literals such as 'now' are evaluated when the statement is parsed, so its plan cannot be reused.
   bool says_when(size_t i) const {
     static constexpr std::array<std::string_view, 4> moments{"now", "today", "tomorrow", "yesterday"};
     if (tokens_[i].kind != TokenKind::string) return false;

@@ -11,11 +11,11 @@ namespace ddb::pg {
 
 struct ParameterizedStatement {
   std::string text;              // with $1, $2 ...
-  std::vector<int64_t> numbers;  // what these stand for: each has up to 9 digits
+  std::vector<int64_t> numbers;  // the parameters' values, of up to 9 digits each
 };
 
-/// Numbers that are compared with something, added to it, or inserted; others stay. nullopt: there are none, or the statement is one in
-/// which a number may mean more than its value.
+/// Replaces only numbers that are compared, added or inserted. Returns nullopt if there are none, or if replacing them could
+/// change the statement's meaning.
 std::optional<ParameterizedStatement> lifted(std::string_view statement);
 
 }  // namespace ddb::pg

@@ -12,7 +12,7 @@ namespace ddb::pg {
 
 namespace {
 
-/// Whether a statement looks at a table, more than to put rows into it.
+/// Whether the statement uses the table other than as the target of an INSERT.
 bool reads(std::string_view sql, std::string_view table) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
   for (size_t i = 0; i < s.tokens.size(); ++i) {
@@ -30,7 +30,7 @@ std::string literal_of(const codec::Value& value) {
   return codec::is_null(codec::to_view(value)) ? "NULL" : sql::shown(value);
 }
 
-/// As a query.
+/// Returns a query that yields these rows.
 std::string written(const ChangedRows& rows) {
   std::string out = rows.rows.empty() || rows.columns.empty() ? "SELECT NULL" : "VALUES ";
   if (out != "VALUES ") {

@@ -12,7 +12,7 @@
 
 namespace ddb::pg {
 
-/// What a part returns: its columns' names and rows.
+/// The result of one CTE.
 struct ChangedRows {
   std::vector<std::string> columns;
   std::vector<std::vector<codec::Value>> rows;
@@ -20,18 +20,18 @@ struct ChangedRows {
 
 class ModifyingCte {
  public:
-  /// `sql` is a translation's. nullopt: none of its parts changes anything.
+  /// `sql` is already translated. Returns nullopt if no CTE modifies data.
   static std::optional<ModifyingCte> of(std::string_view sql);
 
-  /// Has every part that changes rows run, in order, and returns the rest with their rows written in it. `run` is given a statement.
-  /// 0A000: what comes behind a part reads the table that it changes, which PostgreSQL shows as it was before.
+  /// Passes each data-modifying CTE to `run`, in order, and returns the remaining statement with their results as literals.
+  /// Errors: 0A000 if a later part reads a modified table, which PostgreSQL would show unchanged.
   SqlResult<std::string> rest(const std::function<SqlResult<ChangedRows>(const std::string&)>& run) const;
 
  private:
   struct Part {
-    std::string name;  // with its columns, if it says them
+    std::string name;  // with its column list, if any
     std::string body;
-    std::string changed;  // the table; empty: it is a query
+    std::string changed;  // the modified table; empty for a query
   };
   bool outlives_its_rows(size_t query) const;
 

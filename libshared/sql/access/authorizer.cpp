@@ -27,8 +27,8 @@ namespace ddb::sql {
 namespace {
 
 constexpr int nesting_max = 32;                 // of views and triggers that use each other
-constexpr int helpings_max = 64;                // functions and the like that one statement lacks
-constexpr std::string_view every_column = "*";  // no column's name: it takes the right to the whole table
+constexpr int helpings_max = 64;                // placeholders for missing functions and the like, per statement
+constexpr std::string_view every_column = "*";  // requires the right to the whole table
 
 constexpr std::string_view restricted_words =
     ": row-level security applies to this role, and its policies cannot be evaluated here";
@@ -36,7 +36,7 @@ constexpr std::string_view restricted_words =
 void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
 
-/// 'x' of "no such function: x"; empty: the message is another.
+/// Returns the rest of `message` after `begin`, such as x in "no such function: x"; empty if it does not match.
 std::string named_by(std::string_view message, std::string_view begin) {
   return message.starts_with(begin) ? std::string{message.substr(begin.size())} : std::string{};
 }
@@ -48,14 +48,14 @@ bool says_replace(std::string_view sql) {
   return false;
 }
 
-/// Behind AS of a CREATE VIEW.
+/// The text after AS in CREATE VIEW.
 std::string query_of(const View& view) {
   const ParsedStatement s = parse_statement(view.sql);
   const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
   return as + 1 < s.tokens.size() ? in_main(s.cut({as + 1, s.tokens.size()})) : std::string{};
 }
 
-/// What a full-text table reads of the table or view that has its content; empty: it is no such table.
+/// The query by which a full-text table reads its external content; empty for other tables.
 std::string content_query_of(const Table* table, const Schema& schema) {
   if (table == nullptr || !table->text || table->text->content != Content::external) return {};
   const std::string& from = table->text->content_table;
@@ -65,7 +65,7 @@ std::string content_query_of(const Table* table, const Schema& schema) {
   return query + " FROM main." + quote_name(from) + " AS content";
 }
 
-/// What makes the trigger fire, and touches nothing but its table.
+/// A statement that fires the trigger and accesses only its table.
 std::string event_of(const ParsedStatement& trigger, const std::string& table, const std::string& column) {
   for (size_t i = 0; i < trigger.tokens.size() && !trigger.is(i, "ON"); ++i) {
     if (trigger.is(i, "INSERT")) return "INSERT INTO main." + quote_name(table) + " DEFAULT VALUES";
@@ -99,15 +99,15 @@ struct Authorizer::Impl final : Examiner {
   std::unique_ptr<ReadColumns> reads;  // made for the first statement that needs it
   std::shared_ptr<const Schema> schema;
   std::vector<ForeignKey> keys;          // of the schema, if it has triggers
-  std::vector<std::string> own_objects;  // CREATE of the session's temporary ones
+  std::vector<std::string> own_objects;  // definitions of the session's temporary objects
   std::set<Touch> touched;
-  bool of_trigger_alone = false;  // what a trigger does counts, and nothing else
-  // Of the statement being judged.
+  bool of_trigger_alone = false;  // record only accesses by triggers
+  // State of the statement being checked.
   std::shared_ptr<const Access> grants;
   const Access* all_roles = nullptr;
   const Rights* self = nullptr;
-  std::set<std::pair<Right, uint64_t>> entered;  // objects whose views and triggers have been looked at, or are
-  bool replaces = false;                         // a text has said REPLACE, which deletes rows
+  std::set<std::pair<Right, uint64_t>> entered;  // objects whose views and triggers are checked or being checked
+  bool replaces = false;                         // a statement uses REPLACE, which deletes rows
   std::set<std::string> stand_ins;
 
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
@@ -127,7 +127,8 @@ struct Authorizer::Impl final : Examiner {
     }
   }
 
-  /// Whatever the session's own connection has and this one lacks: that it is there is enough. False: it is not that.
+  /// Registers a placeholder for what `error` reports as missing: preparing only needs it to exist. Returns false for other
+  /// errors.
   static bool help(sqlite3* db, const Error& error) {
     const std::string_view said = error.message;
     if (const std::string name = named_by(said, "no such function: "); !name.empty())
@@ -173,8 +174,8 @@ struct Authorizer::Impl final : Examiner {
     return false;
   }
 
-  /// What the authorizer does not tell of. Where SQLite cannot plan the statement over tables without rows, as one that changes some, all
-  /// columns of what it reads count.
+  /// Adds the columns that SQLite's authorizer does not report. If SQLite cannot plan the statement on the empty tables, as for
+  /// writes, all columns of the tables that it reads count.
   void add_joined(const ParsedStatement& s, std::set<Touch>& all) {
     if (reads == nullptr) reads = make_columns();
     const auto planned =
@@ -236,7 +237,7 @@ struct Authorizer::Impl final : Examiner {
       columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
     if (auto dropped = db->run("DROP VIEW " + quote_name(view.name)); !dropped) return dropped;
     return db->run("CREATE TABLE " + quote_name(view.name) + "(" + (columns.empty() ? "\"\"" : columns) +
-                   ")");  // a view that is out of order
+                   ")");  // an invalid view
   }
 
   static std::unexpected<SqlError> deny(std::string_view kind, const std::string& name, Right right) {
@@ -256,7 +257,7 @@ struct Authorizer::Impl final : Examiner {
     for (const Touch& touch : all) {
       const Table* const table = schema->find_table(touch.object);
       const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
-      if (table == nullptr && view == nullptr) continue;  // a catalog's, or the session's own
+      if (table == nullptr && view == nullptr) continue;  // a catalog or a temporary object
       const uint64_t id = table != nullptr ? table->id : view->id;
       const std::string& name = table != nullptr ? table->name : view->name;
       if (!may(touch, table, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
@@ -267,7 +268,7 @@ struct Authorizer::Impl final : Examiner {
     return {};
   }
 
-  /// The change itself, and those that foreign keys and REPLACE make of it. They need no rights, but fire triggers.
+  /// The change itself, and those caused by foreign keys and REPLACE. These need no rights, but fire triggers.
   std::vector<std::pair<Right, const Table*>> changes_by(const Touch& touch) const {
     std::vector<std::pair<Right, const Table*>> out;
     const auto add = [&](Right right, const Table* table) {
@@ -292,11 +293,11 @@ struct Authorizer::Impl final : Examiner {
     return {};
   }
 
-  /// What the object does when it is touched so, with its owner's rights. One that belongs to nobody was made by somebody who may do
-  /// everything.
+  /// Checks the view or the triggers that this access runs, with the owner's rights. An object without an owner was created with
+  /// all rights.
   SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
     if (!entered.emplace(right, id).second) return {};
-    const bool new_one = self->has_made(id);  // nobody else knows of it yet
+    const bool new_one = self->has_made(id);  // not committed yet
     const uint64_t owner = new_one ? self->role() : grants->owner_of(id);
     const std::string query =
         view != nullptr ? (right == Right::select ? query_of(*view) : "") : content_query_of(schema->find_table(name), *schema);
@@ -375,7 +376,7 @@ struct Authorizer::Impl final : Examiner {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
-      // NEW and OLD count as reads of its table. The rows that a view gives them have met no policy.
+      // NEW and OLD count as reads of the trigger's table. For a view, no policy has filtered these rows.
       const Table* const table = schema->find_table(trigger->table);
       const std::string on = table == nullptr ? trigger->table : stage_name(table->name);
       const auto added = table == nullptr ? Result<std::string>{} : add_stand_in(on, table->name);
@@ -414,7 +415,7 @@ struct Authorizer::Impl final : Examiner {
     return columns;
   }
 
-  /// Their names mean something else to the session, so no statement is judged beside them.
+  /// Drops the stand-ins before the next statement is checked, because the session resolves their names differently.
   template <class Verdict>
   Verdict without_stand_ins(Verdict verdict) {
     for (const std::string& name : std::exchange(stand_ins, {}))
@@ -422,7 +423,7 @@ struct Authorizer::Impl final : Examiner {
     return verdict;
   }
 
-  /// As if it were one of `table`.
+  /// The accesses of the trigger, as if it were defined on `table`.
   Result<std::set<Touch>> touched_by_trigger(const ParsedStatement& s, const Trigger& trigger, const std::string& table) {
     Edits edits{s.text};
     const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
@@ -445,7 +446,7 @@ struct Authorizer::Impl final : Examiner {
     return inside;
   }
 
-  /// SQLite tells neither which columns an INSERT names, nor that REPLACE takes rows away.
+  /// Adds what SQLite does not report: the columns of an INSERT, and the deletions of REPLACE.
   static void complete(const ParsedStatement& s, const Schema& schema, std::set<Touch>& all) {
     const DmlHead& head = s.head.dml;
     if (s.head.kind != StatementKind::insert) return;

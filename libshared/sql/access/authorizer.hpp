@@ -1,8 +1,7 @@
 // Checks a role's privileges for a statement. SQLite's authorizer callback reports the tables and columns that it accesses (SE9).
 //
-// The statement is prepared, and not run, on a database without rows: there a view is a table, and a table has no triggers. So all that
-// is touched there is what the statement says itself. What views and triggers do on its behalf is looked at apart, for they have their
-// owner's rights.
+// The statement is prepared, but not run, on an empty database in which views are tables and tables have no triggers. So only its
+// own accesses are reported. Views and triggers are checked separately, with their owners' rights.
 #pragma once
 
 #include <functional>
@@ -24,7 +23,7 @@ namespace ddb::sql {
 struct Touch {
   Right right = Right::select;
   std::string object;
-  std::string column;  // empty: none of its own
+  std::string column;  // empty: no particular column
 
   auto operator<=>(const Touch&) const = default;
 };
@@ -41,23 +40,24 @@ struct Secured {
 /// Whether permits() has refused a statement only because row-level security applies.
 bool lacks_policies(const SqlError& error);
 
-/// Of one connection. Not thread-safe.
+/// Belongs to one connection. Not thread-safe.
 class Authorizer {
  public:
-  /// `extend` adds what sessions have beside SQLite: functions, and tables that only they read; `extend_for` what one text needs. `temporary`: what has made the
-  /// session's temporary objects, in that order: a trigger of theirs may read what the statement does not name.
+  /// `extend` registers the session's additional functions and tables, and `extend_for` those that one statement needs.
+  /// `temporary` returns the definitions of the session's temporary objects in order of creation: their triggers may read tables
+  /// that the statement does not name.
   Authorizer(std::function<Result<void>(sqlite3*)> extend, std::function<void(sqlite3*, std::string_view)> extend_for,
              std::function<std::vector<std::string>()> temporary);
   ~Authorizer();
   Authorizer(const Authorizer&) = delete;
   Authorizer& operator=(const Authorizer&) = delete;
 
-  /// Of these tables and views, the names of those that the statement uses, be it by a view.
+  /// Returns the names of the tables and views in `of` that the statement uses, directly or through a view.
   std::vector<std::string> used(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
                                 const std::vector<uint64_t>& of);
 
-  /// 42501: the role lacks a right, which is named. An error of SQLite's: the statement cannot be prepared, and nothing is known of it.
-  /// `grants`: of the schema's database, and as of now. Of TRUNCATE name, only the triggers are judged.
+  /// `grants` are the current ones of the schema's database. For TRUNCATE, only the triggers are checked. Errors: 42501, naming
+  /// the missing right; SQLite's error if the statement cannot be prepared, and so was not checked.
   SqlResult<void> permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
                           const std::shared_ptr<const Access>& grants, const Rights& rights);
   /// Right after permits() has found that the statement lacks_policies(). Errors: as with_policies().

@@ -21,8 +21,8 @@ constexpr Duration look_interval = std::chrono::milliseconds{500};
 
 struct Wait {
   std::vector<uint64_t> blockers;
-  std::string name;      // another for each wait
-  Revision published{};  // zero: it is for a row
+  std::string name;      // unique for each wait
+  Revision published{};  // zero for a wait for a row
 };
 using WaitsOfAll = std::map<uint64_t, Wait>;
 

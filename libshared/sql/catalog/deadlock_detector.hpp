@@ -2,11 +2,11 @@
 // are at the leaders of ranges, so neither place sees a cycle through both.
 //
 //   metadata key                    value
-//   lock_wait/<gateway>/<session>   the sessions that it waits for, from its first look to the end of its wait
+//   lock_wait/<gateway>/<session>   the sessions that it waits for, from its first check to the end of its wait
 //
-// TL4. A session that holds a lock and has waited for half a second publishes for whom, and reads these entries and the rows that are waited
-//      for, twice a second. It ends if two looks show the same cycle and its entry is the newest in it. One look is not enough, because its
-//      parts are read at different times.
+// TL4. A session that holds a lock and has waited for half a second publishes its blockers. Twice a second it reads these entries
+//      and the waits for rows. It aborts if two checks show the same cycle and its entry is the newest in it. One check is not
+//      enough, because its parts are read at different times.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct WaitContext {
   Result<LeaseId> lease() const;
 };
 
-/// Of one wait. Calls, and the destructor, may suspend the caller.
+/// Serves a single wait. Its methods and its destructor may suspend the caller.
 class DeadlockDetector {
  public:
   DeadlockDetector(WaitContext room, uint32_t owner) : room_{std::move(room)}, owner_{owner} {}
@@ -42,7 +42,7 @@ class DeadlockDetector {
   DeadlockDetector(const DeadlockDetector&) = delete;
   DeadlockDetector& operator=(const DeadlockDetector&) = delete;
 
-  /// Whether it is time for is_deadlock(), after a wait of this length in all.
+  /// Whether is_deadlock() should be called now. `waited` is the total time of the wait.
   bool is_due(Duration waited);
   /// `blockers`: the sessions that it waits for now. Errors: of env::Meta.
   Result<bool> is_deadlock(const std::vector<uint32_t>& blockers);
@@ -53,7 +53,7 @@ class DeadlockDetector {
   Duration looked_{};
   std::string key_;  // of its entry; empty: there is none
   Bytes published_;
-  std::set<std::string> seen_;  // the waits of the cycle at the last look
+  std::set<std::string> seen_;  // the cycle's waits at the last check
 };
 
 /// Those of `all`, which is in the order of the leaders' lists, that keep `waiter` from its row.

@@ -3,7 +3,7 @@
 namespace ddb::sql {
 
 namespace {
-constexpr size_t under_way_max = 3;  // one is being written by a range while the next is on its way there
+constexpr size_t under_way_max = 3;  // a range writes one commit while the next is in transit
 }
 
 PipelinedCommits::~PipelinedCommits() {

@@ -10,19 +10,20 @@
 
 namespace ddb::sql {
 
-/// For work that may be done in any order, and again. Not thread-safe.
+/// For idempotent work that may commit in any order. Not thread-safe.
 class PipelinedCommits {
  public:
-  /// `landed`: is told of each outcome, in the order in which they left; its errors are those of add() and land_all().
+  /// Receives each outcome, in the order of submission. add() and land_all() return its errors.
   using Landed = std::function<Result<void>(const Result<Timestamp>&)>;
 
   PipelinedCommits() = default;
   PipelinedCommits(const PipelinedCommits&) = delete;
   PipelinedCommits& operator=(const PipelinedCommits&) = delete;
-  /// Waits for all: whoever gives up the work may next take away what it was for.
+  /// Waits for all commits, because a caller that abandons the work may next delete what they write to.
   ~PipelinedCommits();
 
-  /// Waits for the oldest one where there are many. An error of `landed` is everybody's from then on: what that one was to write is missing.
+  /// Waits for the oldest commit if the pipeline is full. After an error of `landed` all calls fail, because its writes are
+  /// missing.
   Result<void> add(std::unique_ptr<env::KvTxn> txn, std::vector<env::Write> writes, Landed landed);
   Result<void> land_all();
   bool failed() const { return !outcome_; }

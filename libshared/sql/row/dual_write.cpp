@@ -55,7 +55,7 @@ Result<void> DualWrite::insert(const RowView& row, WriteBuffer& buffer) {
   if (table_.upkeep.rows == IndexState::delete_only) return {};
   const auto made = maker_->make(row);
   if (!made) return table_.upkeep.must_fit ? refused_there(made.error()) : Result<void>{};
-  if (same_key_) {  // who has the key already is found by the row itself, under the name that its writer knows
+  if (same_key_) {  // the original row detects a duplicate key, and reports it with the names that the client knows
     const auto key = key_of(row);
     if (!key) return std::unexpected(key.error());
     buffer.erase(*key);
@@ -64,7 +64,7 @@ Result<void> DualWrite::insert(const RowView& row, WriteBuffer& buffer) {
   return writer_.insert({made->rowid, values}, buffer);
 }
 
-/// Also where there is none: whoever fills it meanwhile from the row as it was has to hear of that.
+/// Erases even a missing counterpart, so that a concurrent backfill of the old row gets a conflict.
 Result<void> DualWrite::erase(const RowView& row, BytesView there, WriteBuffer& buffer) {
   const auto key = key_of(row);
   if (!key) return std::unexpected(key.error());

@@ -17,21 +17,21 @@ namespace ddb::sql {
 /// Borrows the table. Not thread-safe.
 class DualWrite {
  public:
-  /// Of a table that has one in Table::other. `number`: as CounterpartMaker's.
+  /// `table` must have a counterpart in Table::other. `number` is passed to CounterpartMaker.
   static Result<std::unique_ptr<DualWrite>> open(const Table& table, const Numbering& number);
 
-  /// Else both sides have the same rows.
+  /// Whether the other schema stores a separate copy of the rows.
   bool has_own_rows() const { return other_.rows != table_.rows; }
 
-  // Of shared rows, as they are stored.
+  // For rows that both schemas share, in stored form.
 
-  /// Adds the entries that a row has in indexes which the other side alone has.
+  /// Adds the row's entries for indexes that only the other schema has.
   Result<void> add_entries(BytesView key, BytesView value, std::vector<IndexEntry>& to);
-  /// Whether the other side takes it. failed: SQLite's word on why not.
+  /// Checks the row against the other schema's constraints. Errors: failed, with SQLite's message.
   Result<void> check(BytesView key, BytesView value);
 
-  // Of rows of its own. `there`: the stored value of the counterpart, empty if there is none. Where rows do not have to fit, one that does
-  // not has no counterpart.
+  // For a separate copy. `there` is the counterpart's stored value, or empty. While the other schema's constraints are not
+  // enforced, a row that violates them has no counterpart.
 
   Result<Bytes> key_of(const RowView& row) const { return counterpart_key(table_, row, other_); }
   Result<void> insert(const RowView& row, WriteBuffer& buffer);
@@ -49,8 +49,8 @@ class DualWrite {
   const bool same_key_ = std::ranges::equal(
       table_.key_columns(), other_.key_columns(),
       [](const KeyColumn& a, const KeyColumn& b) { return a.column == b.column && a.collation == b.collation; });
-  std::unique_ptr<RealTable> real_;          // of shared rows that have to fit
-  std::unique_ptr<CounterpartMaker> maker_;  // of rows of its own
+  std::unique_ptr<RealTable> real_;          // checks the constraints of shared rows
+  std::unique_ptr<CounterpartMaker> maker_;  // builds the rows of a separate copy
 };
 
 }  // namespace ddb::sql
