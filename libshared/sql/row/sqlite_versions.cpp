@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <utility>
 #include <optional>
 #include <utility>
 
@@ -45,21 +46,34 @@ std::vector<TokenSpan> expressions_of_table(const ParsedStatement& s) {
   return spans;
 }
 
-size_t nesting_depth(const ParsedStatement& s) {
-  size_t deepest = 0;
-  for (size_t i = 0, depth = 0; i < s.tokens.size(); ++i) {
-    if (s.symbol(i, "(") || s.is(i, "CASE")) deepest = std::max(deepest, ++depth);
-    else if (depth > 0 && (s.symbol(i, ")") || s.is(i, "END"))) --depth;
+/// An estimate from above of the entries on the parser's stack. An open parenthesis or CASE keeps the tokens before it there, and the empty
+/// clauses of a query too.
+size_t parser_entries(const ParsedStatement& s) {
+  constexpr size_t level_max = 12;
+  std::vector<size_t> outer;  // the entries below each open level
+  size_t below = 0, level = level_max, most = 0;
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const bool has_clauses = s.is(i, "SELECT") || s.is(i, "WITH") || s.is(i, "BY");
+    level = has_clauses ? level_max : std::min(level + (s.symbol(i, "(") ? 1 : 2), level_max);
+    if (s.symbol(i, "(") || s.is(i, "CASE")) {
+      outer.push_back(below);
+      below += std::exchange(level, 0);
+      most = std::max(most, below);
+    } else if (!outer.empty() && (s.symbol(i, ")") || s.is(i, "END"))) {
+      level = below - outer.back();
+      below = outer.back();
+      outer.pop_back();
+    }
   }
-  return deepest;
+  return most;
 }
 
 /// Of a CREATE statement or an expression. SQLite 3.46 to 3.51 cannot tell, and answers yes for any deep text.
 bool overflows_old_parser(std::string_view sql) {
-  constexpr size_t safe_depth = 7;
+  constexpr size_t safe_entries = 84;  // of 100
   constexpr int limit_parser_depth = 12;  // the headers may be older than the library
   const ParsedStatement s = parse_statement(sql);
-  if (nesting_depth(s) <= safe_depth) return false;
+  if (parser_entries(s) <= safe_entries) return false;
   PrivateDb db;
   if (running_sqlite() >= growing_parser_since && sqlite3_limit(db.get(), limit_parser_depth, 100) < 0) return true;
   std::string probe = s.is(0, "CREATE") ? std::string{sql} : fmt::format("CREATE TABLE t(a, b CHECK ({}\n))", sql);
