@@ -269,7 +269,7 @@ class Coordinator {
 
   LockedRows locked_;                // of many not all, but some of each range
   std::set<Bytes> keeping_;          // ranges that have yet to answer keep_locks()
-  Circle circle_;
+  DeadlockProbe circle_;
   uint32_t lock_requests_ = 0;
   Calls::CallId row_call_ = 0;       // K8; zero: the commit waits for no row
   Bytes row_awaited_;

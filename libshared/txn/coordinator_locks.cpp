@@ -143,7 +143,7 @@ void Coordinator::take_locks(const env::HeldLocks& locks) {
   DDB_ASSERT(!has_read_);
   id_.id = latest_read_ = locks.id;  // P2
   lock_requests_ = locks.requests;
-  circle_ = Circle{locks.requests};
+  circle_ = DeadlockProbe{locks.requests};
   note_locked(locks.keys);
 }
 

@@ -36,7 +36,7 @@ std::set<Timestamp> awaited_by(const Waits& waits, Timestamp from) {
 
 }  // namespace
 
-bool Circle::told(Timestamp self, const proto::GiveWay& way) {
+bool DeadlockProbe::told(Timestamp self, const proto::GiveWay& way) {
   const proto::Waiting* const returned = find(way.waits, self);
   const uint32_t heard = returned != nullptr && returned->wait == wait_ ? returned->round : 0;
   waits_ = {{.id = self, .wait = wait_, .round = ++round_, .blockers = way.blockers}};
@@ -58,7 +58,7 @@ bool Circle::told(Timestamp self, const proto::GiveWay& way) {
   return false;
 }
 
-std::vector<Bytes> Circle::others_keys() const {
+std::vector<Bytes> DeadlockProbe::others_keys() const {
   std::vector<Bytes> keys;
   const Timestamp self = waits_.front().id;
   const auto is_member = [&](Timestamp id) { return seen_ && seen_->waits.contains(id); };
@@ -71,7 +71,7 @@ std::vector<Bytes> Circle::others_keys() const {
   return keys;
 }
 
-void Circle::end() {
+void DeadlockProbe::end() {
   waits_.clear();
   seen_.reset();
 }

@@ -19,10 +19,10 @@
 
 namespace ddb::txn {
 
-class Circle {
+class DeadlockProbe {
  public:
   /// `before`: at least as many waits and rounds as an earlier transaction of the same id has had.
-  explicit Circle(uint32_t before = 0) : wait_{before}, round_{before} {}
+  explicit DeadlockProbe(uint32_t before = 0) : wait_{before}, round_{before} {}
 
   /// The transaction starts to wait.
   void begin() { ++wait_; }

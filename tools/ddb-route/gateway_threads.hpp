@@ -22,19 +22,19 @@ class GatewayThreads {
   GatewayThreads& operator=(const GatewayThreads&) = delete;
   /// Waits for each `body` to return.
   ~GatewayThreads() {
-    for (const auto& hand : admin_client_) hand->loop.post([&is_free = hand->is_free] { is_free = true; });
-    for (const auto& hand : admin_client_)
-      if (hand->thread.joinable()) hand->thread.join();
+    for (const auto& worker : workers_) worker->loop.post([&is_free = worker->is_free] { is_free = true; });
+    for (const auto& worker : workers_)
+      if (worker->thread.joinable()) worker->thread.join();
   }
 
   /// Once. `make` runs on this thread, and `body` on the member's.
   void start(size_t count, const std::function<std::unique_ptr<Member>(net::Loop&)>& make, std::function<void(Member&)> body) {
-    while (admin_client_.size() < count) {
-      Hand& hand = *admin_client_.emplace_back(std::make_unique<Hand>());
-      hand.member = make(hand.loop);
+    while (workers_.size() < count) {
+      Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
+      worker.member = make(worker.loop);
     }
-    for (const auto& hand : admin_client_) {
-      hand->thread = std::thread{[this, &self = *hand, body] {
+    for (const auto& worker : workers_) {
+      worker->thread = std::thread{[this, &self = *worker, body] {
         body(*self.member);
         first_.post([ended = ended_] { ++*ended; });
         self.loop.run_until([&] { return self.is_free; });  // visit() may still come
@@ -42,13 +42,13 @@ class GatewayThreads {
     }
   }
 
-  size_t size() const { return admin_client_.size(); }
+  size_t size() const { return workers_.size(); }
   /// Whether every `body` has returned, and the first loop has been notified.
-  bool has_ended() const { return *ended_ == admin_client_.size(); }
+  bool has_ended() const { return *ended_ == workers_.size(); }
 
   /// Posts `what` to each member's thread, without waiting.
   void tell(const std::function<void(Member&)>& what) const {
-    for (const auto& hand : admin_client_) hand->loop.post([&member = *hand->member, what] { what(member); });
+    for (const auto& worker : workers_) worker->loop.post([&member = *worker->member, what] { what(member); });
   }
 
   /// Runs `each` on each member's thread, one at a time. Then runs `all` on this thread, while the others are paused.
@@ -58,7 +58,7 @@ class GatewayThreads {
       std::latch over{1};
       std::mutex mutex{};
     };
-    const std::shared_ptr<Meeting> meeting{new Meeting{std::latch{static_cast<std::ptrdiff_t>(admin_client_.size())}}};
+    const std::shared_ptr<Meeting> meeting{new Meeting{std::latch{static_cast<std::ptrdiff_t>(workers_.size())}}};
     tell([meeting, &each, waits = all != nullptr](Member& member) {
       if (const std::lock_guard lock{meeting->mutex}; each) each(member);
       meeting->arrived.count_down();
@@ -70,7 +70,7 @@ class GatewayThreads {
   }
 
  private:
-  struct Hand {
+  struct Worker {
     net::Loop loop;
     std::unique_ptr<Member> member;
     bool is_free = false;
@@ -78,7 +78,7 @@ class GatewayThreads {
   };
 
   net::Loop& first_;
-  std::vector<std::unique_ptr<Hand>> admin_client_;
+  std::vector<std::unique_ptr<Worker>> workers_;
   const std::shared_ptr<size_t> ended_ = std::make_shared<size_t>(0);  // the first loop may outlive this
 };
 

@@ -13,6 +13,7 @@
 
 #include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
+#include "pg/catalog/lock_context.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/row/key_literal.hpp"

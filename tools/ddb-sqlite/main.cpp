@@ -16,7 +16,7 @@ int main(int argc, char** argv) {
   tool.command("adopt", "move a SQLite database into the cluster")
       .with_oracle_or_data(adopt.directory)
       .option("--database", adopt.database, "name of the new database in the cluster; default: that of the file")
-      .flag("--leave-out", adopt.leave_out, "go on although some objects, such as R-Tree tables, cannot come along")
+      .flag("--leave-out", adopt.leave_out, "go on although some objects cannot come along")
       .option("file", adopt.file, "the SQLite database")
       .required()
       .action([&](cli::Context& context) { return sqlite::adopt(context, adopt); });

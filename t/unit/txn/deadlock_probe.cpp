@@ -9,7 +9,7 @@
 #include <set>
 
 using namespace ddb;
-using txn::Circle;
+using txn::DeadlockProbe;
 
 namespace {
 
@@ -18,7 +18,7 @@ Timestamp id(uint64_t number) { return Timestamp{number}; }
 /// Transactions that lock rows one after the other, and hear of each other what a leader passes on: as late as it pleases.
 struct Waiters {
   struct Txn {
-    Circle circle;
+    DeadlockProbe circle;
     std::set<int> rows;       // that it has locked
     std::optional<int> wait;  // for this one
   };
@@ -63,7 +63,7 @@ struct Waiters {
 }  // namespace
 
 TEST_CASE("K11: two that wait for each other: the younger ends, once its own words have come back twice") {
-  Circle older, younger;
+  DeadlockProbe older, younger;
   older.begin();
   younger.begin();
   CHECK_FALSE(older.told(id(1), {.blockers = {id(2)}}));
@@ -74,7 +74,7 @@ TEST_CASE("K11: two that wait for each other: the younger ends, once its own wor
 }
 
 TEST_CASE("K11: old words of a wait that is over end nobody") {
-  Circle older, younger;
+  DeadlockProbe older, younger;
   older.begin();
   younger.begin();
   older.told(id(1), {.blockers = {id(2)}});
