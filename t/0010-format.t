@@ -4,11 +4,11 @@
 
 release=763055b
 git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
-command -v clang-format >/dev/null || test_skip_all 'no clang-format'
+command -v clang-format-19 >/dev/null || test_skip_all 'no clang-format 19: versions lay code out differently'
 
 test_expect_success 'new files are formatted' '
 	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "*.cpp" "*.hpp" >new &&
-	(cd "$top" && xargs --no-run-if-empty clang-format --dry-run --Werror) <new
+	(cd "$top" && xargs --no-run-if-empty clang-format-19 --dry-run --Werror) <new
 '
 
 test_done

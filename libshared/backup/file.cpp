@@ -21,7 +21,7 @@ constexpr size_t copied_bytes = 1 << 20;
 constexpr int drain_poll_ms = 2;
 
 mode_t type_of(int descriptor) {
-  struct stat status {};
+  struct stat status{};
   return ::fstat(descriptor, &status) == 0 ? status.st_mode & S_IFMT : 0;
 }
 

@@ -108,7 +108,7 @@ class SqlLines final : public Lines {
   }
 
   /// Of those in `some` that `others` lacks. The semicolon has a line of its own, for a definition may end in a comment.
-  std::string statements_of(const Followed& some, const Followed& others, std::string Derived::*statement) {
+  std::string statements_of(const Followed& some, const Followed& others, std::string Derived::* statement) {
     const auto known = derived_of(others);
     std::string text;
     for (const auto& [id, derived] : derived_of(some)) {

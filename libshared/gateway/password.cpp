@@ -30,7 +30,7 @@ std::optional<std::string> from_file(const net::Address& gateway, const std::str
   const char* const named = std::getenv("PGPASSFILE");
   const char* const home = std::getenv("HOME");
   const std::string path = named != nullptr ? named : home != nullptr ? std::string{home} + "/.pgpass" : "";
-  struct stat status {};
+  struct stat status{};
   if (path.empty() || ::stat(path.c_str(), &status) != 0) return std::nullopt;
   if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
     std::fprintf(stderr, "ddb-route: others can read %s, so it is not used: chmod 600 %s\n", path.c_str(), path.c_str());

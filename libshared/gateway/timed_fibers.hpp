@@ -27,7 +27,7 @@ class TimedFibers final : public client::Fibers {
 
   bool park(const std::shared_ptr<Parking>& parking) override { return park_for(&Pauses::cluster, parking); }
 
-  bool park_for(Duration Pauses::*part, const std::shared_ptr<Parking>& parking) {
+  bool park_for(Duration Pauses::* part, const std::shared_ptr<Parking>& parking) {
     if (charged_ == nullptr) return Fibers::park(parking);
     Pauses* const own = std::exchange(charged_, nullptr);  // other fibers run meanwhile
     const Instant since = net::Loop::now();

@@ -42,7 +42,7 @@ Result<FreePages::Usage> FreePages::usage() const {
     if (load<uint64_t>(cursor.key(), 0) == head.transaction) usage.newest = pages * page_bytes;
   }
   if (cursor.damaged() != 0) return damaged_page(cursor.damaged());
-  struct stat file {};
+  struct stat file{};
   if (::stat(path_.c_str(), &file) != 0) return lmdb_error("examine", errno);
   MDB_envinfo info{};
   mdb_env_info(env_.handle(), &info);
@@ -67,7 +67,7 @@ Result<void> FreePages::give_back() {
   const uint64_t oldest = oldest_reader();
   const Head head = env_.pages().newest_head();
   int file = -1;
-  struct stat status {};
+  struct stat status{};
   if (mdb_env_get_fd(env_.handle(), &file) != 0 || ::fstat(file, &status) != 0) return lmdb_error("examine", errno);
   const auto now = [&] { return std::array{head.transaction, oldest, static_cast<uint64_t>(status.st_blocks)}; };
   if (now() == given_at_) return {};

@@ -64,8 +64,7 @@ void Mending::discard() {
 }
 
 Result<void> Mending::write() {
-  const auto old = StoppedStore::open(
-      directory_, [damaged = damaged_.get()](const std::string&) { *damaged = true; }, true);
+  const auto old = StoppedStore::open(directory_, [damaged = damaged_.get()](const std::string&) { *damaged = true; }, true);
   if (!old) return std::unexpected(old.error());
   // Replicas' records, with their votes, and the store's own: without them it is another store.
   if (!(*old)->take_lost().empty()) return fail(Code::bad_data, directory_ + " has lost the records of its ranges", rebuild_hint);

@@ -39,7 +39,7 @@ Error unreadable(const std::string& path) {
 Result<Bytes> read_file(int directory, const std::string& name, const std::string& path, bool is_private) {
   const Descriptor file{::openat(directory, name.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   if (file.number < 0 && errno == ENOENT) return fail(Code::not_found, "there is no " + path, "ddb-keys makes it");
-  struct stat status {};
+  struct stat status{};
   if (file.number < 0 || ::fstat(file.number, &status) != 0) return std::unexpected(unreadable(path));
   // As in PostgreSQL, root may let a group read its key: that is how Kubernetes mounts secrets.
   const mode_t forbidden = (status.st_uid == 0 ? S_IWGRP | S_IXGRP : S_IRWXG) | S_IRWXO;
@@ -91,7 +91,7 @@ Result<void> find_name(int directory, KeyFiles& files) {
 }
 
 bool is_there(int directory, const std::string& name) {
-  struct stat status {};
+  struct stat status{};
   return ::fstatat(directory, name.c_str(), &status, 0) == 0;
 }
 
@@ -118,7 +118,7 @@ KeyFiles look_for_keys(const std::string& place) {
   if (opened < 0) return troubled(unreadable(files.directory));
   const Descriptor directory{opened};
 
-  struct stat status {};
+  struct stat status{};
   files.required = ::fstatat(directory.number, "required", &status, 0) == 0;
   if (!files.required && errno != ENOENT) return troubled(unreadable(files.path("required")));
   if (names_pair && !is_there(directory.number, files.name + ".key") && !is_there(directory.number, files.name + ".crt"))

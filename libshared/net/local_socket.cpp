@@ -41,7 +41,7 @@ LocalSocketLock::~LocalSocketLock() {
 }
 
 Result<void> clear_dead_socket(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return {};  // binding tells what else is wrong
   if (!S_ISSOCK(status.st_mode))
     return fail(Code::cannot_create, "cannot listen on unix:" + path + ": there is a file that is no socket",
@@ -57,7 +57,7 @@ Result<void> clear_dead_socket(const std::string& path) {
 }
 
 SocketFile socket_file(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return {};
   return {status.st_dev, status.st_ino};
 }

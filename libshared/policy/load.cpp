@@ -87,7 +87,7 @@ bool has_doubled(const std::vector<LoadStep>& steps) {
 
 uint64_t per_second(uint64_t in_step) { return static_cast<uint64_t>(std::llround(static_cast<double>(in_step) / step_seconds)); }
 
-size_t steps_above(const std::vector<LoadStep>& steps, const Thresholds& limits, double Load::*kind) {
+size_t steps_above(const std::vector<LoadStep>& steps, const Thresholds& limits, double Load::* kind) {
   const auto below = std::ranges::find_if(steps, [&](const LoadStep& step) { return load_of(step, limits).*kind < 1; });
   return static_cast<size_t>(below - steps.begin());
 }

@@ -209,8 +209,7 @@ RowLocks::Changes RowLocks::leave(Timestamp id, Instant now) {
   const auto owner = owners_.find(id);
   if (owner == owners_.end()) return out;
   for (const Bytes& key : std::set<Bytes>{owner->second.keys})
-    out += drop_if(
-        key, [&](const Place& place) { return place.id == id; }, now);
+    out += drop_if(key, [&](const Place& place) { return place.id == id; }, now);
   return out;
 }
 
@@ -220,8 +219,7 @@ RowLocks::Changes RowLocks::leave_courtesy(Timestamp id, Instant now) {
 }
 
 RowLocks::Changes RowLocks::leave(Timestamp id, const Bytes& key, uint32_t number, Instant now) {
-  return drop_if(
-      key, [&](const Place& place) { return place.id == id && (number == 0 || place.number <= number); }, now);
+  return drop_if(key, [&](const Place& place) { return place.id == id && (number == 0 || place.number <= number); }, now);
 }
 
 RowLocks::Changes RowLocks::closed(replica::ConnectionId connection, Instant now) {

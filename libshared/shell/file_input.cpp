@@ -26,7 +26,7 @@ FileInput::FileInput(int fd, std::string name, net::Loop& loop, client::Fibers& 
       readable_{fd, Descriptor::For::reading, loop, fibers},
       piece_(piece_bytes, '\0') {
   contents_.emplace([this] { return read_bytes(); });
-  struct stat status {};
+  struct stat status{};
   if (fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) return;
   bytes_ = static_cast<uint64_t>(status.st_size);
   if (const off_t start = lseek(fd, 0, SEEK_CUR); start >= 0) start_ = start;

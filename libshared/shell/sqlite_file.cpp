@@ -51,7 +51,7 @@ void find_own_collations(SqliteObject& object, const std::string& substitute) {
 }  // namespace
 
 bool SqliteFile::is_one(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
     return false;  // whoever writes to a pipe must not lose its reader
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);

@@ -38,8 +38,10 @@ class ShownRows final : public RowSink {
   void add(std::string_view text) { add(text.size()), append(text); }
   void add(codec::BlobView blob) { add(blob.bytes); }
   template <class Number>
-  requires std::is_arithmetic_v<Number>
-  void add(Number number) { append({reinterpret_cast<const char*>(&number), sizeof number}); }
+    requires std::is_arithmetic_v<Number>
+  void add(Number number) {
+    append({reinterpret_cast<const char*>(&number), sizeof number});
+  }
 
   const size_t bytes_max_;
   Bytes bytes_;

@@ -25,7 +25,7 @@ const char* declared_type(const Statement& statement, int column) {
 }
 
 /// From where the rows come is asked seldom, and the mirror of the schema tells.
-const char* origin(Statement& statement, int column, std::string Origin::*part) {
+const char* origin(Statement& statement, int column, std::string Origin::* part) {
   if (!statement.origins) statement.origins = statement.connection.fitted_mirror().origins(statement.sql);
   const auto at = static_cast<size_t>(column);
   return column >= 0 && at < statement.origins->size() ? text_or_null((*statement.origins)[at].*part) : nullptr;

@@ -14,7 +14,7 @@ namespace {
 
 struct Line {
   std::string_view word;
-  std::string Stub::*value;
+  std::string Stub::* value;
 };
 constexpr std::array<Line, 5> lines{{{"oracle", &Stub::oracles},
                                      {"data", &Stub::data},
@@ -65,7 +65,7 @@ Result<Stub> parse_stub(std::string_view text) {
 }
 
 Result<std::optional<Stub>> read_stub(const std::string& path) {
-  struct stat about {};
+  struct stat about{};
   if (::stat(path.c_str(), &about) != 0 || !S_ISREG(about.st_mode) || about.st_size == 0 ||
       about.st_size > static_cast<off_t>(stub_bytes_max))
     return std::nullopt;

@@ -34,9 +34,8 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
 
   ddb::Result<std::vector<std::optional<ddb::Bytes>>> get(std::span<const ddb::Bytes> keys) override {
     using Answer = ddb::Result<Client::Values>;
-    auto values = kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) {
-      client_->read({keys.begin(), keys.end()}, done);
-    });
+    auto values = kv_.fibers_.await<Answer>(
+        [&](const std::function<void(Answer)>& done) { client_->read({keys.begin(), keys.end()}, done); });
     return values ? std::move(*values) : std::unexpected(the_program_ends());
   }
 
@@ -74,9 +73,8 @@ class FiberKv::Txn final : public ddb::env::KvTxn {
 
   ddb::Result<bool> get_together(std::span<ddb::env::KeyGroup> groups) override {
     auto read = kv_.fibers_.await<ddb::Result<std::vector<ddb::env::KeyGroup>>>([&](const auto& done) {
-      client_->read_in_parallel([&](const auto& runner) {
-        ddb::txn::get_together(runner, {groups.begin(), groups.end()}, done);
-      });
+      client_->read_in_parallel(
+          [&](const auto& runner) { ddb::txn::get_together(runner, {groups.begin(), groups.end()}, done); });
     });
     if (!read || !*read) return std::unexpected(read ? read->error() : the_program_ends());
     std::ranges::move(**read, groups.begin());

@@ -41,9 +41,7 @@ std::string on_one_line(std::string_view statement) {
   for (const sql::Token& token : sql::tokenize(statement)) {
     std::string gap{statement.substr(end, token.offset - end)};
     if (gap.contains("--") && !gap.contains("/*")) gap = " ";
-    if (!gap.contains("--"))
-      std::ranges::replace_if(
-          gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    if (!gap.contains("--")) std::ranges::replace_if(gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
     line.append(gap).append(statement.substr(token.offset, token.size));
     end = token.end();
   }

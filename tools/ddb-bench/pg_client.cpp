@@ -109,8 +109,7 @@ struct PgClient::Impl {
       if (state == PGRES_POLLING_FAILED || !follow_socket() || !wait(what)) return broken(Code::unavailable);
     }
     PQsetnonblocking(connection.get(), 1);
-    PQsetNoticeProcessor(
-        connection.get(), [](void*, const char*) {}, nullptr);
+    PQsetNoticeProcessor(connection.get(), [](void*, const char*) {}, nullptr);
     return true;
   }
 

@@ -43,7 +43,8 @@ class PgClient {
     Parameter(std::string value) : text{std::move(value)} {}
     Parameter(std::string_view value) : text{value} {}
     template <class Number>
-    requires std::is_integral_v<Number> Parameter(Number value) : text{std::to_string(value)} {}
+      requires std::is_integral_v<Number>
+    Parameter(Number value) : text{std::to_string(value)} {}
     std::string text;
   };
 

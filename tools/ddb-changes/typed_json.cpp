@@ -22,8 +22,7 @@ std::optional<std::string> json_of(uint32_t type, const sql::ValueView& value) {
   if (!is_json && !is_array) return std::nullopt;
   std::string json = cli::valid_utf8(is_json ? std::string{*text} : pg::to_json(value, type));
   if (!pg::jsonb_text(json)) return std::nullopt;
-  std::ranges::replace_if(
-      json, [](char c) { return c == '\n' || c == '\r'; }, ' ');  // in JSON they stand only between values
+  std::ranges::replace_if(json, [](char c) { return c == '\n' || c == '\r'; }, ' ');  // in JSON they stand only between values
   return json;
 }
 

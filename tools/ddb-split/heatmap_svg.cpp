@@ -29,7 +29,7 @@ std::string colour_of(int level) {
   const double at = static_cast<double>(level) / (colour_levels - 1) * (scale.size() - 1);
   const auto below = std::min(static_cast<size_t>(at), scale.size() - 2);
   const double part = at - static_cast<double>(below);
-  const auto mix = [&](double Colour::*of) {
+  const auto mix = [&](double Colour::* of) {
     return static_cast<int>(std::lround(scale[below].*of * (1 - part) + scale[below + 1].*of * part));
   };
   return fmt::format("#{:02x}{:02x}{:02x}", mix(&Colour::red), mix(&Colour::green), mix(&Colour::blue));

@@ -21,7 +21,7 @@ bool tells_more(const proto::RangeFigures& a, const proto::RangeFigures& b) {
 Excess find_excess(const proto::RangeFigures& figures, const policy::Thresholds& limits) {
   Excess excess;
   const auto& steps = figures.steps;
-  const auto add = [&](const char* name, double policy::Load::*kind) {
+  const auto add = [&](const char* name, double policy::Load::* kind) {
     const auto share = [&](const proto::LoadStep& step) { return policy::load_of(step, limits).*kind; };
     const auto calm = std::ranges::find_if(steps, [&](const proto::LoadStep& step) { return share(step) < 1; });
     if (!steps.empty()) excess.share = std::max(excess.share, share(steps.front()));

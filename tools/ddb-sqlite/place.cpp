@@ -52,7 +52,7 @@ Result<void> drop_left_database(cli::Context& context, gateway::Gateway& gateway
 }
 
 void take_rights(const std::string& file, const std::string& of) {
-  struct stat about {};
+  struct stat about{};
   if (::stat(of.c_str(), &about) != 0) return;
   // Who may not give files away keeps them: nobody else loses a right by it.
   if (::chown(file.c_str(), about.st_uid, about.st_gid) != 0 && errno != EPERM) return;

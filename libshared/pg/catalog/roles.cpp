@@ -111,9 +111,9 @@ Rows pg_auth_members(const Environment& environment, const sql::Schema&, sqlite3
 bool has_role(const sql::Access& access, uint64_t of, uint64_t role, int depth = 0) {
   const sql::Role* const known = access.find(of);
   if (of == sql::everybody || of == role || (known != nullptr && known->superuser)) return true;
-  return known != nullptr && depth < 50 && std::ranges::any_of(known->member_of, [&](const sql::Membership& one) {
-           return has_role(access, one.role, role, depth + 1);
-         });
+  return known != nullptr && depth < 50 &&
+         std::ranges::any_of(
+             known->member_of, [&](const sql::Membership& one) { return has_role(access, one.role, role, depth + 1); });
 }
 
 Rows enabled_roles(const Environment& environment, const sql::Schema&, sqlite3*) {

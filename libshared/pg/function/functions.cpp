@@ -270,7 +270,7 @@ void truth_step(sqlite3_context* context, int, sqlite3_value** values) {
   truth->any = value || truth->any;
   truth->values = 1;
 }
-template <bool Truth::*result>
+template <bool Truth::* result>
 void truth_final(sqlite3_context* context) {
   const auto* truth = static_cast<Truth*>(sqlite3_aggregate_context(context, 0));
   if (truth != nullptr && truth->values > 0) set_result(context, int64_t{truth->*result});

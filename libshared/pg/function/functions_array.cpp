@@ -147,8 +147,7 @@ void array_remove(const Call& call) {
 std::string with_replaced(const std::string& array, const Comparing& given, size_t dimensions) {
   Array all = array_of(array);
   if (dimensions <= 1) {
-    std::ranges::replace_if(
-        all, [&, old = given.element(1)](const auto& one) { return given.same(one, old); }, given.element(2));
+    std::ranges::replace_if(all, [&, old = given.element(1)](const auto& one) { return given.same(one, old); }, given.element(2));
     return array_text(all);
   }
   std::string inner;

@@ -20,7 +20,7 @@ namespace {
 void always_visible(const Call& call) { call.give(int64_t{1}); }
 
 /// Of a type's number and a modifier.
-template <std::optional<int64_t> TypeSizes::*size>
+template <std::optional<int64_t> TypeSizes::* size>
 void size_of_type(const Call& call) {
   const auto found =
       pg::sizes_of(DeclaredType{static_cast<uint32_t>(call.integer(0)), static_cast<int32_t>(call.integer(1))}).*size;

@@ -187,7 +187,7 @@ void object_of_texts(const Call& call) {
   if (call.count() > 1 && first.size() != second.size()) return call.fail("mismatched array dimensions");
   if (call.count() == 1 && first.size() % 2 == 1) return call.fail("array must have even number of elements");
   std::string out;
-  for (size_t i = 0; i<first.size(); i += call.count()> 1 ? 1 : 2) {
+  for (size_t i = 0; i < first.size(); i += call.count() > 1 ? 1 : 2) {
     const auto& value = call.count() > 1 ? second[i] : first[i + 1];
     if (!first[i]) return call.fail("null value not allowed for object key");
     out += (out.empty() ? "" : ", ") + codec::json_string(*first[i]) + " : " + (value ? codec::json_string(*value) : "null");

@@ -141,9 +141,7 @@ std::optional<int64_t> quantity(const Call& call, int i, const char* name, int64
 void count_matches(const Call& call) {
   int64_t count = 0;
   const auto start = quantity(call, 2, "start", 1);
-  if (start && each_match(
-                   call, call.text(0), call.text(3), [&](const Match&) { return ++count > 0; }, *start))
-    call.give(count);
+  if (start && each_match(call, call.text(0), call.text(3), [&](const Match&) { return ++count > 0; }, *start)) call.give(count);
 }
 
 /// Of (text, pattern [, start [, n ... [, flags [, group]]]]): that part of the n-th match. nullopt: the call has failed.

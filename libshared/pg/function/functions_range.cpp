@@ -91,7 +91,7 @@ void range_test(const Call& call) {
                     : op == ">>"  ? b->before(*a)
                     : op == "-|-" ? a->adjoins(*b)
                     : op == "&<"  ? ends && Range{.type = a->type, .lower = {}, .upper = b->upper}.contains(
-                                                Range{.type = a->type, .lower = {}, .upper = a->upper})
+                                               Range{.type = a->type, .lower = {}, .upper = a->upper})
                                  : ends && Range{.type = a->type, .lower = b->lower, .upper = {}}.contains(
                                                Range{.type = a->type, .lower = a->lower, .upper = {}})});
 }

@@ -174,8 +174,7 @@ void sorted_value(const Call& call) {
   if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, *sorted)});
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
   if (shape == SortedKind::arrays &&
-      std::ranges::any_of(
-          elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
+      std::ranges::any_of(elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
     return call.fail("mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
   if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, *sorted));
   Array texts;

@@ -67,7 +67,7 @@ std::optional<double> determination(const Pairs& of) {
 }
 std::optional<double> mean_x(const Pairs& of) { return of.x / of.count; }
 std::optional<double> mean_y(const Pairs& of) { return of.y / of.count; }
-template <double Pairs::*sum>
+template <double Pairs::* sum>
 std::optional<double> products(const Pairs& of) {
   return of.*sum;
 }

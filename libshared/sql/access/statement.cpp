@@ -198,7 +198,7 @@ class Statement : TokenCursor {
   bool flag(Role& role) {
     struct Flag {
       std::string_view word;
-      bool Role::*field;
+      bool Role::* field;
     };
     static constexpr std::array flags{Flag{"LOGIN", &Role::login},
                                       Flag{"SUPERUSER", &Role::superuser},

@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <utility>
 #include <optional>
 #include <utility>
 
@@ -70,7 +69,7 @@ size_t parser_entries(const ParsedStatement& s) {
 
 /// Of a CREATE statement or an expression. SQLite 3.46 to 3.51 cannot tell, and answers yes for any deep text.
 bool overflows_old_parser(std::string_view sql) {
-  constexpr size_t safe_entries = 84;  // of 100
+  constexpr size_t safe_entries = 84;     // of 100
   constexpr int limit_parser_depth = 12;  // the headers may be older than the library
   const ParsedStatement s = parse_statement(sql);
   if (parser_entries(s) <= safe_entries) return false;

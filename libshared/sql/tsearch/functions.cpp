@@ -24,7 +24,8 @@ struct Arguments {
 };
 
 void give(sqlite3_context* context, int64_t number) { sqlite3_result_int64(context, number); }
-void give(sqlite3_context* context, const auto& value) requires requires { value.text(); }
+void give(sqlite3_context* context, const auto& value)
+  requires requires { value.text(); }
 {
   const std::string text = value.text();
   sqlite3_result_text64(context, text.data(), text.size(), SQLITE_TRANSIENT, SQLITE_UTF8);

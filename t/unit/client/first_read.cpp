@@ -60,12 +60,8 @@ TEST_CASE(
       [](FirstReads&) {},
       [](FirstReads& one) { one.fake.ranges[1].leader = ReplicaId{3}; },
       [](FirstReads& one) { one.fake.ahead = true; },
-      [](FirstReads& one) {
-        one.once = Error{Code::try_again, "not yet", {}, {}};
-      },
-      [](FirstReads& one) {
-        one.once = Error{Code::too_long, "too long", {}, {}};
-      },
+      [](FirstReads& one) { one.once = Error{Code::try_again, "not yet", {}, {}}; },
+      [](FirstReads& one) { one.once = Error{Code::too_long, "too long", {}, {}}; },
       [](FirstReads& one) { one.once = proto::ReadReply{}; },
   };
   for (size_t event = 0; event < events.size(); ++event) {

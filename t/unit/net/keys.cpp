@@ -66,8 +66,7 @@ struct Attempt {
     const Dialer dialer{loop, listener->address(), std::chrono::seconds{5}, {.keys = client}, [this](Result<ConnectionPtr> done) {
                           dialed = std::move(done);
                         }};
-    run_until(
-        loop, [this] { return dialed.has_value(); }, std::chrono::seconds{30});
+    run_until(loop, [this] { return dialed.has_value(); }, std::chrono::seconds{30});
   }
   std::unique_ptr<Listener> listener;
   ConnectionPtr accepted;
@@ -164,8 +163,7 @@ TEST_CASE("SE1: with keys a client speaks TLS, or not at all; a server speaks to
     const Dialer dialer{loop, (*plain)->address(), std::chrono::seconds{20}, {.keys = keys}, [&](Result<ConnectionPtr> done) {
                           dialed = std::move(done);
                         }};
-    run_until(
-        loop, [&] { return dialed.has_value(); }, std::chrono::seconds{30});
+    run_until(loop, [&] { return dialed.has_value(); }, std::chrono::seconds{30});
     return *std::move(dialed);
   };
   const auto refused = dial(both.open("ada"));
@@ -278,8 +276,7 @@ TEST_CASE("traffic keys are renewed both ways, and nothing on its way is lost") 
     (**attempt.dialed)->send(said[i]);
     if (i % 10 == 0) run_for(loop, Duration{0});
   }
-  run_until(
-      loop, [&] { return heard[0].size() == said.size() && heard[1].size() == said.size(); }, std::chrono::seconds{60});
+  run_until(loop, [&] { return heard[0].size() == said.size() && heard[1].size() == said.size(); }, std::chrono::seconds{60});
   CHECK(heard[0] == said);
   CHECK(heard[1] == said);
   CHECK(updates[0] > 1);

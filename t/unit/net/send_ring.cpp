@@ -108,8 +108,7 @@ TEST_CASE("connections that send in the same turns deliver every byte once, in o
     }
     for (Talk& talk : talks) talk.pair.client->pause(false);
     const auto is_done = [](const Talk& talk) { return talk.ended || talk.received.size() >= talk.sent.size(); };
-    run_until(
-        loop, [&] { return std::ranges::all_of(talks, is_done); }, std::chrono::seconds{60});
+    run_until(loop, [&] { return std::ranges::all_of(talks, is_done); }, std::chrono::seconds{60});
     for (const Talk& talk : talks) {
       CHECK(talk.sent.starts_with(talk.received));
       CHECK(talk.ended == (&talk == &talks.front()));

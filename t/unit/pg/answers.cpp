@@ -69,7 +69,7 @@ class Watch {
   Watch(Backend& backend, const std::string& statement) {
     watched = &backend;
     running = statement;
-    struct sigaction action {};
+    struct sigaction action{};
     action.sa_handler = on_signal;
     action.sa_flags = SA_ONSTACK;
     for (size_t i = 0; i < signals.size(); ++i) sigaction(signals[i], &action, &before_[i]);

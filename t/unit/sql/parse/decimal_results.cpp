@@ -10,8 +10,7 @@ namespace {
 
 std::string compared(std::string_view text) {
   sql::Edits edits{text};
-  sql::compare_as_numbers(
-      sql::parse_statement(text), [](std::string_view name) { return name == "n"; }, edits);
+  sql::compare_as_numbers(sql::parse_statement(text), [](std::string_view name) { return name == "n"; }, edits);
   return edits.apply();
 }
 
