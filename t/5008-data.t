@@ -106,4 +106,8 @@ test_expect_success 'what cannot be a database says so' '
 	long=$(printf "%0110d" 0) && test_expect_code 64 ddb-route -d "$long" -c "SELECT 1" 2>err && grep "too long" err
 '
 
+test_expect_success 'a database opens in the 512 GB of address space that some kernels give' '
+	test "$(prlimit --as=$((1 << 39)) ddb-route -d db --no-header -c "SELECT count(*) FROM t")" = 5
+'
+
 test_done

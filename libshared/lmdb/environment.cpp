@@ -9,6 +9,7 @@
 
 #include "base/assert.hpp"
 #include "lmdb/long_rows.hpp"
+#include "lmdb/map_size.hpp"
 #include "lmdb/page_file.hpp"
 #include "wal/posix_fs.hpp"
 
@@ -66,6 +67,7 @@ std::unexpected<Error> damaged_page(uint64_t number) {
 Result<std::unique_ptr<Environment>> Environment::open(const std::string& directory, uint64_t map_bytes) {
   std::unique_ptr<Environment> out{new Environment};
   if (const int rc = mdb_env_create(&out->env_); rc != 0) return lmdb_error("open", rc);
+  map_bytes = fitting_map_bytes(directory + "/data.mdb", map_bytes);
   mdb_env_set_mapsize(out->env_, map_bytes);
   mdb_env_set_maxdbs(out->env_, table_names.size());
   mdb_env_set_maxreaders(out->env_, readers_max);
