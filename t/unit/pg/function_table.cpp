@@ -20,7 +20,7 @@ namespace {
 std::string call_with_ones(std::string sql, size_t count) {
   std::string all;
   for (size_t i = 0; i < count; ++i) all += i == 0 ? "1" : ", 1";
-  if (!sql.contains('$')) return sql + "(" + all + ")";
+  if (!sql.contains('$') && !sql.contains('(')) return sql + "(" + all + ")";
   for (size_t at = sql.find('$'); at != std::string::npos; at = sql.find('$')) sql.replace(at, 2, sql[at + 1] == '*' ? all : "1");
   return sql;
 }
