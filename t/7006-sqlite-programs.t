@@ -149,12 +149,11 @@ test_expect_success 'killed at any moment, both ways are simply repeated' '
 	test "$(sqlite3 kill.db "SELECT count(*) FROM t")" = 2000
 '
 
-test_expect_success 'a database whose values would change does not go back, and stays in use' '
+test_expect_success 'stored values go back as they are, also if their expression gives others' '
 	sqlite3 own.db "CREATE TABLE t (a, b AS (abs(a)) STORED)" && ddb-sqlite adopt own.db && ddb-sqlite run -- /usr/bin/python3 -c "
 import sqlite3
 with sqlite3.connect(\"own.db\") as db: db.create_function(\"abs\", 1, lambda a: 7, deterministic=True); db.execute(\"INSERT INTO t VALUES (1)\")" &&
-	test_expect_code 77 ddb-sqlite return own.db 2>err && grep "values of t.b would change" err && ! test -e own.db-returned &&
-	test "$(ddb-sqlite run -- sqlite3 own.db "SELECT b FROM t")" = 7
+	ddb-sqlite return own.db && test "$(sqlite3 own.db "SELECT b FROM t")" = 7
 '
 
 test_expect_success 'adopt waits for the lease of a run that was killed' '
