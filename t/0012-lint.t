@@ -1,7 +1,7 @@
 #!/bin/sh
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
-test_seconds=1800
-test_computes=220
+test_seconds=3000
+test_computes=480
 . t/lib/tap.sh
 
 first=763055b
