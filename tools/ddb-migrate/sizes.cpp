@@ -15,7 +15,7 @@ namespace {
 constexpr Duration answer_timeout = std::chrono::seconds{2};
 constexpr uint64_t counted_rows_max = 5'000'000;  // a few seconds
 
-bool overlap(const env::KeySpan& a, const env::KeySpan& b) {
+bool shares_keys(const env::KeySpan& a, const env::KeySpan& b) {
   return (a.end.empty() || b.start < a.end) && (b.end.empty() || a.start < b.end);
 }
 
@@ -53,7 +53,7 @@ Result<Size> Sizes::of(const sql::Table& table, sql::Session& session) const {
   uint64_t rows = 0;
   uint64_t bytes = 0;
   for (const auto& range : leaders_) {
-    if (!overlap(span, range.descriptor.span)) continue;
+    if (!shares_keys(span, range.descriptor.span)) continue;
     rows += range.rows;
     bytes += range.bytes;
   }
