@@ -38,7 +38,7 @@ int main(int argc, char** argv) {
   split::AtOptions at;
   verb("at", "split at these keys")
       .option("table_name", at.table, "table; -: read lines with a table and a key from the standard input")
-      .option("key", at.keys, "SQL literals, such as 17, \"'text'\" or \"(17, 'text')\"; -: read them from the standard input")
+      .option("key_values", at.keys, "SQL literals, such as 17, \"'text'\" or \"(17, 'text')\"; -: read them from the standard input")
       .option("--key", at.hex, "stored key in hexadecimal, instead; can be repeated")
       .action(with_cluster([&](split::Session& session) { return split::at(session, at); }));
 
@@ -56,7 +56,7 @@ int main(int argc, char** argv) {
   split::PlaceOptions place;
   verb("place", "set or print placement rules for a table, an index or rows")
       .option("table_name", place.table, "table, or TABLE.INDEX; default: print all rules")
-      .option("key", place.key, "SQL literals: only rows whose keys begin with these")
+      .option("key_values", place.key, "SQL literals: only rows whose keys begin with these")
       .option("--region", place.regions, "region of the leader; with --survive followed by others, the nearest first, such as eu,us,apac")
       .option("--by", place.by, "store each row in the region named by the first column of its key").one_of({"region"})
       .option("--survive", place.survive, "survive the loss of any region, at the cost of one trip to another region for each write").one_of({"region"})
@@ -101,7 +101,7 @@ int main(int argc, char** argv) {
   split::WhereOptions where;
   verb("where", "print the range that contains a key")
       .option("table_name", where.table, "table").required()
-      .option("key", where.key, "SQL literals").required()
+      .option("key_values", where.key, "SQL literals").required()
       .action(with_cluster([&](split::Session& session) { return split::where(session, where); }));
 
   split::HotOptions hot;
