@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "codec/archive.hpp"
+#include "env/span.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/row/spans.hpp"
 
@@ -14,10 +15,6 @@ namespace {
 
 constexpr Duration answer_timeout = std::chrono::seconds{2};
 constexpr uint64_t counted_rows_max = 5'000'000;  // a few seconds
-
-bool shares_keys(const env::KeySpan& a, const env::KeySpan& b) {
-  return (a.end.empty() || b.start < a.end) && (b.end.empty() || a.start < b.end);
-}
 
 class OneNumber final : public sql::RowSink {
  public:
@@ -53,7 +50,7 @@ Result<Size> Sizes::of(const sql::Table& table, sql::Session& session) const {
   uint64_t rows = 0;
   uint64_t bytes = 0;
   for (const auto& range : leaders_) {
-    if (!shares_keys(span, range.descriptor.span)) continue;
+    if (!env::overlap(span, range.descriptor.span)) continue;
     rows += range.rows;
     bytes += range.bytes;
   }
