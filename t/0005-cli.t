@@ -29,7 +29,7 @@ test_expect_success 'a number that is none, or too large, is named with what fit
 '
 
 test_expect_success '--help shows a default below a millisecond' '
-	ddb-node serve --help | grep -e "--spin TIME=400us"
+	ddb-node serve --help | grep -E -e "--spin TIME(=| .)400us"
 '
 
 test_done

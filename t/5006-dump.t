@@ -60,6 +60,7 @@ test_expect_success 'odd values, names and schemas come back as they were' '
 	sqlite3 odd.db <odd.sql && sqlite3 odd.db ".dump --preserve-rowids" >odd.dump &&
 	sqlite3 odd.db "SELECT '\''UPDATE plain SET '\'' || (SELECT group_concat(printf('\''\"%w\" = '\'', name) || CASE WHEN name = '\''b c'\'' THEN '\''CAST(x'\'''\'''\'' || hex(\"b c\") || '\'''\'''\'' AS TEXT)'\'' ELSE printf('\''\"%w\"'\'', name) END) FROM pragma_table_info('\''plain'\'')) || '\'' WHERE rowid = '\'' || rowid || '\'';'\'' FROM plain WHERE instr(hex(\"b c\"), '\''00'\'') AND typeof(\"b c\") = '\''text'\''" >nul.sql &&
 	echo "UPDATE plain SET a = 2.2250738585072014e-308 / 4503599627370496.0 WHERE rowid = 77;" >>nul.sql && # SQLite reads its own digits as zero
+	echo "UPDATE plain SET a = 1.7976931348623157e308 WHERE rowid = 78;" >>nul.sql && # and 3.46 these as infinity
 	echo "PRAGMA user_version = 7; PRAGMA application_id = -2;" >>nul.sql && # sqlite3 leaves them out
 	ddb-route odd.dump && ddb-route nul.sql && ddb-dump >back.sql && sqlite3 back.db <back.sql && same_databases odd.db back.db
 '

@@ -1,6 +1,7 @@
 #!/bin/sh
 # ddb-route --data: a database in a directory, with nothing else to start.
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 
 test_expect_success 'a directory is made, filled, and found again' '

@@ -18,6 +18,7 @@ test_expect_success 'a cluster and a SQLite file with the same tables' '
 same() {
 	printf "%s\n" "$@" >lines
 	sqlite3 lite.db <lines >expected 2>&1
+	[ "$1" != ".mode tcl" ] || sed -i 's/ë/\\303\\253/' expected # as 3.40 writes it
 	ddb-route lines >actual 2>&1 && test_cmp expected actual
 }
 
@@ -46,7 +47,7 @@ test_expect_success 'options print what those of sqlite3 do' '
 '
 
 test_expect_success 'separators and widths' '
-	same ".mode list" ".separator \" - \" \";\\n\"" "SELECT id, name FROM person;" ".separator \\t" "SELECT id, name FROM person;" \
+	same ".mode list" ".separator \" - \" \";\\n\"" "SELECT id, name FROM person;" ".separator \"\\t\"" "SELECT id, name FROM person;" \
 		".mode column" ".width 6 -12" "SELECT id, name FROM person;" ".mode box" "SELECT name, height FROM person;" ".width" "SELECT name, height FROM person;" \
 		".mode box --wrap 4" "SELECT name FROM person;"
 '

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Whole SQLite databases: the file itself, and dumps as sqlite3 and others write them, in any encoding.
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 
 # All in one process: no cluster is needed to see what comes over.
 route() {

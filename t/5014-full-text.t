@@ -1,6 +1,7 @@
 #!/bin/sh
 # Full-text tables: dumps and files both ways, every client, migrations; and a cluster that splits and loses a node meanwhile.
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 
 { command -v sqlite3 && command -v psql; } >/dev/null || test_skip_all 'no sqlite3, or no psql'

@@ -122,7 +122,7 @@ test_expect_success 'psql: rows by cursor' '
 	test "$(sql --no-align --tuples-only --set=FETCH_COUNT=7 --command="SELECT * FROM generate_series(1, 100)" | tail -n 1)" = 100
 '
 
-if command -v pgbench >/dev/null; then
+if pgbench --version >/dev/null 2>&1; then
 	test_expect_success 'pgbench: initialize, and run TPC-B in every mode' '
 		{ pgbench --initialize --quiet 2>err || { cat err; false; }; } && test "$(answer "SELECT count(*) FROM pgbench_accounts")" = 100000 &&
 		for mode in simple extended prepared; do

@@ -1,6 +1,7 @@
 #!/bin/sh
 # ddb-sqlite: programs written for SQLite work on a cluster, and their files go there and back.
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 
 test_expect_success 'a database moves into the cluster' '
