@@ -90,7 +90,10 @@ Result<std::vector<Value>> evaluate(const Table& table, std::span<const KeyColum
 struct Literal {
   std::string operator()(std::monostate) const { return "NULL"; }
   std::string operator()(int64_t integer) const { return std::to_string(integer); }
-  std::string operator()(double real) const { return fmt::format("{:#}", real); }
+  std::string operator()(double real) const {
+    const std::string text = fmt::format("{:#}", real);
+    return text.ends_with('.') ? text + '0' : text;  // fmt 10 writes 2. where fmt 9 writes 2.0
+  }
   std::string operator()(const std::string& text) const { return quote_text(text); }
   std::string operator()(const codec::Blob& blob) const { return fmt::format("x'{}'", to_hex(blob.bytes)); }
 };
