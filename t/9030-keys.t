@@ -54,7 +54,7 @@ test_expect_success 'SE1: a cluster whose programs all speak TLS, and one withou
 '
 
 test_expect_success 'SE1: keys that do not count are refused, in a line that says why' '
-	foreign expired -CA keys/ca.crt -CAkey keys/ca.key -days -1 && refuses expired expired &&
+	foreign expired -CA keys/ca.crt -CAkey keys/ca.key -days 0 && sleep 1 && refuses expired expired &&
 	mkdir other && ddb-keys -d other authority && ddb-keys -d other member x && cp other/ca.crt other.crt && cp keys/ca.crt other && refuses "authority that it does not know" other/x &&
 	cp other.crt other/ca.crt && refuses "does not count" other/x &&
 	foreign own -signkey own/x.key && refuses "authority that it does not know" own &&
