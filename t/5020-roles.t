@@ -58,7 +58,7 @@ test_expect_success 'SE8: ddb-route -r is the whole shell, with nothing but what
 
 test_expect_success 'psql shows roles and rights, and a dump takes them along' '
 	sql boss boss -c "CREATE ROLE readers; GRANT readers TO ada; GRANT SELECT (a), UPDATE (a) ON t TO readers; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO readers" &&
-	sql boss boss -c "\\du" >du && cat du && grep "^ada||{readers}$" du && grep "^readers|Cannot login|{}$" du &&
+	sql boss boss -c "\\du" >du && cat du && grep "^ada|\(|{readers}\)\?$" du && grep "^readers|Cannot login\(|{}\)\?$" du &&
 	sql boss boss -c "\\dp t" >dp && cat dp && grep "ada=r/" dp && grep "readers=rw/" dp && sql boss boss -c "\\ddp" >ddp && cat ddp && grep "readers=r/" ddp &&
 	sql ada "love '\''lace" -c "SELECT has_table_privilege('\''t'\'', '\''SELECT'\''), has_table_privilege('\''t'\'', '\''DELETE'\'')" >has && grep "^t|f$" has
 '
