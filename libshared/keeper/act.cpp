@@ -11,7 +11,6 @@
 #include "keeper/merge.hpp"
 #include "keeper/rules.hpp"
 #include "keeper/splitter.hpp"
-#include "proto/replicas.hpp"
 
 namespace ddb::keeper {
 
@@ -24,6 +23,13 @@ std::unexpected<Error> changed(RangeId range) {
   return fail(Code::conflict, fmt::format("range {} has changed meanwhile", range.value));
 }
 
+/// A range that a split has made, as this action has left it.
+struct Piece {
+  RangeId id;
+  proto::Epoch epoch;
+  std::vector<proto::ReplicaInfo> replicas{};
+};
+
 class Act {
  public:
   Act(Cluster& cluster, const policy::Decision& decision) : cluster_{cluster}, range_{decision.range}, epoch_{decision.epoch} {}
@@ -33,20 +39,20 @@ class Act {
     Splitter splitter{cluster_};
     auto next = splitter.take_ids(keys.size());
     if (!next) return std::unexpected(next.error());
-    std::optional<proto::RangeDescriptor> last;
-    std::map<Bytes, proto::Epoch> pieces{{Bytes{}, epoch_}};  // by their first keys
+    std::map<Bytes, Piece> pieces{{Bytes{}, {range_, epoch_}}};  // by their first keys
     for (const Bytes& key : in_halves(keys)) {
-      const auto piece = std::prev(pieces.upper_bound(key));
-      const auto done = splitter.at(key, *next, piece->second);
+      Piece& left = std::prev(pieces.upper_bound(key))->second;
+      const auto done = splitter.at(key, *next, left.epoch);
       if (!done) return std::unexpected(done.error());
-      if (!done->existed) pieces[key] = piece->second = done->range.epoch;  // D1: both halves' own
-      if (!last || done->range.span.start > last->span.start) last = done->range;
+      if (!done->existed) {
+        left.epoch = done->range.epoch;  // D1: both halves' own
+        left.replicas = done->range.replicas;
+        pieces[key] = {done->range.id, left.epoch, left.replicas};
+      }
       *next = next->next();
     }
-    const auto* heir = last && action.last_led_by.store ? proto::find_replica(*last, action.last_led_by.store) : nullptr;
-    // It serves either way.
-    if (heir != nullptr) (void)lead(last->id, heir->id, last->epoch);
-    return {};
+    hand_over(pieces.rbegin()->second, action.last_led_by);
+    return action.parts.empty() ? Result<void>{} : scatter(action, pieces);
   }
 
   Result<void> lead(RangeId range, ReplicaId replica, const proto::Epoch& epoch) {
@@ -105,6 +111,44 @@ class Act {
   Result<void> check() { return check(range_, epoch_); }
 
  private:
+  /// GR3. Leaders move first, because they do most of the work.
+  Result<void> scatter(const policy::SplitAction& action, std::map<Bytes, Piece>& pieces) {
+    for (const bool leaders : {true, false}) {
+      for (auto& [start, piece] : pieces) {
+        // find_cuts() may have dropped or shortened some of the action's keys.
+        const auto key = static_cast<size_t>(std::ranges::lower_bound(action.keys, start) - action.keys.begin());
+        const policy::SplitPart& part = action.parts.at(start.empty() ? 0 : key + 1);
+        for (const policy::Change& change : part.moves) {
+          if ((change.to == part.leader) != leaders) continue;
+          if (auto moved = move_piece(piece, change); !moved) return moved;
+        }
+        hand_over(piece, part.leader);
+      }
+    }
+    return {};
+  }
+
+  Result<void> move_piece(Piece& piece, const policy::Change& change) {
+    Survey survey{cluster_};
+    const auto moved = Driver{cluster_, survey, patience_to_copy}.drive(
+        piece.id, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
+          if (state.range.epoch != piece.epoch) return changed(piece.id);
+          for (const auto& store : seen.stores()) {  // the plan may be minutes old
+            if (store.place == change.to && !policy::takes_replicas(store)) return std::unexpected(policy::refusal(store));
+          }
+          return policy::ReplicaGoal{{change.to}, {change.from.store}, {}};
+        });
+    if (!moved) return std::unexpected(moved.error());
+    piece = {piece.id, moved->range.epoch, moved->range.replicas};
+    return {};
+  }
+
+  /// Ignores a failure: the piece serves either way.
+  void hand_over(const Piece& piece, const policy::Place& to) {
+    const auto heir = std::ranges::find(piece.replicas, to.store, &proto::ReplicaInfo::store);
+    if (heir != piece.replicas.end()) (void)lead(piece.id, heir->id, piece.epoch);
+  }
+
   Result<void> check(RangeId range, const proto::Epoch& epoch) {
     Survey survey{cluster_};
     if (auto looked = survey.look({range}); !looked) return looked;

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "base/overloaded.hpp"
 #include "env/separator.hpp"
 #include "keeper/nodes.hpp"
 #include "policy/inquiry.hpp"
 #include "policy/retired.hpp"
+#include "policy/tenants.hpp"
 
 namespace ddb::keeper {
 
@@ -19,6 +19,7 @@ using policy::Decision;
 using policy::SplitAction;
 
 constexpr Duration cuts_timeout = std::chrono::minutes{1};  // a store looks at all rows for that
+constexpr uint32_t quantiles_per_part = 16;                 // GR1: they show where tenants begin
 
 const proto::RangeDescriptor* find_range(const policy::Figures& figures, RangeId id) {
   const proto::RangeDescriptor* found = nullptr;
@@ -33,23 +34,14 @@ const proto::RangeDescriptor* find_range(const policy::Figures& figures, RangeId
 /// The store's own, by bytes.
 Result<std::vector<Bytes>> ask_for_cuts(Cluster& cluster, const SplitAction& split, const proto::RangeDescriptor& range,
                                         const policy::Figures& figures) {
+  const uint32_t finer = std::max<uint32_t>(quantiles_per_part / split.stride, 1), pieces = split.pieces * finer;
   for (const auto& replica : range.replicas) {
     const auto node = std::ranges::find(figures.nodes, replica.node, &proto::NodeInfo::node);
     if (node == figures.nodes.end()) continue;
-    const auto answers = cluster.ask({*node}, proto::CutsRequest{range.id, split.pieces}, cuts_timeout);
+    const auto answers = cluster.ask({*node}, proto::CutsRequest{range.id, pieces}, cuts_timeout);
     const auto* reply = answers.front() ? std::get_if<proto::CutsReply>(&*answers.front()) : nullptr;
     if (reply == nullptr) continue;
-    // With fewer rows than pieces, as near to where they were meant as there are keys.
-    std::vector<Bytes> cuts;
-    const double pieces = split.pieces, keys = static_cast<double>(reply->keys.size());
-    for (uint32_t piece = split.stride; piece < split.pieces; piece += split.stride) {
-      const auto at = static_cast<size_t>(std::llround(piece / pieces * (keys + 1)));
-      if (at == 0 || at > reply->keys.size()) continue;
-      const Bytes& key = reply->keys[at - 1];
-      if (!cuts.empty() && cuts.back() == key) continue;
-      cuts.push_back(key);
-    }
-    return cuts;
+    return policy::choose_size_cuts(reply->keys, pieces, split.stride * finer);
   }
   return fail(Code::unavailable, fmt::format("no node of range {} says where it could be cut", range.id.value),
               "see ddb-split list");

@@ -54,7 +54,8 @@ void sum_up(NodeView& node, const proto::FiguresReply& said, const Thresholds& l
     if (range.leader != range.replica) continue;
     for (size_t i = 0; i < std::min(rest.size(), range.steps.size()); ++i) subtract(rest[i], range.steps[i]);
   }
-  node.load += mean_load(rest, limits);
+  node.unlisted = mean_load(rest, limits);
+  node.load += node.unlisted;
   node.leaders = said.leaders;
   node.unmeasured = said.unmeasured;
   node.weight =

@@ -25,6 +25,7 @@ struct NodeView {
   uint64_t leaders = 0;
   uint64_t unmeasured = 0;  // leaders with less than a minute of figures, if the report is partial
   Load load;                // U4: the sum of its ranges' loads
+  Load unlisted;            // the part of it from ranges that are not reported individually (U2)
   double weight = 0;        // of all its replicas, in ranges of full size
   uint32_t snapshots = 0;   // being sent or received
 };
@@ -38,6 +39,7 @@ struct RangeView {
   std::optional<Load> load;                      // nullopt: not measured for long enough
   double weight = 0;                             // in ranges of full size
   bool busy = false;                             // a change is in progress or planned
+  bool scattering = false;                       // GR3: a part of a split whose moves are in progress
   bool together = false;                         // U16: its leader is, or will be, on the node that leads its tied ranges
 
   NodeId led_by() const;

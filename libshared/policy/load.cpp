@@ -6,6 +6,8 @@
 #include <cmath>
 #include <map>
 
+#include "policy/load_divider.hpp"
+
 namespace ddb::policy {
 
 namespace {
@@ -61,14 +63,15 @@ std::optional<std::pair<Bytes, double>> hot_key(const std::vector<TouchedRows>& 
 
 /// U7. On a side where nothing is asked for there is nothing to part it from, and maybe not a row.
 LoadCut isolate(const std::vector<TouchedRows>& sample, const env::KeySpan& span, const Bytes& key, double share) {
-  LoadCut cut;
+  LoadCut cut{.kind = CutKind::hot_key};
   const auto any = [&](auto asks) { return std::ranges::any_of(sample, asks); };
   const bool left = any([&](const TouchedRows& rows) { return rows.first < key; });
   const bool right = any([&](const TouchedRows& rows) { return rows.last > key; });
   for (const auto& [edge, is_worth_it] : {std::pair{key, left}, std::pair{key_after(key), right}}) {
     if (is_worth_it && is_inside(span, edge)) cut.keys.push_back(edge);
   }
-  cut.right = cut.keys.empty() || cut.keys.back() == key ? share : 1 - share;
+  for (size_t i = 0; i < cut.keys.size(); ++i) cut.shares.push_back((1 - share) / static_cast<double>(cut.keys.size()));
+  cut.shares.insert(cut.shares.begin() + std::ranges::count(cut.keys, key), share);
   cut.reason = cut.keys.empty() ? "it is one key's: only the application can spread it, over several keys"
                                 : fmt::format("{:.0f} % are for one key: it gets a range of its own", 100 * share);
   return cut;
@@ -126,6 +129,10 @@ Load mean_load(const std::vector<LoadStep>& steps, const Thresholds& limits) {
   return {sum.requests / count, sum.core / count, sum.network / count};
 }
 
+Load load_of_minute(const std::vector<LoadStep>& steps, const Thresholds& limits) {
+  return mean_load({steps.begin(), steps.begin() + static_cast<std::ptrdiff_t>(std::min(steps.size(), steps_to_split))}, limits);
+}
+
 double requests_of_minute(const std::vector<LoadStep>& steps) {
   double sum = 0;
   for (size_t i = 0; i < std::min(steps.size(), steps_to_split); ++i) sum += static_cast<double>(steps[i].requests);
@@ -167,14 +174,21 @@ std::optional<Excess> find_excess_work(const std::vector<LoadStep>& steps, const
 bool has_hot_key(const std::vector<TouchedRows>& sample) { return sample.size() >= sample_min && hot_key(sample); }
 
 LoadCut find_cut(const std::vector<TouchedRows>& sample, const env::KeySpan& span, bool by_requests,
-                 const std::vector<Bytes>& known) {
-  if (sample.size() < sample_min) return {{}, 0, "too few of its requests were looked at so far"};
+                 const std::vector<Bytes>& known, double load) {
+  if (sample.size() < sample_min) return {.reason = "too few of its requests were looked at so far"};
+  // A sampled key is truncated, so it may lie below the range.
+  const auto fits = [&](const std::optional<LoadCut>& cut) {
+    return cut && std::ranges::all_of(cut->keys, [&](const Bytes& key) { return is_inside(span, key); });
+  };
+  const LoadDivider divider{sample, load, by_requests};
+  if (auto cut = divider.between_tenants(known); fits(cut)) return *std::move(cut);
   if (const auto hot = hot_key(sample)) return isolate(sample, span, hot->first, hot->second);
+  if (auto cut = divider.between_rows(known); fits(cut)) return *std::move(cut);
 
   for (const Bytes& key : known) {
     if (!is_inside(span, key)) continue;
     if (const Shares shares = divide(sample, key, by_requests); is_good(shares))
-      return {{key}, shares.right, "cut where it was before"};
+      return {{key}, {shares.left, shares.right}, "cut where it was before"};
   }
   std::vector<Bytes> keys;
   for (const TouchedRows& rows : sample) {
@@ -193,8 +207,8 @@ LoadCut find_cut(const std::vector<TouchedRows>& sample, const env::KeySpan& spa
     shares = here;
   }
   if (best == nullptr)
-    return {{}, 0, "no key shares it out: scans or transactions go over most of the range, or the load is next to its end"};
-  return {{*best}, shares.right, fmt::format("{:.0f} % of it go to one side", 100 * shares.right)};
+    return {.reason = "no key shares it out: scans or transactions go over most of the range, or the load is next to its end"};
+  return {{*best}, {shares.left, shares.right}, fmt::format("{:.0f} % of it go to one side", 100 * shares.right)};
 }
 
 }  // namespace ddb::policy

@@ -29,6 +29,8 @@ Load load_of(const proto::LoadStep& step, const Thresholds& limits);
 /// The mean of all steps.
 Load mean_load(const std::vector<proto::LoadStep>& steps, const Thresholds& limits);
 
+/// The mean of the newest six steps, or of fewer if there are no more.
+Load load_of_minute(const std::vector<proto::LoadStep>& steps, const Thresholds& limits);
 /// The sum of the newest six steps.
 double requests_of_minute(const std::vector<proto::LoadStep>& steps);
 
@@ -58,14 +60,19 @@ std::optional<Excess> find_excess_work(const std::vector<proto::LoadStep>& steps
 /// U7: most of the sample is for one key.
 bool has_hot_key(const std::vector<proto::TouchedRows>& sample);
 
+/// What a split for load separates.
+enum class CutKind : uint8_t { rows, tenants, hot_key };
+
 /// Where to cut a range for its load; no keys: nowhere.
 struct LoadCut {
-  std::vector<Bytes> keys;
-  double right = 0;    // the share of what is at and above the last one
-  std::string reason;  // why there, or why not
+  std::vector<Bytes> keys{};
+  std::vector<double> shares{};  // of the load, for each part
+  std::string reason{};          // why there, or why not
+  CutKind kind = CutKind::rows;
 };
 /// `known`: where it was cut before, in order. There it is cut again, if that shares the load out well enough.
+/// `load`: the range's, as a multiple of the threshold.
 LoadCut find_cut(const std::vector<proto::TouchedRows>& sample, const env::KeySpan& span, bool by_requests,
-                 const std::vector<Bytes>& known);
+                 const std::vector<Bytes>& known, double load = 1);
 
 }  // namespace ddb::policy

@@ -21,6 +21,7 @@ constexpr std::string_view uneven_prefix = "upkeep/uneven/";
 constexpr std::string_view silent_prefix = "upkeep/silent/";
 constexpr std::string_view failed_prefix = "upkeep/failed/";
 constexpr std::string_view readers_prefix = "upkeep/readers/";
+constexpr std::string_view trial_prefix = "upkeep/trial/";
 constexpr Duration day = std::chrono::hours{24};
 
 /// Names in the metadata are shorter than some keys.
@@ -107,6 +108,7 @@ Memory read_memory(const env::MetaRange& entries) {
     take(entry, silent_prefix, memory.silent);
     take(entry, failed_prefix, memory.failed);
     take(entry, readers_prefix, memory.readers);
+    take(entry, trial_prefix, memory.trials);
   }
   return memory;
 }
@@ -120,6 +122,7 @@ std::vector<env::MetaOp> changes_of(const Memory& from, const Memory& to) {
   compare(silent_prefix, from.silent, to.silent, ops);
   compare(failed_prefix, from.failed, to.failed, ops);
   compare(readers_prefix, from.readers, to.readers, ops);
+  compare(trial_prefix, from.trials, to.trials, ops);
   return ops;
 }
 
@@ -131,6 +134,8 @@ void forget_old(Memory& memory, Timestamp now) {
   }
   std::erase_if(memory.failed, [&](const auto& entry) { return time_since(entry.second.last, now) > day; });
   std::erase_if(memory.readers, [&](const auto& entry) { return time_since(entry.second.needed, now) > day; });
+  // A failed trial outlasts its ban, so that the next ban is no shorter.
+  std::erase_if(memory.trials, [&](const auto& entry) { return time_since(entry.second.made, now) > 2 * day; });
 }
 
 Duration hold_of(uint32_t times) {

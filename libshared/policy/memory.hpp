@@ -7,6 +7,7 @@
 //   upkeep/silent/<node, 20 digits>     Silence
 //   upkeep/failed/<range, 20 digits>    Failure
 //   upkeep/readers/<range, 20 digits>   Readers
+//   upkeep/trial/<range, 20 digits>     Trial
 #pragma once
 
 #include <map>
@@ -16,6 +17,7 @@
 #include "base/ids.hpp"
 #include "codec/archive.hpp"
 #include "env/clock.hpp"
+#include "env/kv.hpp"
 #include "env/meta.hpp"
 
 namespace ddb::policy {
@@ -71,6 +73,27 @@ struct Readers {
   static constexpr auto fields() { return FieldList<&Readers::needed>{}; }
 };
 
+/// GR2: a split for load whose effect is being measured, or that brought no relief.
+struct Trial {
+  Bytes start{};  // of the range before the split
+  Bytes end{};
+  Timestamp made{};  // equals Cut::made of its keys
+  bool between_tenants = false;
+  // The work of the range's leader in the last steps before the split.
+  uint64_t requests = 0;
+  uint64_t rows = 0;
+  uint64_t core_us = 0;
+  uint32_t times = 1;  // this trial, and the failed ones before it
+  Timestamp failed{};  // zero: pending
+
+  env::KeySpan span() const { return {start, end}; }
+  bool operator==(const Trial&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&Trial::start, &Trial::end, &Trial::made, &Trial::between_tenants, &Trial::requests, &Trial::rows,
+                     &Trial::core_us, &Trial::times, &Trial::failed>{};
+  }
+};
+
 struct Memory {
   std::map<Bytes, Cut> cuts;
   std::map<RangeId, Moves> leads;
@@ -79,6 +102,7 @@ struct Memory {
   std::map<NodeId, Silence> silent;
   std::map<RangeId, Failure> failed;
   std::map<RangeId, Readers> readers;
+  std::map<RangeId, Trial> trials;
 
   bool operator==(const Memory&) const = default;
 };

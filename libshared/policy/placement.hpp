@@ -50,6 +50,8 @@ bool joins_sibling(const RangeState& state, StoreId from, StoreId to, const std:
 struct Change {
   Place from;
   Place to;
+
+  bool operator==(const Change&) const = default;
 };
 /// Y1: the replica that is closest to others, and where it would be less so; nullopt: they stand as far apart as they can. It never comes
 /// back for the same reason. Of a range with a rule each stays in its region.

@@ -8,9 +8,10 @@ namespace ddb::policy {
 
 class Round {
  public:
-  Round(const Figures& figures, const Thresholds& thresholds, Timestamp time, RangeId asked, History& seen, Memory& known,
+  Round(const Figures& reports, const Thresholds& thresholds, Timestamp time, RangeId asked, History& seen, Memory& known,
         const PlaceRules& rules)
-      : limits{thresholds},
+      : figures{reports},
+        limits{thresholds},
         now{time},
         memory{known},
         history{seen},
@@ -19,6 +20,7 @@ class Round {
         replacements{find_replacements(figures)},
         asked_{asked} {}
 
+  const Figures& figures;
   const Thresholds& limits;
   const Timestamp now;
   Memory& memory;
@@ -27,6 +29,7 @@ class Round {
   const Places places;
   const Replacements replacements;
   std::vector<Decision> decisions;
+  std::vector<const SplitAction*> splits_under_way;  // for load, from earlier rounds
 
   bool is_asked(const RangeView& range) const { return range.range.id == asked_; }
   void tell(Job job, const RangeView& range, std::string reason) {

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "base/overloaded.hpp"
+#include "env/span.hpp"
 #include "policy/round.hpp"
+#include "policy/trials.hpp"
 #include "proto/replicas.hpp"
 
 namespace ddb::policy {
@@ -58,6 +60,15 @@ void notice_spans(Round& round) {
   std::erase_if(round.history.loads, [&](const auto& entry) { return !spans.contains(entry.first); });
 }
 
+/// GR3: other jobs leave the parts alone until they have moved. Repairs cannot wait for that.
+void notice_scattering(Round& round, const SplitAction& split) {
+  if (split.parts.empty()) return;
+  round.splits_under_way.push_back(&split);
+  for (RangeView& range : round.picture.ranges) {
+    if (env::contains(split.span, range.range.span)) range.busy = range.scattering = true;
+  }
+}
+
 /// U12: jobs that have nothing to do with the range say so, too.
 void answer_all(Round& round, const RangeView& range) {
   for (const Job job : jobs) {
@@ -102,10 +113,14 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
   }
   // U3: the order.
   repair_ranges(round);
+  for (const auto& [id, decision] : under_way_) {
+    if (const auto* split = std::get_if<SplitAction>(&decision.action)) notice_scattering(round, *split);
+  }
   follow_rules(round);
   make_room(round);
   drain_nodes(round);
   split_by_size(round);
+  judge_trials(round);
   split_by_load(round);
   change_readers(round);
   part_replicas(round);
@@ -113,6 +128,12 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
   merge_ranges(round);
   if (const RangeView* range = round.picture.find(asked)) answer_all(round, *range);
   return std::move(round.decisions);
+}
+
+void Upkeep::begin(const Decision& decision) {
+  under_way_[decision.range] = decision;
+  const auto* split = std::get_if<SplitAction>(&decision.action);
+  if (split != nullptr && split->trial) memory.trials[decision.range] = *split->trial;
 }
 
 void Upkeep::end(const Decision& decision, Timestamp now, const Error* error) {

@@ -21,16 +21,24 @@ enum class Job : uint8_t {
   room,     // on stores that are nearly full (U14)
   drain,    // of nodes that are to be emptied
   size,     // U5
-  load,     // U6, U7
+  load,     // U6, U7, GR1, GR3
   readers,  // of what is read too much, and cannot be cut (U10)
   apart,    // Y1
   balance,  // U9, U16
-  merge,    // U8, U18
+  merge,    // U8, U18, GR2
 };
 constexpr std::array<Job, 10> jobs = {Job::repair, Job::place,   Job::room,  Job::drain,   Job::size,
                                       Job::load,   Job::readers, Job::apart, Job::balance, Job::merge};
 const char* name_of(Job job);
 
+/// GR3: where one part of a split goes.
+struct SplitPart {
+  double load = 0;  // expected, as a multiple of the threshold
+  Place leader{};
+  std::vector<Change> moves{};  // in order; if the leader needs a replica, the first one brings it
+
+  bool operator==(const SplitPart&) const = default;
+};
 /// At these keys; without any: at every `stride`-th of those that cut the range into so many even pieces, which its store knows
 /// (proto::CutsRequest). Where a piece would have no row there is no cut.
 struct SplitAction {
@@ -38,6 +46,10 @@ struct SplitAction {
   uint32_t pieces = 0;
   uint32_t stride = 1;
   Place last_led_by{};  // of the pieces, the one with the highest keys; zero: as it comes
+  // Only of a split for load:
+  env::KeySpan span{};             // of the range
+  std::vector<SplitPart> parts{};  // one more than keys
+  std::optional<Trial> trial{};    // GR2
 
   bool operator==(const SplitAction&) const = default;
 };
@@ -116,7 +128,7 @@ class Upkeep {
   std::vector<Decision> decide(const Figures& figures, const Thresholds& limits, Timestamp now, RangeId asked = {});
 
   /// What is under way counts as done, and its ranges are left alone.
-  void begin(const Decision& decision) { under_way_[decision.range] = decision; }
+  void begin(const Decision& decision);
   /// `error`: it did not work out: that is tried again later, and later each time.
   void end(const Decision& decision, Timestamp now, const Error* error = nullptr);
   /// A split at these keys comes next.

@@ -1,15 +1,15 @@
-// Ranges that are asked for more than one node should bear (U6, U7).
+// Ranges that are asked for more than one node should bear (U6, U7, GR1 to GR3).
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "policy/round.hpp"
+#include "policy/scatter.hpp"
+#include "policy/trials.hpp"
 
 namespace ddb::policy {
 
 namespace {
-
-Load share_of(const Load& load, double share) { return {load.requests * share, load.core * share, load.network * share}; }
 
 bool is_old(const Round& round, const RangeView& range) {
   return time_since(round.history.spans.at(range.range.id).since, round.now) >= std::chrono::minutes{30};
@@ -52,16 +52,19 @@ std::optional<Hot> find_hot(const Round& round, const RangeView& range) {
     auto excess = figures == nullptr ? std::nullopt : find_excess(figures->steps, round.limits, is_old(round, range));
     if (!excess) continue;
     const auto known = cuts_before(round.memory, range.range.span);
-    auto cut = find_cut(figures->sample, range.range.span, excess->by_requests, known);
+    const Load load = load_of_minute(figures->steps, round.limits);
+    auto cut = find_cut(figures->sample, range.range.span, excess->by_requests, known, load.most());
     // A cut that adds requests is still better than a node that has no time left.
     if (auto work = find_excess_work(figures->steps, round.limits); work && excess->by_requests && cut.keys.empty())
-      return Hot{figures, *std::move(work), find_cut(figures->sample, range.range.span, false, known)};
+      return Hot{figures, *std::move(work),
+                 find_cut(figures->sample, range.range.span, false, known, std::max(load.core, load.network))};
     return Hot{figures, *std::move(excess), std::move(cut)};
   }
   return std::nullopt;
 }
 
 void split_by_load(Round& round) {
+  std::optional<Scatter> scatter;
   for (RangeView& range : round.picture.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     auto hot = find_hot(round, range);
@@ -73,9 +76,14 @@ void split_by_load(Round& round) {
     const std::string reason = hot->excess.text + ": " + cut.reason + refusals_of(range);
     if (cut.keys.empty()) {
       round.tell(Job::load, range, reason);
+    } else if (const std::string why = why_trial_forbids(round, range, cut.kind); !why.empty()) {
+      round.tell(Job::load, range, hot->excess.text + ": " + why + refusals_of(range));
     } else if (round.is_free(Job::load, range)) {
-      const Load right = share_of(range.load.value_or(Load{}), cut.right);
-      round.act(Job::load, range, reason, SplitAction{std::move(cut.keys), 0, 1, idlest_heir(round, range, right)});
+      if (!scatter) scatter.emplace(round);
+      SplitAction split{.keys = std::move(cut.keys), .span = range.range.span, .parts = scatter->plan(range, cut.shares)};
+      if (cut.kind != CutKind::hot_key && hot->figures == range.figures)
+        split.trial = begin_trial(round, *range.figures, cut.kind);
+      round.act(Job::load, range, reason, std::move(split));
     }
   }
 }

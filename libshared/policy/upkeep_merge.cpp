@@ -1,4 +1,4 @@
-// Neighbours that are small and cold, or written together (U8, U17, U18).
+// Neighbours that are small and cold, or written together (U8, U17, U18), or split in vain (GR2).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "policy/round.hpp"
+#include "policy/trials.hpp"
 #include "proto/neighbours.hpp"
 
 namespace ddb::policy {
@@ -89,10 +90,14 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
   const auto cut = round.memory.cuts.find(right.range.span.start);
   if (cut == round.memory.cuts.end() || cut->second.merged) return "they were split by hand, and stay so";
   const Duration age = time_since(cut->second.made, round.now), hold = hold_of(cut->second.times);
-  if (age < hold) return fmt::format("they were split {} ago, and stay so for {}", text_of(age), text_of(hold));
+  const bool in_vain = is_taken_back(round.memory, cut->first);
+  if (age < hold && !in_vain) return fmt::format("they were split {} ago, and stay so for {}", text_of(age), text_of(hold));
   if (left.figures == nullptr || right.figures == nullptr) return "their leaders do not report their load";
-  std::string why =
-      are_tied(left, right) ? why_too_much(round, left, right) : why_not_quiet(round, *left.figures, *right.figures, steps_min);
+  if (in_vain && left.figures->bytes + right.figures->bytes >= round.picture.range_bytes)
+    return "their split brought no relief, but they have become too large for one range";
+  std::string why = in_vain                 ? ""
+                    : are_tied(left, right) ? why_too_much(round, left, right)
+                                            : why_not_quiet(round, *left.figures, *right.figures, steps_min);
   if (!why.empty()) return why;
   if (!all_answer(round, left) || !all_answer(round, right)) return "a merge needs all their nodes, and one is silent";
   if (any_full(round, left)) return "a merge needs all their nodes, and the disk of one is nearly full";
@@ -141,8 +146,10 @@ bool bring_together(Round& round, const RangeView& left, RangeView& right) {
     round.tell(Job::merge, left, fmt::format("with range {}, once that has moved to the same nodes", right.range.id.value));
   if (round.can_copy(right, move->to.node) && round.is_free(Job::merge, right)) {
     round.act(Job::merge, right,
-              fmt::format("it and range {} are small and {}, and a merge needs them on the same nodes", left.range.id.value,
-                          are_tied(left, right) ? "written together" : "quiet"),
+              fmt::format("it and range {} {}, and a merge needs them on the same nodes", left.range.id.value,
+                          is_taken_back(round.memory, right.range.span.start) ? "were split without relief"
+                          : are_tied(left, right)                             ? "are small and written together"
+                                                                              : "are small and quiet"),
               MoveAction{move->from, move->to});
   }
   return true;
@@ -181,8 +188,10 @@ void merge_ranges(Round& round) {
       if (moving == &left) tell_not(round, left, right, "they are on different nodes, and it goes to its left neighbour first");
       else if (bring_together(round, left, right)) moving = &right;
     } else if (round.is_free(Job::merge, left) && round.is_free(Job::merge, right)) {
-      const char* const gain = are_tied(left, right) ? "transactions write both" : "were quiet for 5 min";
-      round.act(Job::merge, left, fmt::format("it and range {} are small, and {}", right.range.id.value, gain),
+      const char* const gain = is_taken_back(round.memory, right.range.span.start) ? "were split without relief"
+                               : are_tied(left, right)                             ? "are small, and transactions write both"
+                                                                                   : "are small, and were quiet for 5 min";
+      round.act(Job::merge, left, fmt::format("it and range {} {}", right.range.id.value, gain),
                 MergeAction{right.range.id, right.range.epoch, right.range.span.start});
     }
   }

@@ -326,12 +326,13 @@ TEST_CASE("what upkeep remembers goes to who takes over, by way of the metadata"
   memory.uneven["replicas"] = Timestamp{4};
   memory.silent[NodeId{2}] = {Timestamp{1}, Timestamp{2}};
   memory.failed[RangeId{5}] = {Timestamp{8}, 3, "no"};
+  memory.trials[RangeId{6}] = {"a", "b", Timestamp{3}, true, 4, 5, 6, 2, Timestamp{7}};
   env::MetaRange stored;
   for (const auto& op : changes_of({}, memory)) stored.entries.push_back({op.key, *op.value, {}, {}, 1, {}});
   CHECK(read_memory(stored) == memory);
   CHECK(changes_of(memory, memory).empty());
   const auto gone = changes_of(memory, {});
-  CHECK(gone.size() == 8);
+  CHECK(gone.size() == 9);
   CHECK(std::ranges::all_of(gone, [](const auto& op) { return op.key.size() <= 500; }));
   CHECK(std::ranges::none_of(gone, [](const auto& op) { return op.value.has_value(); }));
   stored.entries.push_back({"upkeep/cut/xyz", "?", {}, {}, 1, {}});

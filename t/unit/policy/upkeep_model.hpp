@@ -89,6 +89,7 @@ struct ModelCluster {
       const Bytes& name = inside[static_cast<size_t>(drawn)].name;
       out.sample.push_back({name, name, name, false});
     }
+    if (adjust) adjust(out);
     return out;
   }
 
@@ -210,6 +211,20 @@ struct ModelCluster {
     range.steps.clear();
   }
 
+  void scatter(const SplitAction& action) {
+    for (size_t i = 0; i < action.parts.size(); ++i) {
+      for (Range& range : ranges) {
+        if (range.descriptor.span.start != (i == 0 ? action.span.start : action.keys[i - 1])) continue;
+        for (const Change& move : action.parts[i].moves) {
+          REQUIRE(proto::find_replica(range.descriptor, move.from.store) != nullptr);
+          REQUIRE(proto::find_replica(range.descriptor, move.to.store) == nullptr);
+          put(range, {{move.to}, {move.from.store}});
+        }
+        range.leader = proto::find_replica(range.descriptor, action.parts[i].leader.store)->id;
+      }
+    }
+  }
+
   void take(const Decision& decision, Upkeep& upkeep) {
     log.push_back(std::string{name_of(decision.job)} + " " + std::to_string(decision.range.value) + ": " + decision.reason);
     const RangeId id = decision.range;
@@ -224,6 +239,7 @@ struct ModelCluster {
       if (split_at->last_led_by.node && last_range > before)
         find(RangeId{before + 1}).leader =
             proto::find_replica(find(RangeId{before + 1}).descriptor, split_at->last_led_by.store)->id;
+      scatter(*split_at);
     } else if (const auto* lead = std::get_if<LeadAction>(&decision.action)) {
       find(id).leader = lead->replica;
       find(id).steps.clear();
@@ -310,7 +326,8 @@ struct ModelCluster {
   std::set<NodeId> down, drained, full;
   Thresholds limits{.split_bytes = 64 << 20};
   Timestamp now = Timestamp::of(1'000'000'000, 0);
-  double noise = 1;  // figures are wrong by this factor, up or down
+  double noise = 1;                                  // figures are wrong by this factor, up or down
+  std::function<void(proto::RangeFigures&)> adjust;  // changes what a leader reports
   uint64_t seed = 1;
   uint64_t last_range = 1;
   size_t cuts = 0;

@@ -1,0 +1,23 @@
+// Maps keys to databases. Each database has 2^32 ids for its tables and indexes, so its rows are one span.
+#pragma once
+
+#include "codec/key.hpp"
+
+namespace ddb::codec {
+
+constexpr unsigned database_id_bits = 32;
+
+/// The number of the database that contains the key. Zero: the main one, or the key has no prefix.
+inline uint64_t database_of_key(BytesView key) {
+  uint64_t table = 0, index = 0;
+  return take_key_prefix(key, table, index) ? table >> database_id_bits : 0;
+}
+
+/// A key below all rows of this database, and above those of the previous one.
+inline Bytes database_start(uint64_t database) {
+  Bytes key;
+  append_key_prefix(key, database << database_id_bits, 0);
+  return key;
+}
+
+}  // namespace ddb::codec
