@@ -29,7 +29,8 @@ PlaceRules read_place_rules(const env::MetaRange& entries) {
   PlaceRules rules;
   for (const auto& entry : entries.entries) {
     auto rule = codec::decode<PlaceRule>(entry.value);
-    if (rule && !rule->prefix.empty() && !rule->regions.empty() && rule->replicas > 0) rules.push_back(*std::move(rule));
+    if (rule && !rule->prefix.empty() && (rule->cached || !rule->regions.empty()) && rule->replicas > 0)
+      rules.push_back(*std::move(rule));
   }
   return rules;
 }
@@ -38,7 +39,7 @@ std::vector<Quota> quotas_of(const PlaceRule& rule) {
   std::vector<Quota> quotas;
   const size_t regions = rule.global ? rule.replicas : rule.survives ? regions_of_survivors : 1;
   for (size_t i = 0; i < std::min(regions, rule.regions.size()); ++i) quotas.push_back({rule.regions[i], 0});
-  for (size_t i = 0; i < rule.replicas; ++i) ++quotas[i % quotas.size()].voters;
+  for (size_t i = 0; i < rule.replicas && !quotas.empty(); ++i) ++quotas[i % quotas.size()].voters;
   return quotas;
 }
 
@@ -54,8 +55,10 @@ Places::Places(const PlaceRules& rules, const std::set<std::string>& regions) {
     const Bytes start = first_key(prefix), end = first_key(behind_it);
     const Area behind = at(end);
     areas_.erase(areas_.lower_bound(start), areas_.lower_bound(end));
-    areas_.emplace(start, Area{start, std::move(rule)});
-    areas_.try_emplace(end, Area{end, behind.rule});
+    Bytes cached_by = rule && rule->cached ? rule->prefix : Bytes{};
+    if (rule && rule->regions.empty()) rule.reset();
+    areas_.emplace(start, Area{start, std::move(rule), std::move(cached_by)});
+    areas_.try_emplace(end, Area{end, behind.rule, behind.cached_by});
   };
   // Outer prefixes sort before inner ones.
   for (const PlaceRule& rule : rules) {
@@ -75,7 +78,8 @@ Places::Places(const PlaceRules& rules, const std::set<std::string>& regions) {
     }
   }
   for (auto area = std::next(areas_.begin()); area != areas_.end();) {
-    const bool same = area->second.rule == std::prev(area)->second.rule;
+    const Area& before = std::prev(area)->second;
+    const bool same = area->second.rule == before.rule && area->second.cached_by == before.cached_by;
     area = same ? areas_.erase(area) : std::next(area);
   }
 }
@@ -92,7 +96,7 @@ std::vector<Bytes> Places::borders(const env::KeySpan& span) const {
 const Places::Area* Places::border(BytesView key) const {
   const auto found = areas_.find(Bytes{key});
   if (found == areas_.end() || found == areas_.begin()) return nullptr;
-  return found->second.rule ? &found->second : &std::prev(found)->second;
+  return found->second.rule || !found->second.cached_by.empty() ? &found->second : &std::prev(found)->second;
 }
 
 }  // namespace ddb::policy

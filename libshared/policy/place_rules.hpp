@@ -35,11 +35,12 @@ struct PlaceRule {
   std::vector<std::string> readers{};  // regions that have a replica which is only read (U10)
   std::vector<Bytes> by_region{};  // Y3: prefixes behind which the key names the row's region, in place of the first of `regions`
   bool global = false;             // a replica in each region, and all of them tell the present (E1)
+  bool cached = false;             // gateways cache the rows (E5); such a rule may have no regions
 
   bool operator==(const PlaceRule&) const = default;
   static constexpr auto fields() {
     return FieldList<&PlaceRule::prefix, &PlaceRule::regions, &PlaceRule::replicas, &PlaceRule::survives, &PlaceRule::readers,
-                     &PlaceRule::by_region, &PlaceRule::global>{};
+                     &PlaceRule::by_region, &PlaceRule::global, &PlaceRule::cached>{};
   }
 };
 using PlaceRules = std::vector<PlaceRule>;  // by prefix
@@ -71,7 +72,8 @@ class Places {
  public:
   struct Area {
     Bytes start;                    // up to the next one's
-    std::optional<PlaceRule> rule;  // none: no rule is about these keys
+    std::optional<PlaceRule> rule;  // none: no rule says where these keys are kept
+    Bytes cached_by{};              // the prefix of the rule that lets gateways cache them; empty: none
   };
 
   Places() = default;
@@ -82,7 +84,7 @@ class Places {
   const Area& at(BytesView key) const;
   /// Where areas meet within the span.
   std::vector<Bytes> borders(const env::KeySpan& span) const;
-  /// Null: none meet there; else the area that has a rule.
+  /// Null: none meet there; else the area that has a rule, or is cached.
   const Area* border(BytesView key) const;
 
  private:

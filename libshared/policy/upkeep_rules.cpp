@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "policy/round.hpp"
+#include "proto/cached_ranges.hpp"
 #include "proto/replicas.hpp"
 
 namespace ddb::policy {
@@ -45,6 +46,16 @@ bool follow_ahead(Round& round, RangeView& range, bool global) {
   return true;
 }
 
+/// E5. False: the range is cached if and only if its rule says so.
+bool follow_cached(Round& round, RangeView& range) {
+  const bool wanted = !round.places.at(range.range.span.start).cached_by.empty();
+  if (range.figures == nullptr || (range.figures->ahead_ms == proto::cached_ahead_ms) == wanted) return false;
+  if (round.is_free(Job::place, range))
+    round.act(Job::place, range, wanted ? "its rule lets gateways cache its rows" : "no rule lets gateways cache its rows",
+              PlaceAction{{}, {}, wanted ? proto::cached_ahead_ms : 0});
+  return true;
+}
+
 /// E4: reads go to the leader while something is written, and each write goes to the farthest replica and back.
 std::string text_of_ahead(const proto::RangeFigures& figures) {
   constexpr uint32_t worth_it = 900;
@@ -62,7 +73,7 @@ void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::ve
   if (!changes(state, *goal)) {
     const auto* heir = find_heir(state, rule, stores);
     if (heir == nullptr) {
-      if (follow_ahead(round, range, rule.global)) return;
+      if (!rule.cached && follow_ahead(round, range, rule.global)) return;
       if (rule.global && round.is_asked(range) && range.figures != nullptr)
         return round.tell(Job::place, range, text_of_ahead(*range.figures));
       return round.explain(Job::place, range, "no: it stands as its rule says");
@@ -91,10 +102,12 @@ void follow_rules(Round& round) {
     if (auto borders = round.places.borders(range.range.span); !borders.empty()) {
       if (round.is_free(Job::place, range))
         round.act(Job::place, range, "a rule of ddb-split place begins or ends within it", BorderAction{std::move(borders)});
+    } else if (follow_cached(round, range)) {
+      continue;
     } else if (const auto& area = round.places.at(range.range.span.start); area.rule) {
       follow(round, range, *area.rule, stores, placed);
     } else {
-      round.explain(Job::place, range, "no: there is no rule for it");
+      round.explain(Job::place, range, area.cached_by.empty() ? "no: there is no rule for it" : "no: gateways cache its rows");
     }
   }
 }

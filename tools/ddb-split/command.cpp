@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/overloaded.hpp"
+#include "proto/cached_ranges.hpp"
 
 namespace ddb::split {
 
@@ -26,6 +27,7 @@ std::string command_of(const policy::Decision& decision, const std::vector<Bytes
             return command;
           },
           [&](const policy::PlaceAction& place) {
+            if (place.ahead_ms == proto::cached_ahead_ms) return fmt::format("ddb-split present {} gateways", range);
             if (place.ahead_ms)
               return fmt::format("ddb-split present {} {}", range, *place.ahead_ms > 0 ? "everywhere" : "leader");
             return fmt::format("ddb-split replicas {} {}", range, place.voters);

@@ -62,6 +62,7 @@ int main(int argc, char** argv) {
       .option("--survive", place.survive, "survive the loss of any region, at the cost of one trip to another region for each write").one_of({"region"})
       .option("--readers", place.readers, "regions with a replica for reads of the past, such as us,apac")
       .flag("--global", place.global, "a replica in each region that answers reads of the present; each write takes at least two trips to other regions")
+      .flag("--cached", place.cached, "gateways cache the rows, for small tables that are rarely written; a write waits up to 1.2 s")
       .option("--lead", place.lead, "with --global: region of the leader")
       .option("--replicas", place.replicas, "number of voting replicas; default: 3, or 5 with --survive").between(1, policy::replicas_max)
       .flag("--drop", place.drop, "remove the rule; replicas stay where they are")
@@ -71,7 +72,7 @@ int main(int argc, char** argv) {
   split::PresentOptions present;
   verb("present", "set which replicas of a range answer reads of the present")
       .option("range", present.range, "range id").required()
-      .option("who", present.who, "only the leader, or replicas everywhere").required().one_of({"leader", "everywhere"})
+      .option("who", present.who, "only the leader, replicas everywhere, or the caches of gateways").required().one_of({"leader", "everywhere", "gateways"})
       .action(with_cluster([&](split::Session& session) { return split::present(session, present); }));
 
   verb("list", "print a line per range, ordered by key")

@@ -82,7 +82,7 @@ Result<void> check_borders(Session& session, const Nodes& nodes, const sql::Sche
   for (size_t i = 0; i < std::max<size_t>(ranges.size(), 2) - 1; ++i) {
     const auto* area = places.border(ranges[i].span.end);
     if (area == nullptr) continue;
-    const std::string name = name_of_prefix(schema, area->rule->prefix);
+    const std::string name = name_of_prefix(schema, area->rule ? area->rule->prefix : area->cached_by);
     return fail(Code::refused, fmt::format("the rule for {} begins or ends behind range {}", name, ranges[i].id.value),
                 "ddb-split place --drop removes a rule");
   }

@@ -10,6 +10,7 @@
 #include "keeper/survey.hpp"
 #include "local_indexes.hpp"
 #include "places.hpp"
+#include "proto/cached_ranges.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/key_literal.hpp"
@@ -96,18 +97,23 @@ Result<PlaceRule> make_global(const PlaceOptions& options, const Subject& subjec
 }
 
 Result<PlaceRule> make_rule(const PlaceOptions& options, const Subject& subject, const std::set<std::string>& there) {
+  if (options.global && options.cached)
+    return fail(Code::usage, "--global and --cached exclude each other", "say --cached, with or without --region");
   if (options.global) return make_global(options, subject, there);
   if (!options.lead.empty()) return fail(Code::usage, "--lead is for --global", "say --region " + options.lead);
   const auto regions = read_regions(options.regions), readers = read_regions(options.readers);
   if (!regions) return std::unexpected(regions.error());
   if (!readers) return std::unexpected(readers.error());
   const bool survives = !options.survive.empty(), by_region = !options.by.empty();
+  if (options.cached && regions->empty() && readers->empty() && !survives && !by_region && options.replicas == 0)
+    return PlaceRule{.prefix = subject.prefix, .regions = {}, .cached = true};
   if (regions->empty() && !by_region) return fail(Code::usage, "a rule needs a region", "say --region eu, or --by region");
   if (regions->size() > 1 && !survives && !by_region)
     return fail(Code::usage, "several regions are for --survive region", "name the others as --readers, or say --survive region");
   const auto usual = survives ? replicas_to_survive : replicas_usual;
   PlaceRule rule{subject.prefix, *regions, options.replicas != 0 ? static_cast<uint32_t>(options.replicas) : usual,
                  survives,       *readers, {}};
+  rule.cached = options.cached;
   if (survives && rule.replicas < 3) return fail(Code::usage, "to survive a region takes 3 replicas or more");
   if (survives || by_region) {
     std::ranges::copy_if(there, std::back_inserter(rule.regions),
@@ -129,9 +135,14 @@ class Printer {
   }
 
   void print(const PlaceRule& rule) {
+    if (rule.regions.empty()) {
+      const std::optional<std::string> any;
+      session_.context.out().row(name_of_prefix(schema_, rule.prefix), any, any, std::string{"gateways"}, any, any);
+      return;
+    }
     const auto quotas = policy::quotas_of(rule);
     const bool by_region = !rule.by_region.empty();
-    std::string readers;
+    std::string readers = rule.cached ? "gateways" : "";
     for (const std::string& region : rule.readers) readers += (readers.empty() ? "" : ",") + region;
     // A write waits for most of the replicas, so for another region where the leader's has fewer.
     // E2: of a global one, for the farthest before that.
@@ -151,6 +162,7 @@ class Printer {
 /// Y3: what writes of these rows touch that is led elsewhere.
 void note_crossings(Session& session, const sql::Schema& schema, const Subject& subject, const PlaceRule& rule,
                     const policy::Places& places) {
+  if (rule.regions.empty()) return;
   const bool by_region = !rule.by_region.empty();
   const sql::Table& table = *subject.table;
   const bool part_of_table = subject.index != nullptr || subject.prefix.size() > sql::row_prefix(table).size();
@@ -222,6 +234,7 @@ Result<void> present(Session& session, const PresentOptions& options) {
   if (auto looked = survey.look({range}); !looked) return looked;
   const auto state = survey.range(range);
   if (!state) return std::unexpected(state.error());
+  if (options.who == "gateways") return keeper::set_ahead(session.hands, state->range, proto::cached_ahead_ms);
   return keeper::set_ahead(session.hands, state->range, options.who == "everywhere" ? policy::global_ahead_ms : 0);
 }
 

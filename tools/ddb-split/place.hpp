@@ -14,6 +14,7 @@ struct PlaceOptions {
   std::string survive;
   uint64_t replicas = 0;  // zero: as many as the rule takes
   bool global = false;
+  bool cached = false;
   std::string lead;  // of a global rule
   bool drop = false;
   bool dry_run = false;
@@ -25,7 +26,7 @@ Result<void> place(Session& session, const PlaceOptions& options);
 
 struct PresentOptions {
   uint64_t range = 0;
-  std::string who;  // everywhere, or leader
+  std::string who;  // everywhere, gateways, or leader
 };
 
 /// E1, for one range, by hand.
