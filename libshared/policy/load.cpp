@@ -173,6 +173,11 @@ std::optional<Excess> find_excess_work(const std::vector<LoadStep>& steps, const
 
 bool has_hot_key(const std::vector<TouchedRows>& sample) { return sample.size() >= sample_min && hot_key(sample); }
 
+bool is_ascending(const proto::RangeFigures& figures) {
+  const auto writes = static_cast<size_t>(std::ranges::count(figures.sample, true, &TouchedRows::writes));
+  return 2 * writes > figures.sample.size() && 2 * static_cast<double>(figures.appended) > requests_of_minute(figures.steps);
+}
+
 LoadCut find_cut(const std::vector<TouchedRows>& sample, const env::KeySpan& span, bool by_requests,
                  const std::vector<Bytes>& known, double load) {
   if (sample.size() < sample_min) return {.reason = "too few of its requests were looked at so far"};

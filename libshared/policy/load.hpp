@@ -60,6 +60,9 @@ std::optional<Excess> find_excess_work(const std::vector<proto::LoadStep>& steps
 /// U7: most of the sample is for one key.
 bool has_hot_key(const std::vector<proto::TouchedRows>& sample);
 
+/// Whether most requests append rows. Their load moves on to new keys, so a split at sampled keys does not divide it.
+bool is_ascending(const proto::RangeFigures& figures);
+
 /// What a split for load separates.
 enum class CutKind : uint8_t { rows, tenants, hot_key };
 

@@ -35,7 +35,7 @@ struct PlaceRule {
   std::vector<std::string> readers{};  // regions that have a replica which is only read (U10)
   std::vector<Bytes> by_region{};  // Y3: prefixes behind which the key names the row's region, in place of the first of `regions`
   bool global = false;             // a replica in each region, and all of them tell the present (E1)
-  bool cached = false;             // gateways cache the rows (E5); such a rule may have no regions
+  bool cached = false;             // gateways cache the rows; such a rule may have no regions
 
   bool operator==(const PlaceRule&) const = default;
   static constexpr auto fields() {

@@ -38,12 +38,13 @@ Scatter::Scatter(const Round& round) : round_{round}, stores_{round.picture.stor
   }
 }
 
-std::vector<SplitPart> Scatter::plan(const RangeView& range, const std::vector<double>& shares) {
+std::vector<SplitPart> Scatter::plan(const RangeView& range, const LoadCut& cut) {
+  const std::vector<double>& shares = cut.shares;
   const double load = recent_load(range);
   count(range.range, range.led_by(), -load);
   std::multimap<double, size_t, std::greater<>> largest_first;
   for (size_t i = 0; i < shares.size(); ++i) largest_first.emplace(shares[i], i);
-  const bool copies = may_copy(range);
+  const bool copies = may_copy(range) && (cut.kind != CutKind::rows || !is_ascending(*range.figures));
   std::vector<SplitPart> parts(shares.size());
   for (const auto& [share, i] : largest_first) {
     RangeState state{range.range, range.leader, {}};

@@ -14,8 +14,8 @@ class Scatter {
  public:
   explicit Scatter(const Round& round);
 
-  /// Returns a part for each share of the range's load, in the same order. The range must have a leader.
-  std::vector<SplitPart> plan(const RangeView& range, const std::vector<double>& shares);
+  /// Returns a part for each share of the cut, in the same order. The range must have a leader.
+  std::vector<SplitPart> plan(const RangeView& range, const LoadCut& cut);
 
  private:
   /// Loads are multiples of the threshold.

@@ -5,6 +5,7 @@
 
 #include "base/rule.hpp"
 #include "codec/database_keys.hpp"
+#include "codec/tenant_prefix.hpp"
 
 namespace ddb::policy {
 
@@ -24,8 +25,18 @@ Bytes snap_to_border(const std::vector<Bytes>& keys, size_t at, size_t reach) {
 }  // namespace
 
 std::optional<Bytes> tenant_border(BytesView left, BytesView right) {
-  Bytes start = codec::database_start(codec::database_of_key(right));
-  if (codec::database_of_key(left) != codec::database_of_key(right) && left < start && start <= right) return start;
+  const uint64_t database = codec::database_of_key(right);
+  const BytesView tenant = codec::tenant_prefix(right);
+  uint64_t table = 0, index = 0;
+  Bytes start;
+  if (codec::database_of_key(left) != database) {
+    start = codec::database_start(database);
+  } else if (!tenant.empty()) {
+    start = tenant;
+  } else if (BytesView rest = right; !codec::tenant_prefix(left).empty() && codec::take_key_prefix(rest, table, index)) {
+    codec::append_key_prefix(start, table, 0);  // a table behind the group
+  }
+  if (left < start && start <= right) return start;
   return std::nullopt;
 }
 

@@ -1,4 +1,4 @@
-// Finds the borders between tenants, where a split separates few transactions (GR1). A database counts as a tenant.
+// Finds the borders between tenants, where a split separates few transactions (GR1). A tenant is a database, or one value of the tenant column of a table group.
 #pragma once
 
 #include <cstdint>

@@ -25,6 +25,13 @@ std::vector<Bytes> cuts_before(const Memory& memory, const env::KeySpan& span) {
   return keys;
 }
 
+/// Ascending keys get two parts at most: that can separate two tables, but all other parts would be idle at once.
+LoadCut cut_for(const proto::RangeFigures& figures, bool by_requests, const std::vector<Bytes>& known, double load) {
+  LoadCut cut = find_cut(figures.sample, figures.descriptor.span, by_requests, known, load);
+  if (cut.kind != CutKind::rows || !is_ascending(figures)) return cut;
+  return find_cut(figures.sample, figures.descriptor.span, by_requests, known);
+}
+
 /// U11: its node cannot bear what is asked of it; help may be under way.
 std::string refusals_of(const RangeView& range) {
   if (range.figures == nullptr || range.figures->refused_percent == 0) return {};
@@ -53,11 +60,10 @@ std::optional<Hot> find_hot(const Round& round, const RangeView& range) {
     if (!excess) continue;
     const auto known = cuts_before(round.memory, range.range.span);
     const Load load = load_of_minute(figures->steps, round.limits);
-    auto cut = find_cut(figures->sample, range.range.span, excess->by_requests, known, load.most());
+    auto cut = cut_for(*figures, excess->by_requests, known, load.most());
     // A cut that adds requests is still better than a node that has no time left.
     if (auto work = find_excess_work(figures->steps, round.limits); work && excess->by_requests && cut.keys.empty())
-      return Hot{figures, *std::move(work),
-                 find_cut(figures->sample, range.range.span, false, known, std::max(load.core, load.network))};
+      return Hot{figures, *std::move(work), cut_for(*figures, false, known, std::max(load.core, load.network))};
     return Hot{figures, *std::move(excess), std::move(cut)};
   }
   return std::nullopt;
@@ -80,7 +86,7 @@ void split_by_load(Round& round) {
       round.tell(Job::load, range, hot->excess.text + ": " + why + refusals_of(range));
     } else if (round.is_free(Job::load, range)) {
       if (!scatter) scatter.emplace(round);
-      SplitAction split{.keys = std::move(cut.keys), .span = range.range.span, .parts = scatter->plan(range, cut.shares)};
+      SplitAction split{.keys = std::move(cut.keys), .span = range.range.span, .parts = scatter->plan(range, cut)};
       if (cut.kind != CutKind::hot_key && hot->figures == range.figures)
         split.trial = begin_trial(round, *range.figures, cut.kind);
       round.act(Job::load, range, reason, std::move(split));

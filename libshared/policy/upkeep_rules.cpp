@@ -46,7 +46,7 @@ bool follow_ahead(Round& round, RangeView& range, bool global) {
   return true;
 }
 
-/// E5. False: the range is cached if and only if its rule says so.
+/// False: the range is cached if and only if its rule says so.
 bool follow_cached(Round& round, RangeView& range) {
   const bool wanted = !round.places.at(range.range.span.start).cached_by.empty();
   if (range.figures == nullptr || (range.figures->ahead_ms == proto::cached_ahead_ms) == wanted) return false;

@@ -1,4 +1,4 @@
-// Marks the ranges whose rows gateways may cache (E5).
+// Marks the ranges whose rows gateways may cache.
 #pragma once
 
 #include <cstdint>

@@ -92,6 +92,32 @@ TEST_CASE("GR1: only a database that is too large by itself is split inside") {
   CHECK(cuts({}, 2).empty());
 }
 
+TEST_CASE("GR1: a group has borders before each tenant and behind the last") {
+  const auto tenant = [](int64_t value) {
+    Bytes key = row_in_database(3, 0).substr(0, 5) + "\x05\xf8\x01";
+    codec::append_key_part(key, value);
+    return key;
+  };
+  Bytes next_table;
+  codec::append_key_prefix(next_table, (uint64_t{3} << codec::database_id_bits) + 9, 0);
+  CHECK(!tenant_border(tenant(7) + "a", tenant(7) + "z"));
+  CHECK(tenant_border(tenant(7) + "z", tenant(900) + "a") == tenant(900));
+  CHECK(tenant_border(row_in_database(3, 1), tenant(7) + "a") == tenant(7));
+  CHECK(tenant_border(row_in_database(0, 1), tenant(7) + "a") == codec::database_start(3));
+  CHECK(tenant_border(tenant(7) + "z", next_table + "a") == next_table);
+}
+
+TEST_CASE("GR3: ascending keys are neither cut into many parts nor copied") {
+  TenantCluster cluster{6, {80'000}};
+  cluster.adjust = [](proto::RangeFigures& said) {
+    said.inserted = said.appended = 60 * 80'000;
+    for (auto& rows : said.sample) rows.writes = true;
+  };
+  cluster.run(cluster.upkeep, minutes{1});
+  CHECK(cluster.ranges.size() == 2);
+  CHECK(cluster.replicas_on(NodeId{4}) == 0);
+}
+
 TEST_CASE("GR1: tenants that every commit spans stay together") {
   std::vector<proto::TouchedRows> sample;
   for (int64_t i = 0; i < 200; ++i)
