@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "codec/database_keys.hpp"
 #include "sql/catalog/fit_rows.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/schema_change.hpp"
@@ -25,8 +26,11 @@ env::MetaOp erase(const std::string& name) {
   return {.key = proto::migration_key(name), .value = std::nullopt, .end = {}, .lease = {}};
 }
 
-/// Of the transaction that does it all.
-std::string transaction_of(const std::vector<Migration>& migrations) { return "migration " + migrations.back().checksum; }
+/// Of the transaction that does it all. Names of transactions are the cluster's, and other databases run the same files.
+std::string transaction_of(sql::Catalog& catalog, const std::vector<Migration>& migrations) {
+  const uint64_t database = catalog.schema()->next_id >> codec::database_id_bits;
+  return "migration " + migrations.back().checksum + (database == 0 ? "" : " in " + std::to_string(database));
+}
 
 std::vector<std::string> names_of(const std::vector<Migration>& migrations) {
   std::vector<std::string> names;
@@ -267,7 +271,8 @@ Result<std::unique_ptr<sql::Session>> Phases::session_for(const std::vector<Migr
   if (!session) return session;
   if (const auto off = (*session)->execute("PRAGMA foreign_keys = OFF"); !off) return std::unexpected(off.error().error);
   LastValue outcome;
-  const auto named = (*session)->execute("PRAGMA transaction_id = '" + transaction_of(migrations) + "'", {}, outcome);
+  const auto named =
+      (*session)->execute("PRAGMA transaction_id = '" + transaction_of(world_.catalog, migrations) + "'", {}, outcome);
   if (!named) return std::unexpected(named.error().error);
   done = outcome.text == "committed";
   return session;
@@ -288,7 +293,7 @@ Result<void> Phases::in_one_go(const std::string& name, const std::vector<Migrat
   }
   const auto written = world_.meta.txn({}, this->done(name, *record));
   if (!written) return std::unexpected(written.error());
-  return sql::forget_outcome(world_.kv, transaction_of(migrations));  // it may be taken back, and done again
+  return sql::forget_outcome(world_.kv, transaction_of(world_.catalog, migrations));  // it may be taken back, and done again
 }
 
 Result<void> Phases::run_all(sql::Session& session, const std::string& name, const std::vector<Migration>& migrations) const {

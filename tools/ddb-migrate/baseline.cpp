@@ -106,7 +106,7 @@ struct Applied {
   std::string source;
 };
 
-Result<Applied> find_applied(gateway::Gateway& gateway, const sql::Schema& schema, const std::vector<Migration>& migrations,
+Result<Applied> find_applied(Database& database, const sql::Schema& schema, const std::vector<Migration>& migrations,
                              const std::string& through) {
   if (!through.empty()) {
     auto last = std::ranges::find(migrations, through, &Migration::name);
@@ -115,7 +115,7 @@ Result<Applied> find_applied(gateway::Gateway& gateway, const sql::Schema& schem
     if (last == migrations.end()) return fail(Code::not_found, "there is no migration " + through + " among the files");
     return Applied{up_to(migrations, last), "--through"};
   }
-  const auto session = gateway.session();
+  const auto session = database.session();
   if (!session) return std::unexpected(session.error());
   for (const std::string source : {"_prisma_migrations", "django_migrations", "schema_migrations"}) {
     const sql::Table* const table = schema.find_table(source);
@@ -172,17 +172,17 @@ Result<void> record_all(env::Meta& meta, const std::vector<Migration>& migration
 
 }  // namespace
 
-Result<void> baseline(cli::Context& context, gateway::Gateway& gateway, const std::vector<Migration>& migrations, Dialect dialect,
+Result<void> baseline(cli::Output* out, Database& database, const std::vector<Migration>& migrations, Dialect dialect,
                       const Baseline& order, const std::string& who) {
-  const auto schema = gateway.catalog().newest_schema();
+  const auto schema = database.catalog().newest_schema();
   if (!schema) return std::unexpected(schema.error());
   if (!(*schema)->open.empty())
     return fail(Code::try_again, "migration " + (*schema)->open.front().name + " is open", "finish it, or abort it, first");
-  const auto records = migrate::read_records(gateway.meta());
+  const auto records = migrate::read_records(database.meta());
   if (!records) return std::unexpected(records.error());
   const auto pending = migrate::pending(migrations, *records);
   if (!pending) return std::unexpected(pending.error());
-  const auto applied = find_applied(gateway, **schema, migrations, order.through);
+  const auto applied = find_applied(database, **schema, migrations, order.through);
   if (!applied) return std::unexpected(applied.error());
 
   const auto is_recorded = [&](const Migration& one) {
@@ -196,14 +196,15 @@ Result<void> baseline(cli::Context& context, gateway::Gateway& gateway, const st
   if (auto fits = order.force || fresh.empty() ? Result<void>{} : check_schema(**schema, done, dialect); !fits) return fits;
   uint64_t last_order = 0;
   for (const auto& [name, record] : *records) last_order = std::max(last_order, record.order);
-  if (auto written = order.dry_run || fresh.empty() ? Result<void>{} : record_all(gateway.meta(), fresh, last_order, who);
+  if (auto written = order.dry_run || fresh.empty() ? Result<void>{} : record_all(database.meta(), fresh, last_order, who);
       !written)
     return written;
 
-  context.out().columns({"migration", "state", "source"});
+  if (out == nullptr) return {};
+  out->columns({"migration", "state", "source"});
   for (const Migration& one : migrations) {
     const bool is_done = is_recorded(one) || applied->names.contains(one.name);
-    context.out().row(one.name, is_done ? "done" : "pending", is_recorded(one) ? "ddb-migrate" : applied->source);
+    out->row(one.name, is_done ? "done" : "pending", is_recorded(one) ? "ddb-migrate" : applied->source);
   }
   return {};
 }

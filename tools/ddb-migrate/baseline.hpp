@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "cli/tool.hpp"
+#include "database.hpp"
 #include "dialect.hpp"
-#include "gateway/gateway.hpp"
 
 namespace ddb::migration {
 
@@ -16,10 +16,10 @@ struct Baseline {
   bool force = false;  // even if the schema lacks tables or columns that the files make
 };
 
-/// In a fiber of the open gateway. All are recorded, or none. Prints a row for each of `migrations`.
+/// In a fiber of the open gateway. All are recorded, or none. Prints a row for each of `migrations`, unless `out` is null.
 /// not_found: nothing says which are done; bad_data: the application's record has one that failed; refused: the schema lacks
 /// something; try_again: a migration is open.
-Result<void> baseline(cli::Context& context, gateway::Gateway& gateway, const std::vector<migrate::Migration>& migrations,
-                      Dialect dialect, const Baseline& order, const std::string& who);
+Result<void> baseline(cli::Output* out, Database& database, const std::vector<migrate::Migration>& migrations, Dialect dialect,
+                      const Baseline& order, const std::string& who);
 
 }  // namespace ddb::migration

@@ -6,6 +6,8 @@
 #include "cli/text.hpp"
 #include "client/kv_client.hpp"
 #include "migrate/pending.hpp"
+#include "sql/catalog/databases.hpp"
+#include "sql/catalog/find_database.hpp"
 
 namespace ddb::migration {
 
@@ -19,11 +21,15 @@ std::string names_of(const std::vector<proto::MigrationFile>& files) {
 
 }  // namespace
 
-Result<void> list(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& names) {
+Result<void> list(cli::Context& context, server::Cluster& cluster, const std::string& database,
+                  const std::vector<std::string>& names) {
   client::ClusterClient client{cluster.loop(), cluster.options()};
   client::LoopScheduler scheduler{cluster.loop()};
   client::MetaClient meta{client.oracle(), scheduler};
-  const auto records = migrate::read_records(meta);
+  const auto number = sql::find_database_number(meta, database);
+  if (!number) return std::unexpected(number.error());
+  sql::DatabaseMeta own{meta, *number};
+  const auto records = *number == 0 ? migrate::read_records(meta) : migrate::read_records(own);
   if (!records) return std::unexpected(records.error());
   for (const std::string& name : names)
     if (!records->contains(name)) return fail(Code::not_found, "no migration " + name + " was started");

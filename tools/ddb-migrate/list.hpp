@@ -10,6 +10,7 @@
 namespace ddb::migration {
 
 /// `names`: of migrations; none: all. not_found: there is none of that name.
-Result<void> list(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& names);
+Result<void> list(cli::Context& context, server::Cluster& cluster, const std::string& database,
+                  const std::vector<std::string>& names);
 
 }  // namespace ddb::migration

@@ -32,6 +32,8 @@ int main(int argc, char** argv) {
   cli::Tool tool{"ddb-migrate", "migrate the schema by an application's own SQL files"};
 
   constexpr const char* files_help = "files or directories; -: the standard input; default: migrations";
+  constexpr const char* database_help = "database created by CREATE DATABASE; default: the main one";
+  std::string database;
   std::vector<std::string> files;
   std::string directory;
   bool rows = false;
@@ -43,25 +45,27 @@ int main(int argc, char** argv) {
   std::chrono::microseconds timeout = std::chrono::seconds{10};
   with_dialect(tool.command("plan", "print what the pending migrations change, their cost, and what old clients will see"))
       .with_oracle_or_data(directory)
+      .option("--database", database, database_help)
       .with_output()
       .option("--timeout", timeout, "timeout of a request to the cluster")
       .flag("--rows", rows, "read all rows, and print those that would not fit")
       .option("file", files, files_help)
       .action([&](cli::Context& context) {
         return with_cluster(context, directory, timeout, [&](server::Cluster& cluster) {
-          return migration::plan(context, cluster, files, migration::dialect_of(dialect, files), rows);
+          return migration::plan(context, cluster, database, files, migration::dialect_of(dialect, files), rows);
         });
       });
 
   std::vector<std::string> names;
   tool.command("list", "print a line for each recorded migration")
       .with_oracle_or_data(directory)
+      .option("--database", database, database_help)
       .with_output()
       .option("--timeout", timeout, "timeout of a request to the cluster")
       .option("name", names, "only these migrations")
       .action([&](cli::Context& context) {
         return with_cluster(context, directory, timeout,
-                            [&](server::Cluster& cluster) { return migration::list(context, cluster, names); });
+                            [&](server::Cluster& cluster) { return migration::list(context, cluster, database, names); });
       });
 
   migration::LintOptions lint;
@@ -80,10 +84,17 @@ int main(int argc, char** argv) {
   const auto verb = [&](const char* name, const char* summary, migration::RollOut::Verb wanted) -> cli::Command& {
     return tool.command(name, summary)
         .with_oracle_or_data(directory)
+        .option("--database", database, database_help)
         .with_output()
         .option("--timeout", timeout, "timeout of a request to the cluster")
+        .option("--databases", order.fleet.pattern,
+                "work in all databases whose names match, such as 'shop_*'; repeat the command to resume")
+        .option("--jobs", order.fleet.jobs, "with --databases: how many at a time")
+        .between(1, 256)
+        .flag("--keep-going", order.fleet.keep_going, "with --databases: begin further ones after one has failed")
         .action([&, wanted](cli::Context& context) {
           order.verb = wanted;
+          order.database = database;
           order.files = files;
           order.dialect = migration::dialect_of(dialect, files);
           return with_cluster(

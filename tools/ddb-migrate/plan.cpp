@@ -43,9 +43,9 @@ class Planner {
         dialect_{dialect},
         rows_{rows} {}
 
-  Result<void> run() {
-    return gateway_.run([this]() -> Result<void> {
-      if (auto opened = gateway_.open(); !opened) return opened;
+  Result<void> run(const std::string& database) {
+    return gateway_.run([&]() -> Result<void> {
+      if (auto opened = gateway_.open({}, database); !opened) return opened;
       auto done = plan();
       gateway_.close();
       return done;
@@ -78,8 +78,7 @@ class Planner {
   }
 
   Result<migrate::Pending> pending() {
-    client::MetaClient meta{cluster_.oracle(), gateway_.fibers()};
-    const auto records = migrate::read_records(meta);
+    const auto records = migrate::read_records(gateway_.main().meta());
     if (!records) return std::unexpected(records.error());
     return migrate::pending(std::move(migrations_), *records);
   }
@@ -203,11 +202,11 @@ class Planner {
 
 }  // namespace
 
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, Dialect dialect,
-                  bool rows) {
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database,
+                  const std::vector<std::string>& files, Dialect dialect, bool rows) {
   auto migrations = read_migrations(files);
   if (!migrations) return std::unexpected(migrations.error());
-  return Planner{context, cluster, *std::move(migrations), dialect, rows}.run();
+  return Planner{context, cluster, *std::move(migrations), dialect, rows}.run(database);
 }
 
 }  // namespace ddb::migration

@@ -11,7 +11,7 @@
 namespace ddb::migration {
 
 /// `rows`: looks at all rows, and says which would not fit.
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::vector<std::string>& files, Dialect dialect,
-                  bool rows);
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database,
+                  const std::vector<std::string>& files, Dialect dialect, bool rows);
 
 }  // namespace ddb::migration

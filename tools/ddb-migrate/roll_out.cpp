@@ -43,55 +43,61 @@ Result<uint32_t> percent_of(std::string_view share) {
   return fail(Code::usage, std::string{share} + " is no share of the gateways", "say 0% to 100%");
 }
 
-const char* phase_of(const sql::OpenMigration& open) {
-  switch (open.step) {
-    case sql::MigrationStep::filling:
-    case sql::MigrationStep::proving: return "backfill";
-    case sql::MigrationStep::serving: return "read new";
-    case sql::MigrationStep::closing:
-    case sql::MigrationStep::leaving: return "clean up";
-    case sql::MigrationStep::undoing: return "abort";
+/// What a command reads once, however many databases it works in.
+struct Inputs {
+  std::vector<migrate::Migration> migrations{};
+  Worker::Bounds bounds{};
+};
+
+Result<Inputs> read_inputs(const RollOut& order) {
+  using Verb = RollOut::Verb;
+  const uint64_t jobs = order.fleet.pattern.empty() ? 1 : order.fleet.jobs;
+  Inputs inputs{.bounds = {.rate = order.rate == 0 ? 0 : std::max<uint64_t>(order.rate / jobs, 1), .condition = order.condition}};
+  if (!order.until.empty()) {
+    const auto until = time_of_day(order.until, std::time(nullptr));
+    if (!until) return std::unexpected(until.error());
+    inputs.bounds.until = *until;
   }
-  return "";
+  if (order.verb != Verb::start && order.verb != Verb::revert && order.verb != Verb::baseline) return inputs;
+  auto migrations = read_migrations(order.files);
+  if (!migrations) return std::unexpected(migrations.error());
+  inputs.migrations = *std::move(migrations);
+  return inputs;
 }
 
+/// Whether the command has work left in one of many databases.
+bool is_due(const RollOut& order, const Inputs& inputs, const Fleet::Records& records) {
+  const bool has_open = std::ranges::any_of(records, [](const auto& entry) { return entry.second.done_ms == 0; });
+  switch (order.verb) {
+    case RollOut::Verb::status: return false;
+    case RollOut::Verb::baseline: return true;
+    case RollOut::Verb::revert: return records.contains(order.name);
+    case RollOut::Verb::start: {
+      const auto pending = migrate::pending(inputs.migrations, records);
+      return has_open || !pending || !pending->migrations.empty();
+    }
+    default: return has_open;
+  }
+}
+
+/// The command in one database. In one of many it prints nothing: Fleet does.
 class Run {
  public:
-  Run(cli::Context& context, server::Cluster& cluster, const RollOut& order)
-      : context_{context}, order_{order}, loop_{cluster.loop()}, options_{cluster.options()}, gateway_{loop_, options_} {}
+  Run(cli::Context& context, const RollOut& order, const Inputs& inputs, Database& database)
+      : context_{context},
+        order_{order},
+        inputs_{inputs},
+        database_{database},
+        gateway_{database.gateway()},
+        prints_{order.fleet.pattern.empty()} {}
 
-  Result<void> run() {
-    loop_.on_signal({SIGINT, SIGTERM}, [this](int signal) {
-      signal_ = signal;
-      gateway_.fibers().stop();
-    });
-    auto done = gateway_.run([this] {
-      if (auto opened = gateway_.open(); !opened) return opened;
-      auto worked = work();
-      gateway_.close();
-      return worked;
-    });
-    if (signal_ != 0) context_.die_of(signal_);
-    return done;
-  }
-
- private:
-  Result<void> work() {
+  Result<void> work(client::ClusterClient& tools) {
     using Verb = RollOut::Verb;
-    if (order_.verb == Verb::baseline) {
-      const auto migrations = read_migrations(order_.files);
-      if (!migrations) return std::unexpected(migrations.error());
-      return baseline(context_, gateway_, *migrations, order_.dialect, order_.baseline, user_and_host());
-    }
+    if (order_.verb == Verb::baseline)
+      return baseline(prints_ ? &context_.out() : nullptr, database_, inputs_.migrations, order_.dialect, order_.baseline,
+                      user_and_host());
     migrate::Phases phases{world()};
-    Worker::Bounds bounds{.rate = order_.rate, .condition = order_.condition};
-    if (!order_.until.empty()) {
-      const auto until = time_of_day(order_.until, std::time(nullptr));
-      if (!until) return std::unexpected(until.error());
-      bounds.until = *until;
-    }
-    client::ClusterClient tools{loop_, options_};
-    Worker worker{loop_, gateway_, tools, user_and_host(), bounds};
+    Worker worker{tools.loop(), database_, tools, user_and_host(), inputs_.bounds};
     if (auto may = worker.may_work(); !may) return may;
     if (order_.verb == Verb::start) return start(phases, worker);
     if (order_.verb == Verb::revert) return revert(phases, worker);
@@ -109,6 +115,7 @@ class Run {
     return status();
   }
 
+ private:
   Result<void> act(migrate::Phases& phases, const std::string& name) {
     using Verb = RollOut::Verb;
     switch (order_.verb) {
@@ -127,7 +134,7 @@ class Run {
 
   /// And back, if that turns out to have been too early.
   Result<void> advance(migrate::Phases& phases, const std::string& name, uint32_t percent) {
-    const auto schema = gateway_.catalog().newest_schema();
+    const auto schema = database_.catalog().newest_schema();
     if (!schema) return std::unexpected(schema.error());
     const sql::OpenMigration* const was = (*schema)->find_open(name);
     if (const auto advanced = phases.advance(name, percent); !advanced) return std::unexpected(advanced.error());
@@ -135,11 +142,11 @@ class Run {
     migrate::Comparison comparison{std::min<Duration>(watch_patience, order_.watch / 4)};
     for (const Instant end = net::Loop::now() + order_.watch; net::Loop::now() < end;) {
       if (!gateway_.sleep(watch_pause)) return fail(Code::failed, "interrupted: the share does not change");
-      const auto use = sql::SchemaUseCounter::read(gateway_.meta());
+      const auto use = sql::SchemaUseCounter::read(database_.meta());
       if (!use) return std::unexpected(use.error());
       const auto worse = comparison.look(*use, net::Loop::now());
       if (!worse) continue;
-      if (auto back = gateway_.catalog().serve_migration(name, was->gateways, was->all); !back) return back;
+      if (auto back = database_.catalog().serve_migration(name, was->gateways, was->all); !back) return back;
       return fail(Code::failed, "the new schema is worse, so gateways give what they gave before: " + *worse);
     }
     return {};
@@ -148,7 +155,7 @@ class Run {
   /// Until its schema can be read, or it is not open.
   Result<void> wait(const std::string& name) {
     for (;;) {
-      const auto schema = gateway_.catalog().newest_schema();
+      const auto schema = database_.catalog().newest_schema();
       if (!schema) return std::unexpected(schema.error());
       if ((*schema)->find_open(name) == nullptr || sql::can_read(**schema, sql::Side::after)) return {};
       if (!gateway_.sleep(std::chrono::milliseconds{200})) return fail(Code::failed, "interrupted");
@@ -156,18 +163,18 @@ class Run {
   }
 
   Result<void> start(migrate::Phases& phases, Worker& worker) {
-    auto migrations = read_migrations(order_.files);
-    if (!migrations) return std::unexpected(migrations.error());
-    const auto records = migrate::read_records(gateway_.meta());
+    const auto records = migrate::read_records(database_.meta());
     if (!records) return std::unexpected(records.error());
-    auto pending = migrate::pending(*std::move(migrations), *records);
+    auto pending = migrate::pending(inputs_.migrations, *records);
     if (!pending) return std::unexpected(pending.error());
-    for (const std::string& late : pending->late) context_.note(late + " comes before migrations that are done: it runs now");
+    for (const std::string& late : pending->late) {
+      if (prints_) context_.note(late + " comes before migrations that are done: it runs now");
+    }
     if (pending->migrations.empty() && !phases.open()) {
-      context_.note("all migrations are done");
+      if (prints_) context_.note("all migrations are done");
       return {};
     }
-    const auto schema = gateway_.catalog().newest_schema();
+    const auto schema = database_.catalog().newest_schema();
     if (!schema) return std::unexpected(schema.error());
     auto translated = in_sqlite(order_.dialect, sql::migrated(**schema), std::move(pending->migrations));
     if (!translated) return std::unexpected(translated.error());
@@ -176,11 +183,10 @@ class Run {
   }
 
   Result<void> revert(migrate::Phases& phases, Worker& worker) {
-    auto migrations = read_migrations(order_.files);
-    if (!migrations) return std::unexpected(migrations.error());
-    const auto records = migrate::read_records(gateway_.meta());
+    Result<std::vector<migrate::Migration>> migrations = inputs_.migrations;
+    const auto records = migrate::read_records(database_.meta());
     if (!records) return std::unexpected(records.error());
-    const auto schema = gateway_.catalog().newest_schema();
+    const auto schema = database_.catalog().newest_schema();
     if (!schema) return std::unexpected(schema.error());
     const auto record = records->find(order_.name);
     std::erase_if(*migrations, [&](const migrate::Migration& one) {
@@ -195,6 +201,7 @@ class Run {
   /// A line for each step that took work, and one for where that has led.
   Result<void> started(const Result<std::string>& name, Worker& worker) {
     if (!name) return std::unexpected(name.error());
+    if (!prints_) return {};
     context_.out().columns({"migration", "phase", "step", "rows", "seconds"});
     for (const auto& step : worker.steps()) context_.out().row(*name, "backfill", step.step, step.total, step.seconds);
     context_.out().row(*name, order_.finish ? "done" : "read new", "", std::optional<uint64_t>{}, std::optional<uint64_t>{});
@@ -202,15 +209,17 @@ class Run {
   }
 
   void tell(const std::string& name, const char* phase) {
+    if (!prints_) return;
     context_.out().columns({"migration", "phase"});
     context_.out().row(name, phase);
   }
 
   /// Who gives the new schema to clients that do not say, and how far whoever fills it is.
   Result<void> status() {
-    const auto schema = gateway_.catalog().newest_schema();
+    if (!prints_) return {};
+    const auto schema = database_.catalog().newest_schema();
     if (!schema) return std::unexpected(schema.error());
-    const auto work = gateway_.meta().range(proto::migration_work_prefix, prefix_end(BytesView{proto::migration_work_prefix}));
+    const auto work = database_.meta().range(proto::migration_work_prefix, prefix_end(BytesView{proto::migration_work_prefix}));
     if (!work) return std::unexpected(work.error());
     context_.out().columns({"migration", "phase", "gateways", "step", "rows", "total", "seconds", "who"});
     for (const sql::OpenMigration& open : (*schema)->open) {
@@ -222,8 +231,8 @@ class Run {
                            ? proto::MigrationWork{}
                            : codec::decode<proto::MigrationWork>(at->value).value_or(proto::MigrationWork{});
       const auto known = [&](uint64_t number) { return now.step.empty() ? std::nullopt : std::optional{number}; };
-      context_.out().row(open.name, open.paused ? "paused" : phase_of(open), gateways.empty() ? "none" : gateways, now.step,
-                         known(now.done), known(now.total), known(now.seconds), now.who);
+      context_.out().row(open.name, phase_of(open), gateways.empty() ? "none" : gateways, now.step, known(now.done),
+                         known(now.total), known(now.seconds), now.who);
     }
     return {};
   }
@@ -234,10 +243,10 @@ class Run {
     std::string now_in_sql = cli::utc(millis);
     now_in_sql.pop_back();  // Z
     now_in_sql[now_in_sql.find('T')] = ' ';
-    return {.catalog = gateway_.catalog(),
+    return {.catalog = database_.catalog(),
             .kv = gateway_.kv(),
-            .meta = gateway_.meta(),
-            .session = [this] { return gateway_.session(); },
+            .meta = database_.meta(),
+            .session = [this] { return database_.session(); },
             .who = user_and_host(),
             .now_ms = millis,
             .now = std::move(now_in_sql)};
@@ -245,16 +254,38 @@ class Run {
 
   cli::Context& context_;
   const RollOut& order_;
-  net::Loop& loop_;
-  const client::ClusterOptions options_;
-  gateway::Gateway gateway_;
-  int signal_ = 0;
+  const Inputs& inputs_;
+  Database& database_;
+  gateway::Gateway& gateway_;
+  const bool prints_;
 };
 
 }  // namespace
 
 Result<void> roll_out(cli::Context& context, server::Cluster& cluster, const RollOut& order) {
-  return Run{context, cluster, order}.run();
+  const bool many = !order.fleet.pattern.empty();
+  if (many && !order.database.empty()) return fail(Code::usage, "--database and --databases exclude each other");
+  if (many && order.baseline.dry_run) return fail(Code::usage, "--dry-run is for one database", "name it with --database");
+  const auto inputs = read_inputs(order);
+  if (!inputs) return std::unexpected(inputs.error());
+  gateway::Gateway gateway{cluster.loop(), cluster.options()};
+  client::ClusterClient tools{cluster.loop(), cluster.options()};
+  const Fleet::Task task{.is_due = [&](const Fleet::Records& records) { return is_due(order, *inputs, records); },
+                         .work = [&](Database& database) { return Run{context, order, *inputs, database}.work(tools); }};
+  int caught = 0;
+  cluster.loop().on_signal({SIGINT, SIGTERM}, [&](int signal) {
+    caught = signal;
+    gateway.fibers().stop();
+  });
+  auto done = gateway.run([&] {
+    if (auto opened = gateway.open({}, order.database); !opened) return opened;
+    Database one{gateway};
+    auto worked = many ? Fleet{context, gateway, order.fleet, task}.run() : task.work(one);
+    gateway.close();
+    return worked;
+  });
+  if (caught != 0) context.die_of(caught);
+  return done;
 }
 
 }  // namespace ddb::migration

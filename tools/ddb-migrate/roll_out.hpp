@@ -8,6 +8,7 @@
 #include "baseline.hpp"
 #include "cli/tool.hpp"
 #include "env/clock.hpp"
+#include "fleet.hpp"
 #include "migrate/files.hpp"
 #include "server/cluster.hpp"
 
@@ -27,6 +28,8 @@ struct RollOut {
   std::string condition{};            // a command: the filling stops when it fails; empty: none
   Dialect dialect = Dialect::sqlite;  // of the files
   Baseline baseline{};
+  std::string database{};  // empty: the main one
+  FleetOptions fleet{};
 };
 
 /// Errors: bad_data, not_found, refused, try_again, and those of env::Meta.

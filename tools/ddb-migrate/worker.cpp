@@ -32,15 +32,21 @@ Result<int64_t> time_of_day(const std::string& text, int64_t now) {
   return std::mktime(&local);
 }
 
-Worker::Worker(net::Loop& loop, gateway::Gateway& gateway, client::ClusterClient& cluster, std::string who, const Bounds& bounds)
-    : loop_{loop}, gateway_{gateway}, cluster_{cluster}, bounds_{bounds}, pace_{bounds.rate}, who_{std::move(who)} {
-  gateway_.catalog().watch_work([this](const sql::WorkProgress& progress) { return went_on(progress); });
+Worker::Worker(net::Loop& loop, Database& database, client::ClusterClient& cluster, std::string who, const Bounds& bounds)
+    : loop_{loop},
+      database_{database},
+      gateway_{database.gateway()},
+      cluster_{cluster},
+      bounds_{bounds},
+      pace_{bounds.rate},
+      who_{std::move(who)} {
+  database_.catalog().watch_work([this](const sql::WorkProgress& progress) { return went_on(progress); });
 }
 
 Worker::~Worker() {
   end();
-  gateway_.catalog().watch_work({});
-  if (lease_.value != 0) (void)gateway_.meta().revoke(lease_);
+  database_.catalog().watch_work({});
+  if (lease_.value != 0) (void)database_.meta().revoke(lease_);
 }
 
 const std::vector<proto::MigrationWork>& Worker::steps() {
@@ -116,12 +122,12 @@ void Worker::feel(const Bytes& key) {
 
 /// For `status`, from anywhere. It is no matter if that fails.
 void Worker::tell(const std::string& migration) {
-  if (lease_.value == 0 || !gateway_.meta().keep_alive(lease_)) {
-    const auto lease = gateway_.meta().grant(lease_ms);
+  if (lease_.value == 0 || !database_.meta().keep_alive(lease_)) {
+    const auto lease = database_.meta().grant(lease_ms);
     if (!lease) return;
     lease_ = *lease;
   }
-  (void)gateway_.meta().txn(
+  (void)database_.meta().txn(
       {}, {{.key = proto::migration_work_prefix + migration, .value = codec::encode(*now_), .end = {}, .lease = lease_}});
 }
 

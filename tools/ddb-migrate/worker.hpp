@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "gateway/gateway.hpp"
+#include "database.hpp"
 #include "migrate/pace.hpp"
 #include "proto/migration.hpp"
 #include "shell/meter.hpp"
@@ -23,8 +23,8 @@ class Worker {
     std::optional<int64_t> until = {};  // Unix time, in seconds
     std::string condition = {};         // a command that has to succeed; empty: none
   };
-  /// Watches the gateway's catalog from now on.
-  Worker(net::Loop& loop, gateway::Gateway& gateway, client::ClusterClient& cluster, std::string who, const Bounds& bounds);
+  /// Watches the database's catalog from now on.
+  Worker(net::Loop& loop, Database& database, client::ClusterClient& cluster, std::string who, const Bounds& bounds);
   ~Worker();
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
@@ -43,6 +43,7 @@ class Worker {
   void tell(const std::string& migration);
 
   net::Loop& loop_;
+  Database& database_;
   gateway::Gateway& gateway_;
   client::ClusterClient& cluster_;
   const Bounds bounds_;

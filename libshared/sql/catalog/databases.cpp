@@ -8,11 +8,14 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "codec/database_keys.hpp"
 #include "codec/key.hpp"
 #include "env/dropped.hpp"
+#include "policy/place_rules.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/catalog/database_numbers.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/rename_database.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -23,7 +26,7 @@ namespace {
 
 constexpr std::string_view name_prefix = "databases/name/";
 constexpr std::string_view next_key = "databases/next";
-constexpr unsigned ids_log2 = 32;  // of tables and indexes, that each database has
+constexpr unsigned ids_log2 = codec::database_id_bits;
 
 Bytes name_key(std::string_view name) { return Bytes{name_prefix} + Bytes{name}; }
 Bytes prefix_of(uint64_t number) { return "database/" + proto::meta_id(number) + "/"; }
@@ -47,11 +50,13 @@ std::unexpected<Error> changed_meanwhile() {
 }
 
 /// All rows of all its tables.
-env::KeySpan rows_of(uint64_t number) {
-  env::KeySpan span;
-  codec::append_key_prefix(span.start, number << ids_log2, 0);
-  codec::append_key_prefix(span.end, (number + 1) << ids_log2, 0);
-  return span;
+env::KeySpan rows_of(uint64_t number) { return {codec::database_start(number), codec::database_start(number + 1)}; }
+
+/// Placement rules of all databases are kept together, by the keys that they apply to.
+bool is_place_rule(BytesView key) { return key.starts_with(policy::place_prefix); }
+
+env::MetaOp erase_place_rules(const env::KeySpan& rows) {
+  return erase(policy::place_key(rows.start), policy::place_key(rows.end));
 }
 
 Result<env::MetaEntry> read_name(env::Meta& meta, std::string_view name) {
@@ -166,13 +171,24 @@ Result<void> Databases::drop(std::string_view name) {
   }
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
-  const auto dropped =
-      meta_.txn({{name_key(name), entry->mod_revision}},
-                {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
-                 erase(all, prefix_end(all)), SchemaStore::drop_span(rows_of(record->number), 0),
-                 SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0)});
+  const auto dropped = meta_.txn(
+      {{name_key(name), entry->mod_revision}},
+      {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})), erase(all, prefix_end(all)),
+       erase_place_rules(rows_of(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
+       SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0)});
   if (!dropped) return std::unexpected(dropped.error());
   return dropped->succeeded ? Result<void>{} : changed_meanwhile();
+}
+
+Result<uint64_t> find_database_number(env::Meta& meta, std::string_view name) {
+  if (name.empty()) return 0;
+  const auto entry = read_name(meta, name);
+  if (!entry) return std::unexpected(entry.error());
+  const auto record = entry->mod_revision ? read_record(*entry) : Result<DatabaseRecord>{{DatabaseKind::dropped, 0}};
+  if (!record) return std::unexpected(record.error());
+  if (record->kind == DatabaseKind::dropped)
+    return fail(Code::not_found, fmt::format("there is no database {}", name), "leave out --database for the main one");
+  return record->number;
 }
 
 Result<void> rename_database(env::Meta& meta, std::string_view name, std::string_view new_name) {
@@ -199,6 +215,7 @@ DatabaseMeta::DatabaseMeta(env::Meta& meta, uint64_t number) : meta_{meta}, pref
 
 /// An empty schema would begin with the main database's table ids.
 Result<env::MetaRange> DatabaseMeta::range(BytesView key, BytesView end) {
+  if (is_place_rule(key)) return meta_.range(key, end);
   auto range = meta_.range(outside(key), end.empty() ? Bytes{} : outside(end));
   if (!range) return range;
   for (auto& entry : range->entries) entry.key.erase(0, prefix_.size());
@@ -212,6 +229,7 @@ Result<env::MetaRange> DatabaseMeta::range(BytesView key, BytesView end) {
 Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
   for (auto& compare : compares) compare.key.insert(0, prefix_);
   for (auto& op : ops) {
+    if (is_place_rule(op.key)) continue;
     op.key.insert(0, prefix_);
     if (!op.end.empty()) op.end.insert(0, prefix_);
   }
