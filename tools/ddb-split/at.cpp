@@ -11,8 +11,7 @@
 #include "keeper/splitter.hpp"
 #include "proto/meta_keys.hpp"
 #include "quantiles.hpp"
-#include "sql/row/key_literal.hpp"
-#include "sql/row/rows.hpp"
+#include "target.hpp"
 
 namespace ddb::split {
 
@@ -24,9 +23,9 @@ class Keys {
   explicit Keys(Session& session) : session_{session} {}
 
   Result<void> add(const std::string& table, const std::string& literals) {
-    const auto found = session_.table(table);
+    const auto found = Target::find(session_, table);
     if (!found) return std::unexpected(found.error());
-    const auto key = sql::key_of_literals(**found, literals);
+    const auto key = found->key(literals);
     if (!key) return std::unexpected(key.error());
     if (key->size() > env::long_bound_bytes_max) {
       return fail(Code::too_long, fmt::format("a key of {} bytes is none that a range can begin at", key->size()),
@@ -88,8 +87,6 @@ Result<void> wait_for_map(Session& session, std::set<uint64_t> made) {
 Result<void> split_all(Session& session, std::vector<Bytes> keys) {
   std::ranges::sort(keys);
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-  const auto schema = session.schema();
-  if (!schema) return std::unexpected(schema.error());
   const std::vector<Bytes> order = keeper::in_halves(keys);
   keeper::Splitter splitter{session.hands};
   auto next = splitter.take_ids(order.size());
@@ -101,7 +98,7 @@ Result<void> split_all(Session& session, std::vector<Bytes> keys) {
   for (const Bytes& key : order) {
     const auto done = splitter.at(key, *next);
     if (!done) return std::unexpected(done.error());
-    const auto name = sql::name_of_key(**schema, key);
+    const auto name = session.schemas.name_of(key);
     existed += done->existed;
     if (done->existed && order.size() == 1) session.context.note(fmt::format("range {} begins at {} {} already", done->range.id.value, name.table, name.literals));
     out.row(done->range.id, name.table, name.literals, uint64_t{done->existed});
@@ -130,10 +127,10 @@ Result<void> at(Session& session, const AtOptions& options) {
 }
 
 Result<void> even(Session& session, const EvenOptions& options) {
-  const auto table = session.table(options.table);
+  const auto table = Target::find(session, options.table);
   if (!table) return std::unexpected(table.error());
   // Nothing else shares the table's ranges.
-  const Bytes start = sql::row_prefix(**table);
+  const Bytes start = table->prefix();
   const Bytes end = prefix_end(start);
   auto keys = quantiles(session, {start, end}, options.ranges);
   if (!keys) return std::unexpected(keys.error());

@@ -4,8 +4,6 @@
 
 #include "cli/text.hpp"
 #include "hot_ranges.hpp"
-#include "list.hpp"
-#include "sql/row/key_literal.hpp"
 
 namespace ddb::split {
 
@@ -17,15 +15,16 @@ uint64_t wall_millis() {
 }
 
 /// False: nobody reads it.
-bool print(Session& session, const sql::Schema& schema, const MeasuredRange& range, const std::string& time) {
+bool print(Session& session, const MeasuredRange& range, const std::string& time) {
   const env::KeySpan& span = range.figures.descriptor.span;
-  const auto start = span.start.empty() ? sql::KeyName{} : sql::name_of_key(schema, span.start);
+  const auto start = session.schemas.name_of(span.start);
   const Rates rates = rates_of(range);
   const auto leader = range.leader ? std::optional{range.leader} : std::nullopt;
   const auto row = [&](const auto&... before) {
-    return session.context.out().row(before..., range.figures.descriptor.id, start.table, start.literals, end_of(schema, span),
-                                     leader, range.excess.by, range.excess.seconds, rates.requests, rates.rows, rates.cores * 100,
-                                     rates.bytes_in, rates.bytes_out, range.figures.bytes, to_hex(span.start));
+    return session.context.out().row(before..., range.figures.descriptor.id, start.table, start.literals,
+                                     session.schemas.end_of(span), leader, range.excess.by, range.excess.seconds, rates.requests,
+                                     rates.rows, rates.cores * 100, rates.bytes_in, rates.bytes_out, range.figures.bytes,
+                                     to_hex(span.start));
   };
   return time.empty() ? row() : row(time);
 }
@@ -40,15 +39,14 @@ void name_columns(Session& session, bool with_time) {
 /// `all`: by key, and also those that do little.
 Result<void> look(Session& session, bool all, const std::string& time,
                   const std::function<bool(const MeasuredRange&)>& is_wanted) {
-  const auto schema = session.schema();
-  if (!schema) return std::unexpected(schema.error());
   const auto limits = read_limits(session);
   if (!limits) return std::unexpected(limits.error());
   auto measured = measure(session, *limits, all);
   if (!measured) return std::unexpected(measured.error());
   if (!all) sort_by_heat(measured->ranges);
   for (const auto& range : measured->ranges) {
-    if (is_wanted(range) && !print(session, **schema, range, time)) return {};
+    if (!session.schemas.is_selected(range.figures.descriptor.span)) continue;
+    if (is_wanted(range) && !print(session, range, time)) return {};
   }
   for (const auto& line : measured->complaints) session.context.note(line);
   if (measured->complete) return {};
@@ -63,7 +61,7 @@ Result<void> hot(Session& session, const HotOptions& options) {
   const auto is_wanted = [&](const MeasuredRange& range) { return options.all || !range.excess.by.empty(); };
   if (!repeats) return look(session, options.all, {}, is_wanted);
   for (Instant next = net::Loop::now(); !session.context.out().failed(); session.pause(next - net::Loop::now())) {
-    session.forget_schema();
+    session.schemas.forget();
     if (const auto looked = look(session, options.all, cli::utc(wall_millis()), is_wanted); !looked)
       session.context.note(to_string(looked.error()));
     session.context.out().flush();

@@ -9,7 +9,7 @@
 #include "nodes.hpp"
 #include "places.hpp"
 #include "proto/neighbours.hpp"
-#include "sql/row/key_literal.hpp"
+#include "target.hpp"
 
 namespace ddb::split {
 
@@ -78,15 +78,7 @@ std::optional<NodeId> known(NodeId node) { return node ? std::optional{node} : s
 
 }  // namespace
 
-std::string end_of(const sql::Schema& schema, const env::KeySpan& span) {
-  if (span.end.empty()) return {};
-  const auto start = sql::name_of_key(schema, span.start), end = sql::name_of_key(schema, span.end);
-  return start.table == end.table ? end.literals : end.table + (end.literals.empty() ? "" : " " + end.literals);
-}
-
 Result<void> list(Session& session) {
-  const auto schema = session.schema();
-  if (!schema) return std::unexpected(schema.error());
   auto views = read_map(session);
   if (!views) return std::unexpected(views.error());
   const auto nodes = keeper::read_nodes(session.hands);
@@ -105,8 +97,9 @@ Result<void> list(Session& session) {
   out.columns({"id", "table", "start", "end", "replicas", "leader", "epoch", "size", "rows", "requests/s", "state", "place"});
   for (const ListedRange* view : sorted) {
     const auto& range = view->descriptor;
-    const auto start = range.span.start.empty() ? sql::KeyName{} : sql::name_of_key(**schema, range.span.start);
-    out.row(range.id, start.table, start.literals, end_of(**schema, range.span), nodes_of(range), known(view->leader),
+    if (!session.schemas.is_selected(range.span)) continue;
+    const auto start = session.schemas.name_of(range.span.start);
+    out.row(range.id, start.table, start.literals, session.schemas.end_of(range.span), nodes_of(range), known(view->leader),
             fmt::format("{}.{}", range.epoch.conf, range.epoch.split), view->bytes, view->rows, view->requests,
             view->state, standing->of(range));
   }
@@ -115,10 +108,9 @@ Result<void> list(Session& session) {
 }
 
 Result<void> where(Session& session, const WhereOptions& options) {
-  const auto schema = session.schema();
-  const auto table = session.table(options.table);
-  if (!table) return std::unexpected(table.error());
-  const auto key = sql::key_of_literals(**table, options.key);
+  const auto target = Target::find(session, options.table);
+  if (!target) return std::unexpected(target.error());
+  const auto key = target->key(options.key);
   if (!key) return std::unexpected(key.error());
   auto& ranges = session.cluster.ranges();
   const auto loaded = client::await<void>(session.scheduler, [&](client::Done<void> done) { ranges.load(std::move(done)); });
@@ -130,8 +122,8 @@ Result<void> where(Session& session, const WhereOptions& options) {
   const std::string* address = ranges.map().address(leader);
   auto& out = session.context.out();
   out.columns({"id", "start", "end", "replicas", "leader", "address", "epoch", "key"});
-  const auto start = range.span.start.empty() ? sql::KeyName{} : sql::name_of_key(**schema, range.span.start);
-  out.row(range.id, start.table + (start.literals.empty() ? "" : " " + start.literals), end_of(**schema, range.span),
+  const auto start = session.schemas.name_of(range.span.start);
+  out.row(range.id, start.table + (start.literals.empty() ? "" : " " + start.literals), session.schemas.end_of(range.span),
           nodes_of(range), known(leader), address != nullptr ? *address : std::string{},
           fmt::format("{}.{}", range.epoch.conf, range.epoch.split), to_hex(*key));
   return {};

@@ -12,9 +12,6 @@ struct WhereOptions {
   std::string key;
 };
 
-/// As in column `end`: the end of a table's last range is where the next one begins.
-std::string end_of(const sql::Schema& schema, const env::KeySpan& span);
-
 /// unavailable: not every node answered; what is known is printed all the same.
 Result<void> list(Session& session);
 Result<void> where(Session& session, const WhereOptions& options);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/database_keys.hpp"
 #include "policy/place_rules.hpp"
 #include "sql/row/index_entries.hpp"
 
@@ -37,11 +38,12 @@ Result<void> renew_local_parts(Session& session) {
   client::MetaClient meta{session.cluster.oracle(), session.scheduler};
   const auto entries = meta.range(policy::place_prefix, prefix_end(BytesView{policy::place_prefix}));
   if (!entries) return std::unexpected(entries.error());
-  session.forget_schema();
+  session.schemas.forget();
   for (const env::MetaEntry& entry : entries->entries) {
     auto rule = codec::decode<policy::PlaceRule>(entry.value);
     if (!rule || rule->by_region.empty()) continue;
-    const auto schema = session.schema();
+    const auto schema = session.schemas.of(codec::database_of_key(rule->by_region.front()));
+    if (!schema && schema.error().code == Code::not_found) continue;  // its database was dropped
     if (!schema) return std::unexpected(schema.error());
     for (const auto& [id, table] : (*schema)->tables) {
       if (sql::row_prefix(table) != rule->by_region.front()) continue;

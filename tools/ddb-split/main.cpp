@@ -1,4 +1,5 @@
 // ddb-split: split, merge, move, show and compare ranges. See ddb-split(1).
+#include "advise.hpp"
 #include "at.hpp"
 #include "auto.hpp"
 #include "check.hpp"
@@ -22,6 +23,10 @@ int main(int argc, char** argv) {
     return tool.command(name, summary).with_oracle().with_output()
         .option("--timeout", timeout, "timeout of a request to the cluster, such as 500ms or 10s");
   };
+  std::string database;
+  const auto in_database = [&](const char* name, const char* summary) -> cli::Command& {
+    return verb(name, summary).option("--database", database, "database created by CREATE DATABASE; default: tables of the main one, ranges of all");
+  };
   cli::Log log;
   bool logs = false;  // it is a daemon
   const auto with_cluster = [&](auto act) -> cli::Action {
@@ -31,20 +36,21 @@ int main(int argc, char** argv) {
       split::Session session{context, {.oracles = *std::move(oracles),
                                        .timeout = timeout,
                                        .warning = [&](const std::string& line) { logs ? log.warning(cli::as_event("trouble", line)) : context.note(line); }}};
+      if (auto selected = session.schemas.select(database); !selected) return selected;
       return act(session);
     };
   };
 
   split::AtOptions at;
-  verb("at", "split at these keys")
-      .option("table_name", at.table, "table; -: read lines with a table and a key from the standard input")
+  in_database("at", "split at these keys")
+      .option("table_name", at.table, "table, or TABLE.INDEX; -: read lines with a table and a key from the standard input")
       .option("key_values", at.keys, "SQL literals, such as 17, \"'text'\" or \"(17, 'text')\"; -: read them from the standard input")
       .option("--key", at.hex, "stored key in hexadecimal, instead; can be repeated")
       .action(with_cluster([&](split::Session& session) { return split::at(session, at); }));
 
   split::EvenOptions even;
-  verb("even", "split a table into ranges with about equal numbers of rows")
-      .option("table_name", even.table, "table").required()
+  in_database("even", "split a table into ranges with about equal numbers of rows")
+      .option("table_name", even.table, "table, or TABLE.INDEX").required()
       .option("ranges", even.ranges, "number of ranges").required().between(1, 100'000)
       .action(with_cluster([&](split::Session& session) { return split::even(session, even); }));
 
@@ -54,7 +60,7 @@ int main(int argc, char** argv) {
       .action(with_cluster([&](split::Session& session) { return split::merge(session, merge); }));
 
   split::PlaceOptions place;
-  verb("place", "set or print placement rules for a table, an index or rows")
+  in_database("place", "set or print placement rules for a table, an index or rows")
       .option("table_name", place.table, "table, or TABLE.INDEX; default: print all rules")
       .option("key_values", place.key, "SQL literals: only rows whose keys begin with these")
       .option("--region", place.regions, "region of the leader; with --survive followed by others, the nearest first, such as eu,us,apac")
@@ -75,7 +81,7 @@ int main(int argc, char** argv) {
       .option("who", present.who, "only the leader, replicas everywhere, or the caches of gateways").required().one_of({"leader", "everywhere", "gateways"})
       .action(with_cluster([&](split::Session& session) { return split::present(session, present); }));
 
-  verb("list", "print a line per range, ordered by key")
+  in_database("list", "print a line per range, ordered by key")
       .action(with_cluster([&](split::Session& session) { return split::list(session); }));
 
   split::AutoOptions look_after;
@@ -93,6 +99,9 @@ int main(int argc, char** argv) {
       .option("range", asked, "range id").required()
       .action(with_cluster([&](split::Session& session) { return split::why(session, asked); }));
 
+  in_database("advise", "propose table groups, from keys and observed commits")
+      .action(with_cluster([&](split::Session& session) { return split::advise(session); }));
+
   split::CheckOptions check;
   verb("check", "compare the replicas of ranges")
       .option("range", check.ranges, "range ids; default: all")
@@ -100,19 +109,19 @@ int main(int argc, char** argv) {
       .action(with_cluster([&](split::Session& session) { return split::check(session, check); }));
 
   split::WhereOptions where;
-  verb("where", "print the range that contains a key")
-      .option("table_name", where.table, "table").required()
+  in_database("where", "print the range that contains a key")
+      .option("table_name", where.table, "table, or TABLE.INDEX").required()
       .option("key_values", where.key, "SQL literals").required()
       .action(with_cluster([&](split::Session& session) { return split::where(session, where); }));
 
   split::HotOptions hot;
-  verb("hot", "print the ranges that exceed a threshold, and for how long")
+  in_database("hot", "print the ranges that exceed a threshold, and for how long")
       .flag("--all", hot.all, "all ranges, ordered by key")
       .option("--every", hot.every, "repeat at this interval, such as 10s, for heatmap")
       .action(with_cluster([&](split::Session& session) { return split::hot(session, hot); }));
 
   std::chrono::microseconds refresh = std::chrono::seconds{2};
-  verb("top", "watch nodes and the busiest ranges; q exits")
+  in_database("top", "watch nodes and the busiest ranges; q exits")
       .option("--every", refresh, "update interval, such as 2s")
       .action(with_cluster([&](split::Session& session) { return split::top(session, refresh); }));
 

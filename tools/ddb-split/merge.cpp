@@ -75,14 +75,14 @@ Result<void> check_neighbours(const std::vector<proto::RangeDescriptor>& ranges)
 }
 
 /// Y2: where a rule ends its range does.
-Result<void> check_borders(Session& session, const Nodes& nodes, const sql::Schema& schema, const std::vector<proto::RangeDescriptor>& ranges) {
+Result<void> check_borders(Session& session, const Nodes& nodes, const std::vector<proto::RangeDescriptor>& ranges) {
   const auto rules = keeper::read_rules(session.hands);
   if (!rules) return std::unexpected(rules.error());
   const policy::Places places{*rules, policy::regions_of(nodes)};
   for (size_t i = 0; i < std::max<size_t>(ranges.size(), 2) - 1; ++i) {
     const auto* area = places.border(ranges[i].span.end);
     if (area == nullptr) continue;
-    const std::string name = name_of_prefix(schema, area->rule ? area->rule->prefix : area->cached_by);
+    const std::string name = name_of_prefix(session, area->rule ? area->rule->prefix : area->cached_by);
     return fail(Code::refused, fmt::format("the rule for {} begins or ends behind range {}", name, ranges[i].id.value),
                 "ddb-split place --drop removes a rule");
   }
@@ -109,9 +109,7 @@ Result<void> merge(Session& session, const MergeOptions& options) {
   const auto ranges = find_all(session, *nodes, options.ranges);
   if (!ranges) return std::unexpected(ranges.error());
   if (auto ok = check_neighbours(*ranges); !ok) return ok;
-  const auto schema = session.schema();
-  if (!schema) return std::unexpected(schema.error());
-  if (auto free = check_borders(session, *nodes, **schema, *ranges); !free) return free;
+  if (auto free = check_borders(session, *nodes, *ranges); !free) return free;
   auto& out = session.context.out();
   out.columns({"id", "table", "start", "end"});
   proto::RangeDescriptor whole = ranges->front();
@@ -119,8 +117,8 @@ Result<void> merge(Session& session, const MergeOptions& options) {
     const auto merged = keeper::merge_with_next(session.hands, whole.id);
     if (!merged) return std::unexpected(merged.error());
     whole = *merged;
-    const auto start = merged->span.start.empty() ? sql::KeyName{} : sql::name_of_key(**schema, merged->span.start);
-    out.row(merged->id, start.table, start.literals, end_of(**schema, merged->span));
+    const auto start = session.schemas.name_of(merged->span.start);
+    out.row(merged->id, start.table, start.literals, session.schemas.end_of(merged->span));
     wait_for_map(session, *merged);
   }
   return {};

@@ -130,14 +130,14 @@ Result<PlaceRule> make_rule(const PlaceOptions& options, const Subject& subject,
 
 class Printer {
  public:
-  Printer(Session& session, const sql::Schema& schema) : session_{session}, schema_{schema} {
+  explicit Printer(Session& session) : session_{session} {
     session_.context.out().columns({"of", "by", "replicas", "readers", "far_trips", "region_lost"});
   }
 
   void print(const PlaceRule& rule) {
     if (rule.regions.empty()) {
       const std::optional<std::string> any;
-      session_.context.out().row(name_of_prefix(schema_, rule.prefix), any, any, std::string{"gateways"}, any, any);
+      session_.context.out().row(name_of_prefix(session_, rule.prefix), any, any, std::string{"gateways"}, any, any);
       return;
     }
     const auto quotas = policy::quotas_of(rule);
@@ -148,7 +148,7 @@ class Printer {
     // E2: of a global one, for the farthest before that.
     const int far_trips = rule.global ? 2 : quotas.front().voters * 2 > rule.replicas ? 0 : 1;
     const std::string others = by_region ? "another one" : quotas.size() > 1 ? quotas[1].region : "";
-    session_.context.out().row(name_of_prefix(schema_, rule.prefix),
+    session_.context.out().row(name_of_prefix(session_, rule.prefix),
                                by_region ? std::optional<std::string>{"region"} : std::nullopt,
                                by_region ? fmt::format("{}", rule.replicas) : text_of(quotas), readers, far_trips,
                                rule.survives ? "goes on in " + others : "waits for it");
@@ -156,7 +156,6 @@ class Printer {
 
  private:
   Session& session_;
-  const sql::Schema& schema_;
 };
 
 /// Y3: what writes of these rows touch that is led elsewhere.
@@ -201,15 +200,17 @@ Result<void> place(Session& session, const PlaceOptions& options) {
   const auto schema = session.schema();
   if (!schema) return std::unexpected(schema.error());
   if (options.table.empty()) {
-    Printer printer{session, **schema};
-    for (const PlaceRule& rule : *rules) printer.print(rule);
+    Printer printer{session};
+    for (const PlaceRule& rule : *rules) {
+      if (session.schemas.is_selected({rule.prefix, prefix_end(rule.prefix)})) printer.print(rule);
+    }
     return {};
   }
   const auto subject = find_subject(session, options);
   if (!subject) return std::unexpected(subject.error());
   if (options.drop) {
     if (std::ranges::count(*rules, subject->prefix, &PlaceRule::prefix) == 0)
-      return fail(Code::not_found, "there is no rule for " + name_of_prefix(**schema, subject->prefix),
+      return fail(Code::not_found, "there is no rule for " + name_of_prefix(session, subject->prefix),
                   "ddb-split place prints all rules");
     return write(session, subject->prefix, std::nullopt);
   }
@@ -218,7 +219,7 @@ Result<void> place(Session& session, const PlaceOptions& options) {
   const auto regions = policy::regions_of(*nodes);
   const auto rule = make_rule(options, *subject, regions);
   if (!rule) return std::unexpected(rule.error());
-  Printer{session, **schema}.print(*rule);
+  Printer{session}.print(*rule);
   note_crossings(session, **schema, *subject, *rule, policy::Places{*rules, regions});
   for (const std::string& region : rule->regions) {
     if (!regions.contains(region))

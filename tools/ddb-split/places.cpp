@@ -29,9 +29,9 @@ std::string text_of(const std::vector<policy::Quota>& quotas) {
   return text;
 }
 
-std::string name_of_prefix(const sql::Schema& schema, const Bytes& prefix) {
-  sql::KeyName name = sql::name_of_key(schema, prefix);
-  if (name.table.empty()) name = sql::name_of_key(schema, prefix + '\0');  // a table's ends before the index
+std::string name_of_prefix(Session& session, const Bytes& prefix) {
+  sql::KeyName name = session.schemas.name_of(prefix);
+  if (name.table.empty()) name = session.schemas.name_of(prefix + '\0');  // a table's ends before the index
   if (name.table.empty()) return to_hex(prefix);
   return name.literals.empty() ? name.table : name.table + " " + name.literals;
 }

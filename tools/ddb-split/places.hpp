@@ -11,7 +11,7 @@ Result<policy::Places> read_places(Session& session);
 /// "eu:3", "eu:2,us:2,apac:1"
 std::string text_of(const std::vector<policy::Quota>& quotas);
 /// "orders", "orders.by_day", "orders 'eu'"; in hexadecimal if it is none of the schema's.
-std::string name_of_prefix(const sql::Schema& schema, const Bytes& prefix);
+std::string name_of_prefix(Session& session, const Bytes& prefix);
 
 /// How ranges stand to their rules, for who prints them.
 class Standing {

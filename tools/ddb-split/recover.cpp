@@ -70,7 +70,6 @@ class Recoverer {
   }
 
   Result<void> print() {
-    const auto schema = session_.schema();
     auto& out = session_.context.out();
     out.columns({"id", "table", "start", "replicas", "lost", "survivor", "last", "committed"});
     for (const Recovery& recovery : plan_) {
@@ -78,7 +77,7 @@ class Recoverer {
       std::set<uint64_t> members, lost;
       for (const auto& replica : range.replicas) members.insert(replica.node.value);
       for (const auto& replica : recovery.lost) lost.insert(replica.node.value);
-      const auto start = schema && !range.span.start.empty() ? sql::name_of_key(**schema, range.span.start) : sql::KeyName{};
+      const auto start = session_.schemas.name_of(range.span.start);
       const auto* survivor = recovery.survivor ? &recovery.survivor->replica : nullptr;
       out.row(range.id, start.table, start.literals, joined(members), joined(lost),
               survivor != nullptr ? std::optional{node_of(range, survivor->replica)} : std::nullopt,

@@ -17,16 +17,6 @@ Session::Session(Session& other, client::Scheduler& fibers) : context{other.cont
 
 Session::~Session() = default;
 
-Result<const sql::Schema*> Session::schema() {
-  if (!schema_) {
-    client::MetaClient meta{cluster.oracle(), scheduler};
-    auto stored = sql::SchemaStore{meta}.load();
-    if (!stored) return std::unexpected(stored.error());
-    schema_ = std::move(stored->schema);
-  }
-  return &*schema_;
-}
-
 Result<const sql::Table*> Session::table(std::string_view name) {
   const auto all = schema();
   if (!all) return std::unexpected(all.error());

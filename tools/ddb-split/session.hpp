@@ -6,6 +6,7 @@
 #include "cli/tool.hpp"
 #include "client/admin_client.hpp"
 #include "client/kv_client.hpp"
+#include "schemas.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::split {
@@ -20,9 +21,8 @@ class Session {
   Session(Session& other, client::Scheduler& fibers);
   ~Session();
 
-  /// Loaded at the first call.
-  Result<const sql::Schema*> schema();
-  void forget_schema() { schema_.reset(); }  // for those who look again and again
+  /// Of the database that --database names.
+  Result<const sql::Schema*> schema() { return schemas.of(schemas.selected()); }
   /// not_found: there is no such table.
   Result<const sql::Table*> table(std::string_view name);
 
@@ -36,9 +36,7 @@ class Session {
   client::ClusterClient& cluster;
   client::Scheduler& scheduler;
   client::AdminClient hands;
-
- private:
-  std::optional<sql::Schema> schema_;
+  Schemas schemas{hands.meta()};
 };
 
 }  // namespace ddb::split

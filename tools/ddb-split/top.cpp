@@ -61,18 +61,19 @@ std::string nodes_table(const Measured& measured) {
   return table.take();
 }
 
-std::string ranges_table(const Measured& measured, const sql::Schema& schema, size_t most) {
+std::string ranges_table(const Measured& measured, Session& session, size_t most) {
   Table table{{"range", "table", "from", "to", "leader", "requests/s", "cpu", "in/s", "out/s", "size", "above"},
               {-1, 1, 1, 1, -1, -1, -1, -1, -1, -1, 1}};
   for (const auto& range : measured.ranges) {
+    if (!session.schemas.is_selected(range.figures.descriptor.span)) continue;
     if (most-- == 0) break;
     const env::KeySpan& span = range.figures.descriptor.span;
-    const auto start = span.start.empty() ? sql::KeyName{} : sql::name_of_key(schema, span.start);
+    const auto start = session.schemas.name_of(span.start);
     const Rates rates = rates_of(range);
     const std::string above = range.excess.by.empty()     ? ""
                               : range.excess.seconds == 0 ? range.excess.by
                                                           : fmt::format("{} for {} s", range.excess.by, range.excess.seconds);
-    table.row(range.figures.descriptor.id, start.table, start.literals, end_of(schema, span),
+    table.row(range.figures.descriptor.id, start.table, start.literals, session.schemas.end_of(span),
               range.leader ? std::to_string(range.leader.value) : "?",
               fmt::format("{:.0f}", static_cast<double>(range.figures.requests_per_1000s) / 1000), percent(rates.cores),
               cli::short_number(rates.bytes_in), cli::short_number(rates.bytes_out),
@@ -82,9 +83,7 @@ std::string ranges_table(const Measured& measured, const sql::Schema& schema, si
 }
 
 Result<std::string> page(Session& session, size_t lines) {
-  session.forget_schema();
-  const auto schema = session.schema();
-  if (!schema) return std::unexpected(schema.error());
+  session.schemas.forget();
   const auto limits = read_limits(session);
   if (!limits) return std::unexpected(limits.error());
   auto measured = measure(session, *limits, false);
@@ -94,7 +93,7 @@ Result<std::string> page(Session& session, size_t lines) {
   for (const auto& line : measured->complaints) text += cli::one_line(line) + "\n";
   text += "\n";
   const size_t taken = static_cast<size_t>(std::ranges::count(text, '\n')) + 2;  // and two of headings
-  return text + ranges_table(*measured, **schema, lines > taken ? lines - taken : 0);
+  return text + ranges_table(*measured, session, lines > taken ? lines - taken : 0);
 }
 
 }  // namespace

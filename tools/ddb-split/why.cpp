@@ -4,10 +4,13 @@
 
 #include <algorithm>
 
+#include "codec/database_keys.hpp"
+#include "codec/tenant_prefix.hpp"
 #include "command.hpp"
 #include "keeper/gather.hpp"
 #include "keeper/leader_election.hpp"
 #include "keeper/rules.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::split {
 
@@ -17,6 +20,26 @@ namespace {
 void note_absence(Session& session) {
   const auto election = session.hands.meta().range(keeper::office_key, {});
   if (election && election->entries.empty()) session.context.note("no process manages the ranges: run ddb-split auto");
+}
+
+/// No split helps a table whose new rows all go to its end.
+void suggest_spreading(Session& session, const proto::RangeFigures& figures) {
+  if (!policy::is_ascending(figures)) return;
+  std::map<uint64_t, size_t> writes;  // by table
+  for (const auto& rows : figures.sample) {
+    BytesView key = rows.first;
+    uint64_t table = 0, index = 0;
+    if (rows.writes && codec::tenant_prefix(key).empty() && codec::take_key_prefix(key, table, index)) ++writes[table];
+  }
+  for (const auto& [id, count] : writes) {
+    if (2 * count <= figures.sample.size()) continue;
+    const auto schema = session.schemas.of(id >> codec::database_id_bits);
+    if (!schema || !(*schema)->tables.contains(id)) continue;
+    const std::string& name = (*schema)->tables.at(id).name;
+    session.context.out().row("advice",
+                              "the keys of " + name + " ascend, so one range gets all new rows: spread them, see ddb-scale(7)",
+                              "PRAGMA spread_tables = " + sql::quote_text(sql::quote_name(name)) + ";");
+  }
 }
 
 }  // namespace
@@ -44,6 +67,11 @@ Result<void> why(Session& session, uint64_t range) {
     const std::string reason = decision.acts() ? "due: " + decision.reason : decision.reason;
     out.row(policy::name_of(decision.job), cuts ? reason : reason + ": " + cuts.error().message,
             command.empty() || !cuts ? std::nullopt : std::optional{command});
+  }
+  for (const auto& node : gathered->figures.said) {
+    for (const auto& figures : node.ranges) {
+      if (figures.descriptor.id == RangeId{range} && figures.leader == figures.replica) suggest_spreading(session, figures);
+    }
   }
   return {};
 }
