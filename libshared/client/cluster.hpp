@@ -4,6 +4,7 @@
 #include "client/lock_watch.hpp"
 #include "client/readers.hpp"
 #include "client/router.hpp"
+#include "txn/read_cache.hpp"
 
 namespace ddb::client {
 
@@ -24,6 +25,7 @@ class ClusterClient {
   RangeCache& ranges() { return ranges_; }
   Router& router() { return router_; }
   Readers& readers() { return readers_; }
+  txn::ReadCache& read_cache() { return read_cache_; }
   LockWatch& locks() { return locks_; }
   const ClusterOptions& options() const { return options_; }
   Figures& figures() { return figures_; }
@@ -32,6 +34,7 @@ class ClusterClient {
   net::Loop& loop_;
   ClusterOptions options_;
   Figures figures_;
+  txn::ReadCache read_cache_;
   net::Identity identity_;  // its cluster is learnt from the oracle
   OracleClient oracle_;
   RangeCache ranges_;

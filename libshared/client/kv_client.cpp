@@ -39,7 +39,7 @@ class FiberTxn : public env::KvTxn {
 
   Result<std::optional<Bytes>> get_now(const Bytes& key) override {
     using Value = std::optional<Bytes>;
-    if (txn_ || first_ || cluster_.ranges().map().reads_near(key))
+    if (txn_ || first_ || cluster_.ranges().map().reads_near(key) || cluster_.read_cache().knows(key))
       return await<Value>(scheduler_, [&](Done<Value> done) { txn().get_now(key, std::move(done)); });
     const Instant deadline = deadline_from_now();
     auto reply = await<proto::RangeReply>(scheduler_, [&](Done<proto::RangeReply> done) {
@@ -48,7 +48,7 @@ class FiberTxn : public env::KvTxn {
       cluster_.router().send(key, std::move(request), 0, deadline, std::move(done), proto::Errand::begins);
     });
     auto* const read = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
-    if (read == nullptr || read->values.size() != 1 || !read->busy.empty())
+    if (read == nullptr || read->values.size() != 1 || !read->busy.empty() || read->lease)
       return await<Value>(scheduler_, [&](Done<Value> done) { txn().got_now(key, std::move(reply), deadline, std::move(done)); });
     first_ = {key, read->read_ts};
     if (env::ReadCounts* const counts = options_.counts) {

@@ -51,8 +51,9 @@ uint64_t rows_returned(const proto::ReadReply& reply) {
   return present(reply.values) + reply.rows.size() + present(reply.followed);
 }
 
-txn::Options with_ranges(txn::Options options, const txn::Ranges& ranges) {
-  options.ranges = &ranges;
+txn::Options with_ranges(txn::Options options, ClusterClient& cluster) {
+  options.ranges = &cluster.ranges().map();
+  options.cache = &cluster.read_cache();
   return options;
 }
 
@@ -65,7 +66,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
       : cluster{the_cluster},
         lease{the_lease},
         interrupted{is_interrupted},
-        coordinator{with_ranges(options, the_cluster.ranges().map())},
+        coordinator{with_ranges(options, the_cluster)},
         scans{the_cluster.ranges().map(),
               {.start = [this](const Bytes& key, proto::ReadRequest request,
                                ReadCallback callback) { return read(key, std::move(request), std::move(callback)); },
@@ -292,7 +293,7 @@ Txn::Impl::ReadCallback Txn::Impl::traced(const Bytes& key, ReadCallback callbac
       env::ReadTrace& line = trace->emplace_back(key, route != nullptr ? route->descriptor.id : RangeId{});
       for (const auto& value : reply->values) line.bytes += value ? value->size() : 0;
       for (const auto& value : reply->followed) line.bytes += value ? value->size() : 0;
-      const auto answerer = cluster.router().answerer();
+      const auto answerer = reply->from_cache ? Router::Answerer{{}, "cached in the gateway"} : cluster.router().answerer();
       line.address = answerer.address;
       line.reason = answerer.reason;
       line.rows = rows_returned(*reply);

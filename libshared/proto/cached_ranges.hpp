@@ -1,4 +1,4 @@
-// Marks the ranges whose rows gateways may cache.
+// Marks the ranges whose rows gateways may cache (E5).
 #pragma once
 
 #include <cstdint>

@@ -129,6 +129,16 @@ struct ReadRequest {
   }
 };
 
+/// E5: nothing in `span` commits above `since` and at or below `until`. It cannot be revoked.
+struct ReadLease {
+  env::KeySpan span;
+  Timestamp since;
+  Timestamp until;
+
+  bool operator==(const ReadLease&) const = default;
+  static constexpr auto fields() { return FieldList<&ReadLease::span, &ReadLease::since, &ReadLease::until>{}; }
+};
+
 struct ReadReply {
   std::vector<std::optional<Bytes>> values;  // one per key
   std::vector<env::KeyValue> rows;
@@ -143,13 +153,15 @@ struct ReadReply {
   uint32_t skipped = 0;              // keys that were examined besides those in `rows`
   std::vector<env::SpanResult> spans{};  // these two, with `rows`, as in env::BatchPage
   std::vector<std::optional<Bytes>> followed{};
+  std::optional<ReadLease> lease{};
+  bool from_cache = false;  // of the gateway (E6); not sent
 
   bool operator==(const ReadReply&) const = default;
   static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
                      &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index, &ReadReply::skipped,
-                     &ReadReply::spans, &ReadReply::followed>{};
+                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease>{};
   }
 };
 

@@ -391,6 +391,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
 void DataMachine::begin_term(Timestamp fresh) {
   floor_known_ = true;
   term_began_ = host_.now();
+  term_floor_ = std::max(term_floor_, fresh);
   if (DDB_KEEPS("L2")) {
     floor_.raise_all(fresh);
     record_floor_.raise_all(fresh);
@@ -520,7 +521,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
-      read->ahead = ahead_open_;
+      offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.moved_from) tell_move(task, *read);
       share_rest(std::get<proto::ReadRequest>(task.request.body), *read);

@@ -180,6 +180,7 @@ class DataMachine : public replica::Machine {
   Timestamp promised() const;
   void begin_ahead(Timestamp fresh);
   bool is_calm() const;
+  void offer_lease(const proto::ReadRequest& request, proto::ReadReply& reply);
   void prepare_change(const proto::RangeRequestBody& body);
   bool awaits_answers(TaskId id, Task& task);
   void ask_back();
@@ -297,6 +298,8 @@ class DataMachine : public replica::Machine {
   GrantedReadLeases given_;
   bool ahead_open_ = false;                // E4: promises are out, and none was taken back
   Share ahead_share_;
+  Timestamp term_floor_;                   // above the commits that `last_commit_` does not know
+  Timestamp gateways_until_;               // E5: where leases of gateways end, while `ahead_open_`; zero: they get none
   std::vector<TaskId> awaiting_answers_;   // E2
   Instant changed_{};                      // when something was last to be
   Instant next_promise_{};

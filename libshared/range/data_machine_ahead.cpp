@@ -1,7 +1,8 @@
-// The present on any replica, and what may be written meanwhile: nothing (E1 to E4).
+// The present on any replica, and what may be written meanwhile: nothing (E1 to E5).
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "proto/cached_ranges.hpp"
 #include "range/data_machine.hpp"
 #include "range/split.hpp"
 #include "replica/check_request.hpp"
@@ -64,6 +65,13 @@ void DataMachine::look_ahead(Timestamp fresh, bool leased) {
   if (calm && !ahead_open_) next_promise_ = host_.now();
   ahead_open_ = calm;
   if (record().ahead_ms > 0) ahead_share_.note(calm, host_.now());
+  gateways_until_ = {};
+  if (record().ahead_ms == proto::cached_ahead_ms) {
+    // The next write waits for the lease, so a range that was written lately grants short ones.
+    const auto quiet_ms = static_cast<uint64_t>((host_.now() - changed_) / std::chrono::milliseconds{1});
+    gateways_until_ = Timestamp{fresh.value + Timestamp::of(std::min<uint64_t>(quiet_ms / 2, record().ahead_ms), 0).value};
+    return;
+  }
   if (!calm || host_.now() < next_promise_) return;
   next_promise_ = host_.now() + promise_interval;
   const Timestamp until{fresh.value + Timestamp::of(record().ahead_ms, 0).value};
@@ -74,6 +82,16 @@ void DataMachine::look_ahead(Timestamp fresh, bool leased) {
       host_.tell(member.id, *promise);
   }
   if (given_.any_silent()) ask_back();
+}
+
+/// E1, E5. A transaction that locks a row to write it would wait for its own lease, and one that reads the past needs none.
+void DataMachine::offer_lease(const proto::ReadRequest& request, proto::ReadReply& reply) {
+  reply.ahead = ahead_open_ && !gateways_until_;
+  if (!ahead_open_ || !gateways_until_ || request.anywhere) return;
+  const bool refers = request.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none;
+  if (request.update_id && !refers) return;
+  if (DDB_KEEPS("E5")) given_.begin(gateways_until_);
+  reply.lease = {host_.descriptor().span, std::max(term_floor_, last_commit_), gateways_until_};
 }
 
 /// Nothing is under way, nor was a moment ago. Whoever does not know of promises does not keep E3 either, should he lead.

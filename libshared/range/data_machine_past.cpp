@@ -54,7 +54,10 @@ proto::RangeReply DataMachine::read_closed(const proto::RangeRequest& request) {
   if (!is_routed(request)) return redirect_for(request);
   if (!is_settled) held_.read(read.read_ts);
   proto::RangeReply reply = read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
-  if (auto* done = std::get_if<proto::ReadReply>(&reply)) done->ahead = ahead_open_ || ahead > *closed;
+  if (auto* done = std::get_if<proto::ReadReply>(&reply)) {
+    offer_lease(read, *done);
+    done->ahead |= ahead > *closed;
+  }
   if (std::holds_alternative<proto::Locked>(reply)) return proto::Behind{Why::locked, *closed};
   const auto* error = std::get_if<Error>(&reply);
   if (error != nullptr && error->code == Code::bad_data) return proto::Behind{Why::unfit, {}};  // others may have it whole (H1)

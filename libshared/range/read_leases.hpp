@@ -43,7 +43,7 @@ class GrantedReadLeases {
     Incarnation incarnation;  // of its store, as last heard
   };
 
-  /// E3: earlier leaders may have granted leases up to `until`.
+  /// Notes leases up to `until` that cannot be revoked: those of earlier leaders (E3), or of gateways (E5).
   void begin(Timestamp until);
   /// Grants a lease. Returns nullopt if the member has not answered the last revocation yet (E2).
   std::optional<proto::Ahead> promise(const Member& to, Term term, Timestamp until, LogIndex at);

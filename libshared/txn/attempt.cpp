@@ -36,7 +36,7 @@ void Attempt::validate(std::vector<env::KeySpan> spans, Timestamp at, std::funct
       if (!self->over_) then(std::forward<decltype(with)>(with)...);
     };
   };
-  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there},
+  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there, plan_.cache},
                 {.passed = unless_over(std::move(passed)),
                  .failed = unless_over([this](Error error) { fail(std::move(error)); }),
                  .met = unless_over([this](const proto::Locked& locked, std::function<void()> again) { meet(locked, std::move(again)); })});

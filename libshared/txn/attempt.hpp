@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "txn/pieces.hpp"
+#include "txn/read_cache.hpp"
 #include "txn/recovery.hpp"
 #include "txn/steps.hpp"
 #include "txn/existence_reads.hpp"
@@ -30,6 +31,7 @@ struct AttemptPlan {
   Steps steps{};  // of these
   ExistenceReads there{};  // of these, where it is enough that a row is there
   bool makes_room = false;  // A11
+  const ReadCache* cache = nullptr;  // E6
 };
 
 class Attempt : public std::enable_shared_from_this<Attempt> {

@@ -23,6 +23,8 @@ constexpr size_t there_max = 4'096;    // beyond, rows that others refer to are 
 constexpr size_t earlier_keys_max = 8;
 constexpr size_t earlier_key_bytes_max = 128;
 
+constexpr Calls::CallId cached_call = UINT64_MAX;  // of a read that the cache answers
+
 using proto::RangeReply;
 using proto::RangeRequestBody;
 
@@ -70,13 +72,14 @@ Coordinator::Coordinator(const Options& options)
       choosing_{options.read_ts && options.newest} {}
 
 Effects Coordinator::take() {
+  for (auto& [id, reply] : std::exchange(cache_hits_, {})) read_answered(id, std::move(reply));
   Effects out = std::exchange(effects_, {});
   out.sends = calls_.take();
   return out;
 }
 
 bool Coordinator::has_effects() const {
-  return effects_.want_timestamp || calls_.has_sends() || !effects_.reads.empty() || effects_.outcome;
+  return effects_.want_timestamp || calls_.has_sends() || !effects_.reads.empty() || effects_.outcome || !cache_hits_.empty();
 }
 
 void Coordinator::want_timestamp(Timestamp known_above) {
@@ -169,7 +172,8 @@ uint64_t Coordinator::read_speculatively(Bytes key, proto::ReadRequest request) 
 uint64_t Coordinator::read_now(Bytes key, bool asked) {
   proto::ReadRequest request;
   request.keys = {key};
-  if (has_read_ || read_ts_ || (!asked && ranges_.reads_near(key))) return read(std::move(key), std::move(request));
+  const bool is_near = !asked && (ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key)));
+  if (has_read_ || read_ts_ || is_near) return read(std::move(key), std::move(request));
   has_read_ = true;
   reads_[++last_read_] = {.key = std::move(key), .request = std::move(request), .validated = validates_};
   send_read(last_read_);
@@ -216,6 +220,11 @@ void Coordinator::send_read(ReadId id) {
   read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key) || read.request.index) && !locks && read_ts_;
   if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
   if (read_ts_given_) read.request.postponed = recovery_.postponed();  // J3
+  if (auto hit = cache() != nullptr ? cache()->find(read.key, read.request) : std::nullopt) {
+    read.call = cached_call;
+    cache_hits_.emplace_back(id, *std::move(hit));
+    return;
+  }
   read.call = calls_.call(read.key, read.request, [this, id](Answer answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
@@ -243,6 +252,7 @@ void Coordinator::read_answered(ReadId id, RangeReply reply) {
   if (done == nullptr || done->values.size() != asked.keys.size() || done->busy.size() > asked.keys.size())
     return finish_read(id, std::unexpected(bad_reply()));
   begun_ = true;
+  if (cache() != nullptr && !done->from_cache) cache()->learn(read->second.key, asked, *done);
   if (choosing_) return choose(id, std::move(*done));
   if (read->second.lock != env::LockMode::none) {
     circle_.end();
@@ -322,7 +332,7 @@ void Coordinator::validate_reads(Timestamp since, Timestamp at, std::function<vo
 void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed,
                            std::function<void(Error)> failed) {
   if (!DDB_KEEPS("K2")) return passed();
-  txn::validate(calls_, ranges_, {{id_.id, at}, since, at, std::move(spans), steps_},
+  txn::validate(calls_, ranges_, {{id_.id, at}, since, at, std::move(spans), steps_, {}, cache()},
                 {.passed = std::move(passed), .failed = std::move(failed),
                  .met = [this](const proto::Locked& locked, std::function<void()> again) { recovery_.clear_away(locked, std::move(again)); }});
 }
@@ -457,7 +467,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
 }
 
 /// P14: nothing about it depends on a timestamp yet, and one request commits it.
-bool Coordinator::is_blind() { return !id_.id && !has_read_ && commit_spans().empty() && fits_one_request() && in_one_range(); }
+bool Coordinator::is_blind() { return !id_.id && !has_read_ && commit_spans().empty() && fits_one_request() && in_one_range({}); }
 
 /// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
@@ -478,11 +488,20 @@ void Coordinator::start_attempt(Timestamp c0) {
   id_.c0 = c0;
   phase_ = Phase::committing;
   in_doubt_ = false;
-  several_ranges_ = !in_one_range();
+  Validation reads{id_, read_ts, c0, commit_spans(), {}, commits_there_, cache()};
+  several_ranges_ = !in_one_range(reads.spans);
+  Timestamp latest = latest_;
+  if (several_ranges_) {
+    const env::KeySpan range = ranges_.range_of(anchor());
+    const Timestamp leased = drop_leased_spans(reads, &range);
+    several_ranges_ = !leased || !in_one_range(reads.spans);
+    if ((!latest || leased < latest) && DDB_KEEPS("E6.latest")) latest = leased;  // the leader may choose a C above C0
+  }
   if (!several_ranges_ && fits_one_request()) {
+    auto there = existence_reads_in(commits_there_, reads.spans);
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
-                             .read_spans = commit_spans(), .latest = latest_, .there = existence_reads_in(commits_there_, commit_spans()),
+                             .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
                              .minds_locks = true, .makes_room = makes_room_});
     writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
     return send_commit();
@@ -492,10 +511,10 @@ void Coordinator::start_attempt(Timestamp c0) {
   attempt_->start();
 }
 
-bool Coordinator::in_one_range() {
+bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
   const env::KeySpan range = ranges_.range_of(anchor());
   return std::ranges::all_of(*writes_, [&](const env::Write& write) { return env::contains(range, write.key); }) &&
-         std::ranges::all_of(commit_spans(), [&](const env::KeySpan& span) { return env::contains(range, span); });
+         std::ranges::all_of(spans, [&](const env::KeySpan& span) { return env::contains(range, span); });
 }
 
 bool Coordinator::fits_one_request() const {
@@ -505,7 +524,7 @@ bool Coordinator::fits_one_request() const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_};
+  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache()};
   // Its own locks are looked at, too.
   for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) plan.steps.add((*writes_)[i].key);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },

@@ -67,6 +67,7 @@ struct Options {
   size_t whole_steps_max = 64;
   bool goes_on = false;  // with what other transactions have begun: to refuse it would waste that (U11)
   uint64_t session = 0;  // as env::TxnOptions's
+  ReadCache* cache = nullptr;  // E6; must outlive the transaction. Not used with a given read_ts
 };
 
 /// Others have locked the key.
@@ -234,7 +235,8 @@ class Coordinator {
   Error uncertainty(const Error& trouble, bool in_doubt) const;
   Error unsettled(const Error& trouble) const;
   bool is_blind();
-  bool in_one_range();
+  bool in_one_range(const std::vector<env::KeySpan>& spans) const;
+  ReadCache* cache() const { return read_ts_given_ ? nullptr : options_.cache; }
   bool fits_one_request() const;
   bool has_read_much() const { return steps_.size() > options_.whole_steps_max && isolation_ == env::Isolation::serializable; }
   std::shared_ptr<Attempt> make_attempt(Timestamp read_ts);
@@ -251,6 +253,7 @@ class Coordinator {
 
   ReadId last_read_ = 0;
   std::map<ReadId, Read> reads_;
+  std::vector<std::pair<ReadId, proto::ReadReply>> cache_hits_;  // answered by the next take()
   ReadIndexes indexes_;
   const env::Isolation isolation_;
   SpanSet spans_;

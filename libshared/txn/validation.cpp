@@ -1,8 +1,12 @@
 #include "txn/validation.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <span>
 #include <utility>
+
+#include "base/rule.hpp"
+#include "env/span.hpp"
 
 namespace ddb::txn {
 
@@ -76,7 +80,22 @@ class Validator : public std::enable_shared_from_this<Validator> {
 
 }  // namespace
 
+Timestamp drop_leased_spans(Validation& what, const env::KeySpan* kept) {
+  if (what.cache == nullptr) return {};
+  // K2 moves read_ts without validating existence reads, so they may be as old as the transaction.
+  const Timestamp since = what.there ? std::min(what.read_ts, what.attempt.id) : what.read_ts;
+  Timestamp lowest;
+  std::erase_if(what.spans, [&](const env::KeySpan& span) {
+    const Timestamp until = what.cache->unchanged_until(span, since);
+    if (!until || (until < what.at && DDB_KEEPS("E6")) || (kept != nullptr && env::contains(*kept, span))) return false;
+    lowest = lowest ? std::min(lowest, until) : until;
+    return true;
+  });
+  return lowest;
+}
+
 void validate(Calls& calls, const Ranges& ranges, Validation what, ValidationEvents events) {
+  drop_leased_spans(what);
   if (what.spans.empty()) return events.passed();
   std::make_shared<Validator>(calls, ranges, what, std::move(events))->ask(what.spans);
 }

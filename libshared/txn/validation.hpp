@@ -6,6 +6,7 @@
 
 #include "txn/calls.hpp"
 #include "txn/ranges.hpp"
+#include "txn/read_cache.hpp"
 #include "txn/steps.hpp"
 #include "txn/existence_reads.hpp"
 
@@ -18,7 +19,12 @@ struct Validation {
   std::vector<env::KeySpan> spans;
   Steps steps{};  // one request each
   ExistenceReads there{};  // as AttemptPlan's
+  const ReadCache* cache = nullptr;  // spans under its leases need no request (E6)
 };
+
+/// E6: removes the spans that leases prove unchanged, except those within `kept`, which may be null. Returns the highest timestamp
+/// up to which all of these stay so; zero: none was removed.
+Timestamp drop_leased_spans(Validation& what, const env::KeySpan* kept = nullptr);
 
 /// One of the first two is called, once; a failed validation may leave requests under way.
 struct ValidationEvents {

@@ -26,7 +26,7 @@ Client::Client(World& world, Network& network, Endpoint self, const Directory& d
 void Client::begin(Duration limit, const ddb::env::Past& past) {
   vanish();
   must_pass_ = world_.acknowledged;
-  ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map()};
+  ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map(), .cache = cache_.get()};
   if (world_.chance(0.2)) {  // P2: some are too large to be staged, or for one request
     options.staging_keys_max = 1;
     if (world_.chance(0.7)) options.whole_keys_max = options.step_rows = options.whole_steps_max = 1;

@@ -31,6 +31,7 @@ class Client {
   ddb::env::Isolation isolation() const { return isolation_; }
   /// Timestamps that all who share this were given: as clients of one gateway do.
   void share(std::shared_ptr<ddb::Timestamp> given) { given_ = std::move(given); }
+  void share(std::shared_ptr<ddb::txn::ReadCache> cache) { cache_ = std::move(cache); }
   /// From now on all its commits are large ones that take their time, and tell readers that they come later (J3).
   void dawdle() { dawdles_ = true; }
   /// `limit`: it is given up then. `past`: it only reads, at that.
@@ -89,6 +90,7 @@ class Client {
   World& world_;
   OracleStub oracle_;
   Router router_;
+  std::shared_ptr<ddb::txn::ReadCache> cache_ = std::make_shared<ddb::txn::ReadCache>();
   ddb::env::Isolation isolation_ = ddb::env::Isolation::serializable;
   std::shared_ptr<ddb::Timestamp> given_ = std::make_shared<ddb::Timestamp>();  // the highest
   ddb::Timestamp spare_;       // P14, of any age; zero: none

@@ -23,6 +23,7 @@
 #include "proto/replicas.hpp"
 #include "proto/schema_head.hpp"
 #include "range/data_machine.hpp"
+#include "prices.hpp"
 #include "splitter.hpp"
 #include "workloads.hpp"
 
@@ -52,7 +53,8 @@ class Run {
       if (world_.chance(0.6)) splitter_->begin();
       if (world_.chance(0.6)) changer_->begin();
       if (world_.chance(0.6)) mover_->begin();
-      if (options_.ahead && world_.chance(0.7)) foresight_->begin();
+      if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
+      if (has_prices()) splitter_->keep_split(Prices::key);
       for (auto& one : merges_) one->begin();
       for (auto& one : caretakers_) one->begin();
       if (guest_) guest_->begin();
@@ -231,14 +233,22 @@ class Run {
     auto client = std::make_unique<Client>(world_, network_, next_endpoint_++, directory_);
     client->isolate(record_.isolation);
     if (shared_timestamps_) client->share(given_);
+    if (shared_timestamps_) client->share(read_cache_);
     return client;
   }
+
+  /// E5: other workloads leave no range alone for long.
+  bool has_prices() const { return options_.ahead && !make_guest && options_.seed % 4 == 1; }
 
   void add_clients() {
     if (options_.seed % 16 == 10) record_.isolation = ddb::env::Isolation::snapshot;  // P12
     if (options_.seed % 16 == 11) record_.isolation = ddb::env::Isolation::read_committed;  // P13
     asker_ = make_client();
     if (make_guest) return start_clients();
+    if (has_prices()) {
+      for (int i = 0; i < 5; ++i) transactions_.push_back(make_price_client(make_client(), prices_, i == 0));
+      return start_clients();
+    }
     Habits habits;
     // In a quiet run ranges are mostly left alone: so their leaders promise that they stay so (E1).
     habits.pause_max = quiet_ ? 800ms : world_.chance(0.5) ? 30ms : 150ms;
@@ -616,6 +626,8 @@ class Run {
   std::unique_ptr<MemberChanger> changer_;
   std::unique_ptr<Mover> mover_;
   std::unique_ptr<Foresight> foresight_;
+  Prices prices_;
+  std::shared_ptr<ddb::txn::ReadCache> read_cache_ = std::make_shared<ddb::txn::ReadCache>();
   std::vector<std::unique_ptr<Merges>> merges_;
   std::vector<std::unique_ptr<Caretaker>> caretakers_;
   Workloads transactions_;

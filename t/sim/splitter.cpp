@@ -23,13 +23,18 @@ void Splitter::begin() {
   if (ended_) return;
   world_.after(world_.between(100ms, 4s), [this] {
     if (ended_ || last_range_ >= ranges_max) return;
-    split();
+    split(draw_key(world_));
     begin();
   });
 }
 
-void Splitter::split() {
-  const ddb::Bytes key = draw_key(world_);
+void Splitter::keep_split(const ddb::Bytes& key) {
+  if (ended_ || last_range_ >= ranges_max) return;
+  split(key);
+  world_.after(2s, [this, key] { keep_split(key); });
+}
+
+void Splitter::split(const ddb::Bytes& key) {
   for (const auto& process : processes_) {
     if (process->is_oracle() || !process->serving()) continue;
     for (const auto& replica : process->core()->status().replicas) {

@@ -13,9 +13,11 @@ class Splitter {
 
   void begin();
   void end() { ended_ = true; }
+  /// Splits there, also after each merge, until end().
+  void keep_split(const ddb::Bytes& key);
 
  private:
-  void split();
+  void split(const ddb::Bytes& key);
 
   World& world_;
   Network& network_;
