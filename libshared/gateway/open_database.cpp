@@ -12,6 +12,8 @@ namespace ddb::gateway {
 namespace {
 
 constexpr Duration close_poll = std::chrono::milliseconds{1};
+/// Between two looks at the schema, whose changes a watch reports at once; and between two ticks while no session uses it.
+constexpr Duration rest_interval = std::chrono::seconds{1};
 constexpr uint32_t awaited_locks_max = 20'000;
 
 }  // namespace
@@ -29,6 +31,7 @@ OpenDatabase::~OpenDatabase() = default;
 
 Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   sleep_ = options.sleep;
+  options.refresh_interval = rest_interval;
   auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
   if (!catalog) return std::unexpected(catalog.error());
   catalog_ = *std::move(catalog);
@@ -37,6 +40,7 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   };
   watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
     catalog_->open_writers().look_soon();
+    catalog_->look_soon();
     if (!ticking_) tick_now();
   });
   watch_schema();
@@ -74,6 +78,7 @@ void OpenDatabase::close() {
   cluster_.oracle().unwatch(schema_watch_);
   for (const auto& [key, id] : watches_) cluster_.oracle().unwatch(id);
   ticker_.cancel();
+  catalog_->rest({});
   catalog_.reset();
 }
 
@@ -88,9 +93,16 @@ void OpenDatabase::tick_now() {
 }
 
 void OpenDatabase::tick() {
-  if (const auto ticked = catalog_->tick(); !ticked && trouble_) trouble_(ticked.error());
+  if (const auto ticked = catalog_->tick(); !ticked) {
+    catalog_->look_soon();
+    if (trouble_) trouble_(ticked.error());
+  }
   ticking_ = false;
-  tick_later();
+  const auto wake = [this] {
+    if (!ticking_) tick_later();
+  };
+  if (catalog_->rest(wake)) ticker_.after(rest_interval, [this] { tick_now(); });
+  else tick_later();
 }
 
 }  // namespace ddb::gateway

@@ -39,12 +39,18 @@ struct Catalog::Impl {
 
   static Result<SchemaPin> hold(Catalog& catalog, Result<GatewaySchema::Pinned> pinned) {
     if (!pinned) return std::unexpected(pinned.error());
+    catalog.impl_->note_use();
     SchemaPin pin;
     pin.schema_ = std::move(pinned->schema);
     pin.catalog_ = &catalog;
     pin.id_ = pinned->id;
     pin.side_ = pinned->side;
     return pin;
+  }
+
+  void note_use() {
+    used.store(true, std::memory_order_relaxed);
+    if (wake) std::exchange(wake, nullptr)();
   }
 
   env::Meta& metadata;
@@ -63,7 +69,9 @@ struct Catalog::Impl {
   DroppedTables dropped;
   Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   std::atomic<bool> ticking = false;
-  Instant swept{};  // tick() alone
+  std::atomic<bool> used = true;  // since the last rest()
+  std::function<void()> wake;     // while it rests
+  Instant swept{};                // tick() alone
 };
 
 SchemaPin::SchemaPin(SchemaPin&& other) noexcept
@@ -145,6 +153,7 @@ Result<void> Catalog::change_client(const std::string& before, const std::string
     if (auto known = check_migration(now); !known) return known;
   }
   impl_->clients.change(before, now);
+  impl_->note_use();
   return {};
 }
 Result<void> Catalog::check_migration(const std::string& name) {
@@ -242,7 +251,16 @@ Result<void> Catalog::with_shadow(const Schema& seen, const std::function<Result
   return impl_->changer.with_shadow(seen, use);
 }
 
-void Catalog::look_soon() { impl_->gateway.look_soon(); }
+void Catalog::look_soon() {
+  impl_->gateway.look_soon();
+  impl_->note_use();
+}
+
+bool Catalog::rest(std::function<void()> wake) {
+  const bool rests = !impl_->used.exchange(false) && !impl_->is_migrating && !impl_->gateway.has_pins();
+  impl_->wake = rests ? std::move(wake) : nullptr;
+  return rests;
+}
 
 Result<void> Catalog::tick() {
   if (impl_->ticking.exchange(true)) return {};

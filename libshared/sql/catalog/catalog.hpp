@@ -226,6 +226,9 @@ class Catalog {
   Result<void> tick();
   /// SchemaStore::version_key has changed, so a watch says: the next tick() looks at once.
   void look_soon();
+  /// After a tick(), for a catalog that one thread uses at a time. True: nothing has used it since the last call, so a tick() every second is
+  /// enough, until it calls `wake`, once.
+  bool rest(std::function<void()> wake);
 
   RowIds& row_ids();
   RowidFloors& rowid_floors();

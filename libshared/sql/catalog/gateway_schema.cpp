@@ -273,6 +273,11 @@ void GatewaySchema::release(uint64_t pin) {
   pins_.erase(pin);
 }
 
+bool GatewaySchema::has_pins() const {
+  const std::lock_guard lock{mutex_};
+  return !pins_.empty();
+}
+
 Result<StoredSchema> GatewaySchema::newest() {
   if (auto done = refresh(); !done) return std::unexpected(done.error());
   return current();

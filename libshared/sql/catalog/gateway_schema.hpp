@@ -49,6 +49,7 @@ class GatewaySchema {
   /// As SchemaPin::enter_commit(). False: a table that it has touched is frozen, by a transaction whose outcome is not known here (SC15).
   Result<bool> enter_commit(uint64_t pin, LeaseId under);
   void release(uint64_t pin);
+  bool has_pins() const;
   /// As SchemaPin::touch().
   void touch(uint64_t pin, uint64_t table);
   /// As SchemaPin::left().
