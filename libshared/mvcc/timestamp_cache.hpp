@@ -54,6 +54,8 @@ class TimestampCache {
   /// A timestamp is being asked for: settle() takes this number, and what the answer was.
   uint64_t ask() { return ++questions_; }
   void settle(uint64_t question, Timestamp answer);
+  /// Some key was read as of now, and waits for settle().
+  bool any_open() const { return any_open_; }
 
  private:
   struct Bucket {

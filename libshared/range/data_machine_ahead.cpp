@@ -59,6 +59,7 @@ void DataMachine::begin_ahead(Timestamp fresh) {
 
 /// E1, E4. The lease is looked at now that the oracle has given `fresh`, as with what is closed for good (F5).
 void DataMachine::look_ahead(Timestamp fresh, bool leased) {
+  if (floor_known_ && options_.timestamp_slack.count() > 0) heard_ = std::max(heard_, fresh);  // R1
   given_.pass(fresh);
   go_on_alone();
   const bool calm = leased && is_calm();

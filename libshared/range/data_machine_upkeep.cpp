@@ -11,7 +11,8 @@ void DataMachine::tick() {
   if (!host_.leads()) return;
   watch_freeze();
   if (barred()) return;
-  const bool stale = std::exchange(heard_lately_, false) && options_.timestamp_slack.count() > 0;
+  // R3: so that the next writer of a key that was read as of now need not ask the oracle.
+  const bool stale = std::exchange(heard_lately_, false) && floor_.any_open() && options_.timestamp_slack.count() > 0;
   if (stale && timestamps_.cookie == 0) ask_timestamp();
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
