@@ -28,6 +28,7 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
 #ifdef DDB_MUTATIONS
   ddb::dropped_rule = rule;
   options.until_found = true;
+  options.run.ahead |= rule.starts_with('E');
   const auto result = sim::run_seeds(options);
   if (result.failed > 0) {
     std::printf("%s: found by seed %lu\n", rule.c_str(), result.first_failed);
