@@ -55,9 +55,9 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return {};
   }
 
-  uint64_t add(RangeId range, Bytes body, Waiting waiting, proto::Errand errand = proto::Errand::goes_on) {
+  uint64_t add(RangeId range, Bytes body, Waiting waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {}) {
     const uint64_t id = ++last_id;
-    proto::ClientRequest request{.id = id, .range = range, .body = std::move(body), .errand = errand};
+    proto::ClientRequest request{.id = id, .range = range, .body = std::move(body), .errand = errand, .queueing = queueing};
     waiting.since = net::Loop::now();
     if (link->up()) {
       link->send(std::move(request));
@@ -187,7 +187,7 @@ Channel::Channel(net::Loop& loop, const net::Identity& identity, const net::Addr
 
 Channel::~Channel() { impl_->stop(); }
 
-void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand) {
+void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand, proto::Queueing queueing) {
   if (auto fits = impl_->check(body); !fits) {
     impl_->loop.post([done = std::move(done), error = std::move(fits.error())]() mutable { done(std::unexpected(std::move(error))); });
     return;
@@ -195,7 +195,7 @@ void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> d
   Impl::Waiting waiting;
   waiting.done = std::move(done);
   waiting.deadline = net::Loop::now() + timeout;
-  impl_->add(range, std::move(body), std::move(waiting), errand);
+  impl_->add(range, std::move(body), std::move(waiting), errand, queueing);
 }
 
 uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {

@@ -34,7 +34,8 @@ class Channel {
 
   /// Calls back with the body of the reply, or an error after `timeout` at the latest. A process from which nothing
   /// was heard all that time is hung: the connection is given up, and other requests on it fail as well.
-  void request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand = proto::Errand::goes_on);
+  void request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand = proto::Errand::goes_on,
+               proto::Queueing queueing = {});
 
   /// A request with many replies. No time limit. Returns its id, for cancel() and WatchCancelRequest.
   uint64_t open_stream(RangeId range, Bytes body, Stream stream);

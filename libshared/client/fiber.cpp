@@ -75,9 +75,10 @@ void Fibers::spawn(std::function<void()> body) {
   const uint64_t id = ++impl_->last_id;
   Fiber& fiber = impl_->fibers[id];
   fiber.self = context::fiber{std::allocator_arg, StackAllocator{&impl_->stacks},
-                              [&fiber, run = std::move(body)](context::fiber&& caller) {
+                              [this, &fiber, run = std::move(body)](context::fiber&& caller) {
                                 fiber.caller = std::move(caller);
                                 run();
+                                statement = nullptr;
                                 return std::move(fiber.caller);
                               }};
   impl_->resume_soon(id);
@@ -89,9 +90,11 @@ bool Fibers::park(const std::shared_ptr<Parking>& parking) {
   const uint64_t id = impl_->running;
   Fiber& fiber = impl_->fibers.at(id);
   fiber.parking = parking;
+  auto own_statement = std::move(statement);
   if (impl_->stopping) impl_->resume_soon(id);  // who waits for another fiber's end in steps has to let it come to that
   else parking->resume = [impl = impl_.get(), id] { impl->resume_soon(id); };
   fiber.caller = std::move(fiber.caller).resume();
+  statement = std::move(own_statement);
   parking->resume = nullptr;
   fiber.parking.reset();
   return parking->woken;

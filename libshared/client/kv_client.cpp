@@ -45,7 +45,8 @@ class FiberTxn : public env::KvTxn {
     auto reply = await<proto::RangeReply>(scheduler_, [&](Done<proto::RangeReply> done) {
       auto request = std::make_shared<proto::RangeRequestBody>(std::in_place_type<proto::ReadRequest>);
       std::get<proto::ReadRequest>(*request).keys.push_back(key);
-      cluster_.router().send(key, std::move(request), 0, deadline, std::move(done), proto::Errand::begins);
+      const Instant expires = scheduler_.statement ? scheduler_.statement->deadline : Instant::max();
+      cluster_.router().send(key, std::move(request), 0, deadline, std::move(done), proto::Errand::begins, expires);
     });
     auto* const read = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
     if (read == nullptr || read->values.size() != 1 || !read->busy.empty() || read->lease)
@@ -123,6 +124,7 @@ class FiberTxn : public env::KvTxn {
     txn_.emplace(cluster_, txn::Options{.read_ts = options_.read_ts, .newest = options_.newest, .isolation = options_.isolation, .session = options_.session},
                  options_.lease, options_.interrupted, options_.waiting);
     txn_->lock_timeout(lock_timeout_);
+    txn_->run_for(scheduler_.statement);
     if (options_.locks.id) txn_->take_locks(options_.locks);
     if (first_) {
       proto::ReadReply reply;  // without the value, which the coordinator does not keep

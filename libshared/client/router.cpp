@@ -7,9 +7,11 @@
 #include "client/later.hpp"
 #include "client/timeout_scaling.hpp"
 #include "codec/archive.hpp"
+#include "codec/key.hpp"
 #include "env/random.hpp"
 #include "net/entropy.hpp"
 #include "policy/locality.hpp"
+#include "proto/held_ids.hpp"
 #include "proto/overload.hpp"
 #include "proto/within.hpp"
 #include "txn/nearest.hpp"
@@ -62,6 +64,15 @@ bool is_part(const RangeRequestBody& body) {
   return read != nullptr && read->parts > 0;
 }
 
+/// OV5: each database has one flow for the pages of long scans, one for other scans, and one for all other requests.
+uint32_t flow_of(BytesView key, const RangeRequestBody& body) {
+  uint64_t table = 0, index = 0;
+  (void)codec::take_key_prefix(key, table, index);
+  const auto* read = std::get_if<proto::ReadRequest>(&body);
+  const bool scans = read != nullptr && read->scan;
+  return static_cast<uint32_t>(table >> proto::object_ids_log2) * 3 + (spares_leader(body) ? 2 : scans ? 1 : 0);
+}
+
 /// Why the nearest replica has not answered a read of the past, and what counts that; null: it has.
 struct SentOn {
   const char* reason;
@@ -111,6 +122,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     const char* reason = "";          // why it went on to the leader
     std::vector<ReplicaId> silent{};  // near ones, asked in vain
     proto::Errand errand;
+    Instant expires;
   };
 
   Impl(RangeCache& the_cache, net::Loop& the_loop, const net::Identity& the_identity, const RouterOptions& the_options)
@@ -239,6 +251,11 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     const Duration timeout = std::min(left, patience + time_for(encoded.size()));
     repeats.sent();
     const proto::Errand errand = request.errand;
+    proto::Queueing queueing{.flow = flow_of(request.key, *request.body)};
+    if (const auto* read = std::get_if<proto::ReadRequest>(request.body.get()); read != nullptr && !read->update_id) {
+      const Duration useful = request.expires > now ? std::min(timeout, request.expires - now) : timeout;
+      queueing.timeout_ms = static_cast<uint32_t>(std::chrono::ceil<std::chrono::milliseconds>(useful).count());
+    }
     target.channel->request(route.descriptor.id, std::move(encoded), timeout,
                             [this, range = route.descriptor.id, to = target, sent = now,
                              request = std::move(request)](Result<Bytes> body) mutable {
@@ -246,7 +263,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
                               auto reply = learn(range, to.replica, std::move(body));
                               if (reply) learn_ahead(range, request.near, *reply);
                               answered(std::move(request), std::move(reply), to);
-                            }, errand);
+                            }, errand, queueing);
   }
 
   void send_to_leader(Request& request, const SentOn& on) {
@@ -334,11 +351,12 @@ Router::Router(RangeCache& cache, net::Loop& loop, const net::Identity& identity
 Router::~Router() = default;
 
 void Router::send(const Bytes& key, std::shared_ptr<const RangeRequestBody> body, uint32_t repeats, Instant deadline,
-                  Done<RangeReply> done, proto::Errand errand) {
+                  Done<RangeReply> done, proto::Errand errand, Instant expires) {
   ++impl_->under_way;
   const bool near = is_for_anybody(*body);
   Impl::Request request{
-      .key = key, .body = std::move(body), .deadline = deadline, .done = impl_->counted(std::move(done)), .near = near, .errand = errand};
+      .key = key, .body = std::move(body), .deadline = deadline, .done = impl_->counted(std::move(done)), .near = near, .errand = errand,
+      .expires = expires};
   const Duration pause = pause_before(repeats);
   if (pause == Duration::zero()) return impl_->dispatch(std::move(request), true);
   impl_->later.after(std::min(pause, std::max(deadline - net::Loop::now(), Duration{0})),

@@ -32,8 +32,9 @@ class Router {
   /// was not sent; unknown_outcome: it was, and there is no answer.
   /// U11: what a node refuses that has too much to do is sent again after a while, if that is no large part of all that is sent. Else,
   /// after the same while, the refusal is the answer, to be passed on: see proto::time_to_come_back.
+  /// OV4: after `expires`, the node may answer a read with try_again instead of evaluating it.
   void send(const Bytes& key, std::shared_ptr<const proto::RangeRequestBody> body, uint32_t repeats, Instant deadline,
-            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on);
+            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max());
 
   /// The node that is believed to lead the range of `key` has answered within a few milliseconds lately.
   bool leads_near(BytesView key) const;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "client/channel.hpp"
+#include "client/statement_state.hpp"
 
 namespace ddb::client {
 
@@ -25,6 +26,9 @@ class Scheduler {
   virtual ~Scheduler() = default;
   /// Returns when `parking` is woken; false: the program is stopping, do not wait.
   virtual bool park(const std::shared_ptr<Parking>& parking) = 0;
+
+  /// Of the running fiber; null: it runs no statement of a client. Only for schedulers that save it while they park.
+  std::shared_ptr<StatementState> statement;
 };
 
 /// Runs the loop meanwhile: for programs that do one thing at a time. Not to be used within the loop's own callbacks.

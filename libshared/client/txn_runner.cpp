@@ -51,6 +51,12 @@ uint64_t rows_returned(const proto::ReadReply& reply) {
   return present(reply.values) + reply.rows.size() + present(reply.followed);
 }
 
+/// OV1: the request has met a lock, or found no leader.
+bool is_blocked(const Result<proto::RangeReply>& reply) {
+  if (!reply) return reply.error().code == Code::unavailable;
+  return std::holds_alternative<proto::GiveWay>(*reply) || std::holds_alternative<proto::Locked>(*reply) || std::holds_alternative<proto::Redirect>(*reply);
+}
+
 txn::Options with_ranges(txn::Options options, ClusterClient& cluster) {
   options.ranges = &cluster.ranges().map();
   options.cache = &cluster.read_cache();
@@ -127,6 +133,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   std::map<uint64_t, ReadCallback> reads;
   std::vector<env::ReadTrace>* trace = nullptr;
   env::ReadCounts* counts = nullptr;
+  std::shared_ptr<StatementState> statement;  // may be null
   uint64_t last_token = 0;  // that was sent; tokens rise
   uint64_t trip_token = 0;  // requests up to this one belong to round trips that are counted
   Scans scans;
@@ -242,12 +249,17 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
 }
 
 void Txn::Impl::send(txn::Send wanted) {
+  const Instant expires = statement ? statement->deadline : Instant::max();
+  if (wanted.repeats > 0 && interrupted != nullptr && *interrupted && net::Loop::now() >= expires) {  // OV4
+    const auto* read = std::get_if<proto::ReadRequest>(wanted.body.get());
+    if (read != nullptr && !read->update_id) return coordinator.reply(wanted.token, Error{Code::failed, "interrupted", {}, {}});
+  }
   last_token = wanted.token;
   if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply> reply) {
                           self->answered(token, std::move(reply));
-                        }, wanted.errand);
+                        }, wanted.errand, expires);
 }
 
 void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& reply) {
@@ -261,6 +273,7 @@ void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& re
 
 void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
   if (counts != nullptr) count_answer(token, reply);
+  if (statement && is_blocked(reply)) statement->was_blocked = true;
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
   if (!unanswered && token == repeated_token) repeated.reset();
   if (reply) {
@@ -425,6 +438,7 @@ Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* 
 Txn::~Txn() {
   impl_->trace = nullptr;
   impl_->counts = nullptr;
+  impl_->statement = nullptr;
   impl_->interrupted = nullptr;
   if (impl_->waiting != nullptr) *std::exchange(impl_->waiting, nullptr) = false;
   impl_->scans.leave_all();
@@ -527,6 +541,8 @@ void Txn::get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::
                   [finish](const Error& error) { finish(std::unexpected(error)); });
   impl_->pump();
 }
+
+void Txn::run_for(std::shared_ptr<StatementState> statement) { impl_->statement = std::move(statement); }
 
 void Txn::count_in(env::ReadCounts* counts) { impl_->counts = counts; }
 

@@ -8,6 +8,7 @@
 
 #include "client/cluster.hpp"
 #include "client/scans.hpp"
+#include "client/statement_state.hpp"
 #include "env/kv.hpp"
 #include "txn/coordinator.hpp"
 
@@ -43,6 +44,8 @@ class Txn {
   void get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::KeyGroup>> done);
   /// As env::TxnOptions::counts.
   void count_in(env::ReadCounts* counts);
+  /// Its requests belong to the statements of this session from now on; null: of none.
+  void run_for(std::shared_ptr<StatementState> statement);
   void validate_reads(bool on);
   void next_statement(bool again);
   void keep(std::span<const Bytes> keys, bool alone);

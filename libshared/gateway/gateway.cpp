@@ -141,6 +141,7 @@ void Gateway::yield() {
 }
 
 bool Gateway::sleep(Duration time) {
+  if (fibers_.statement) fibers_.statement->was_blocked = true;
   const auto parking = std::make_shared<client::Scheduler::Parking>();
   net::Timer timer{loop_};
   timer.after(time, [parking] { parking->wake(); });

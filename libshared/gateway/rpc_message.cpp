@@ -120,6 +120,12 @@ Result<Call> cancel_call(Unpacker& in, uint32_t count) {
   return CancelCall{static_cast<uint32_t>(id)};
 }
 
+Result<Call> timeout_call(Unpacker& in, uint32_t count) {
+  const int64_t ms = count == 1 && in.peek() == Type::integer ? in.i64() : -1;
+  if (ms < 0 || ms > INT32_MAX) return fail(Code::usage, "timeout takes milliseconds, from 0 for none to 2147483647");
+  return TimeoutCall{std::chrono::milliseconds{ms}};
+}
+
 Result<Call> login_call(Unpacker& in, uint32_t count) {
   LoginCall call;
   const bool fits = count == 1 || count == 3;
@@ -150,9 +156,10 @@ Result<Call> call(BytesView method, Unpacker& in, uint32_t count) {
   if (method == "now") return ask_call(AskCall::What::now, in, count);
   if (method == "login") return login_call(in, count);
   if (method == "execute") return execute_call(in, count);
+  if (method == "timeout") return timeout_call(in, count);
   if (method == "cancel") return cancel_call(in, count);
   if (method != "ping" && method != "status")
-    return fail(Code::usage, fmt::format("there is no method \"{}\"", method), "use execute, stream, describe, cancel, ping, status or login");
+    return fail(Code::usage, fmt::format("there is no method \"{}\"", method), "use execute, stream, describe, cancel, timeout, ping, status or login");
   if (count != 0) return fail(Code::usage, fmt::format("{} takes no parameters", method));
   if (method == "ping") return PingCall{};
   return StatusCall{};

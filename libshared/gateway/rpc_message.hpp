@@ -34,6 +34,9 @@ struct AskCall {
 struct CancelCall {
   uint32_t id;  // of the request to interrupt
 };
+struct TimeoutCall {
+  Duration timeout;  // of the statements that follow; zero: none
+};
 struct PingCall {};
 struct StatusCall {};
 /// Both of SCRAM's messages come by it, one after the other, and before them the role alone.
@@ -42,11 +45,12 @@ struct LoginCall {
   std::string mechanism;  // empty: he says who he is, and asks whether that is enough
   std::string message;
 };
-using Call = std::variant<ExecuteCall, CancelCall, PingCall, StatusCall, LoginCall, AskCall>;
+using Call = std::variant<ExecuteCall, CancelCall, PingCall, StatusCall, LoginCall, AskCall, TimeoutCall>;
 
 struct Request {
   std::optional<uint32_t> id;  // nullopt: a notification, which gets no answer
   Result<Call> call;           // usage: no such method, or other parameters than it takes
+  Instant arrived{};           // set by the server
 };
 
 /// Cuts requests out of a stream of untrusted bytes. Memory: the one request in hand, which is refused as soon as its

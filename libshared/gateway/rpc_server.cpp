@@ -67,7 +67,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   void leave() {
     if (closed_ || std::exchange(leaving_, true)) return;
-    if (session_) session_->interrupt();
+    interrupt();
     const bool waits = !waiting_.empty();
     for (const Request& request : std::exchange(waiting_, {})) refuse(request);
     if (!working_) waits ? close() : say_farewell();
@@ -76,12 +76,25 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   void close() {
     if (std::exchange(closed_, true)) return;
     waiting_.clear();
-    if (session_) session_->interrupt();
+    interrupt();
     if (!working_) work();  // to end the session where it has run
   }
 
  private:
   bool in_transaction() const { return session_ && session_->in_transaction(); }
+
+  void interrupt() {
+    pass_.interrupt();
+    if (session_) session_->interrupt();
+  }
+
+  /// The timer is not reset for each statement: deadlines only rise while the timeout is the same.
+  void watch_deadline() {
+    if (alarm_.pending() || !executing_ || timeout_ == Duration{}) return;
+    alarm_.after(std::max(arrived_ + timeout_ - net::Loop::now(), Duration{}), [this] { is_late() ? interrupt() : watch_deadline(); });
+  }
+
+  bool is_late() const { return executing_ && timeout_ > Duration{} && net::Loop::now() >= arrived_ + timeout_; }
 
   std::optional<Activity> activity() const {
     if (!role_ && !session_) return std::nullopt;
@@ -101,7 +114,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   void signal(bool ends) {
     if (ends) close();
-    else if (executing_) session_->interrupt();
+    else if (executing_) interrupt();
   }
 
   void received(BytesView bytes) {
@@ -140,8 +153,9 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     }
     if (!request.call) return answer(request.id, [&](uint32_t id) { return encode_error(id, sql_error(request.call.error())); });
     const bool waits_its_turn = std::holds_alternative<ExecuteCall>(*request.call) || std::holds_alternative<LoginCall>(*request.call) ||
-                                std::holds_alternative<AskCall>(*request.call);
+                                std::holds_alternative<AskCall>(*request.call) || std::holds_alternative<TimeoutCall>(*request.call);
     if (waits_its_turn) {
+      request.arrived = net::Loop::now();
       waiting_.push_back(std::move(request));
       if (!working_) work();
     } else if (const auto* cancelled = std::get_if<CancelCall>(&*request.call)) {
@@ -156,7 +170,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   bool cancel(uint32_t id) {
     if (running_ == id) {
-      session_->interrupt();
+      interrupt();
       return true;
     }
     const auto found = std::ranges::find(waiting_, std::optional{id}, &Request::id);
@@ -242,6 +256,12 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
       return answer(request.id, [&](uint32_t id) { return answered ? encode_text(id, *answered) : encode_error(id, sql_error(answered.error())); });
     }
     if (const auto* ask = std::get_if<AskCall>(&*request.call)) return answer_question(request.id, *ask);
+    if (const auto* setting = std::get_if<TimeoutCall>(&*request.call)) {
+      timeout_ = setting->timeout;
+      alarm_.cancel();
+      return answer(request.id, [](uint32_t id) { return encode_done(id, true); });
+    }
+    arrived_ = request.arrived;
     ++server_.statements;
     const auto& call = std::get<ExecuteCall>(*request.call);
     if (call.streams) return stream(request.id.value_or(0), call);
@@ -310,7 +330,12 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     Statements::Run measured{server_.options.statements, *account_};
     const uint64_t before = session_->rows_examined();
     executing_ = true;
-    auto result = session_->execute(call.sql, call.parameters, rows);
+    watch_deadline();
+    const auto admitted = pass_.enter(*account_, call.sql, arrived_, timeout_, session_->in_transaction());
+    auto result = admitted ? session_->execute(call.sql, call.parameters, rows) : std::unexpected(admitted.error());
+    if (admitted) pass_.leave(*account_, call.sql, result.has_value());
+    if (!result && is_late() && result.error().error.message == interrupted.message)
+      result.error() = {{Code::failed, "the statement has timed out", "allow more time, or try again later", {}}, "57014", {}};
     executing_ = false;
     const uint64_t examined = session_->rows_examined() - before;
     if (result) {
@@ -333,6 +358,10 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   const uint32_t id_;
   net::ConnectionPtr connection_;
   net::Timer greeting_{server_.loop};
+  net::Timer alarm_{server_.loop};
+  Duration timeout_{};  // of each statement; zero: none
+  Instant arrived_{};   // the running one
+  Gate::Pass pass_{server_.options.gate};
   RequestReader reader_;
   std::deque<Request> waiting_;  // at most requests_waiting_max
   std::optional<uint32_t> running_;

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "client/figures.hpp"
+#include "gateway/gate.hpp"
 #include "gateway/log_ins.hpp"
 #include "gateway/sessions.hpp"
 #include "gateway/statements.hpp"
@@ -30,6 +31,7 @@ struct RpcServerOptions {
   LogIns* log_ins = nullptr;  // nullptr: nobody has to log in
   std::function<void(const std::string& line)> refused = {};  // as net::ListenOptions
   std::function<client::Figures()> figures = {};  // for status; may be empty
+  Gate* gate = nullptr;  // nullptr: every statement runs at once
 };
 
 /// Used on its loop's thread.

@@ -79,20 +79,23 @@ void Statements::sample_locks() {
   });
 }
 
-void Statements::count(const Account& account, const Ending& ending, Duration time, const Run* run) {
-  const uint64_t hash = std::hash<std::string_view>{}(ending.text) + static_cast<uint64_t>(account.protocol);
+std::pair<uint64_t, Verb> Statements::identify(std::string_view text, Protocol protocol) {
+  const uint64_t hash = std::hash<std::string_view>{}(text) + static_cast<uint64_t>(protocol);
   Known& known = known_[hash % known_texts];
-  std::optional<StatementShape> shape;
   if (known.text != hash) {
-    shape = shape_of(ending.text, account.protocol);
-    known = {hash, shape->id, shape->verb};
+    const StatementShape shape = shape_of(text, protocol);
+    known = {hash, shape.id, shape.verb};
   }
-  times_[static_cast<size_t>(known.verb)].add(time);
-  const auto found = entries_.find(known.shape + account.key);
+  return {known.shape, known.verb};
+}
+
+void Statements::count(const Account& account, const Ending& ending, Duration time, const Run* run) {
+  const auto [shape, verb] = identify(ending.text, account.protocol);
+  times_[static_cast<size_t>(verb)].add(time);
+  const auto found = entries_.find(shape + account.key);
   // In a text that was not understood, a secret may stand where no value is expected.
   if (found == entries_.end() && ending.sqlstate.starts_with("42")) return;
-  Entry& entry =
-      found != entries_.end() ? found->second : add_entry(account, shape ? *shape : shape_of(ending.text, account.protocol));
+  Entry& entry = found != entries_.end() ? found->second : add_entry(account, shape_of(ending.text, account.protocol));
   if (ending.sqlstate.empty()) add_call(entry.totals, ending.rows, time.count());
   else ++entry.totals.errors;
   if (slow_ && time >= slow_->threshold) log_slow(account, ending, time, run, entry);

@@ -63,6 +63,7 @@ class Statements {
     Run(const Run&) = delete;
     Run& operator=(const Run&) = delete;
 
+    Instant since() const { return since_; }
     void end(const Ending& ending) { statements_.count(account_, ending, net::Loop::now() - since_, this); }
 
    private:
@@ -77,6 +78,9 @@ class Statements {
   void add(const Account& account, const Ending& ending, Duration time) { count(account, ending, time, nullptr); }
   /// Of every error that a client is told, also of those before a statement runs.
   void add_error(std::string_view sqlstate);
+
+  /// The id and the verb of its shape.
+  std::pair<uint64_t, Verb> identify(std::string_view text, Protocol protocol);
 
   /// Most total time first.
   std::vector<StatementTotals> totals() const;

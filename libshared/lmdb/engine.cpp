@@ -108,6 +108,9 @@ class DiskEngine final : public Engine, private env::State {
   void finish(Flush& flush) override;
   void take_back(Flush& flush) override;
   void follow() override;
+  bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) override {
+    return reader_.cursor(span.table).fetch({span.start, span.end, leaves, reverse});
+  }
   Result<std::unique_ptr<Snapshot>> snapshot() override;
 
   wal::Log& log() override { return *parts_.log; }

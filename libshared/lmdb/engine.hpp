@@ -8,7 +8,7 @@
 //
 // Threads of the host, and what each calls:
 //   any one thread   open(), adopt(); then, before the others start: recovered()
-//   core             state(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
+//   core             state(), fetch(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
 //   log writer       log().append(), log().next_batch()
 //   flusher          Flush::step() until done, and its destruction; maintain()
 //   any              Snapshot (one thread at a time), log().pins()
@@ -130,6 +130,9 @@ class Engine {
   virtual std::vector<proto::LogBatch> recovered() = 0;
 
   virtual env::State& state() = 0;
+  /// Whether the first `leaves` leaf pages of the span, or its last ones, are in memory. If not, the disk begins to read what is known to
+  /// be missing. Does not wait; call it again to go on.
+  virtual bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) = 0;
   virtual size_t overlay_bytes() const = 0;  // both memtables; to be bounded (A8)
   /// Ends the current memtable and starts a new one. At most one flush at a time: finish() comes first.
   virtual std::shared_ptr<Flush> cut(FlushPoint point) = 0;

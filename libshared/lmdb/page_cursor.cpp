@@ -159,6 +159,35 @@ void PageCursor::read_ahead(size_t level, bool back) {
   }
 }
 
+bool PageCursor::fetch_below(size_t level, uint64_t number, Wanted& wanted) {
+  const bool leaf = is_leaf(level);
+  if (leaf) --wanted.leaves;
+  if (!pages_.is_in_memory(number)) {
+    pages_.read_ahead(number, 1);
+    if (!leaf) wanted.leaves = 0;  // its own may be enough
+    return false;
+  }
+  // Only short reads look for long values: that costs the leaf's checksum.
+  if ((leaf && wanted.leaves != 1) || !enter(level, number)) return true;
+  const Level& at = path_[level];
+  const size_t from = leaf ? 0 : 1;
+  const size_t first = lower_bound(at, leaf, from, wanted.start) - from;
+  const size_t end = wanted.end.empty() ? at.nodes : lower_bound(at, leaf, from, wanted.end);
+  bool is_ready = true;
+  for (size_t i = first; i < end && wanted.leaves > 0; ++i) {
+    const PageNode node = node_at(at.page, leaf, wanted.reverse ? first + end - 1 - i : i);
+    if (!leaf) {
+      is_ready &= fetch_below(level + 1, node.number, wanted);
+    } else if ((node.flags & elsewhere) != 0) {
+      const uint64_t value = load<uint64_t>(node.value, 0), more = (page_header_bytes + node.number - 1) / pages_.page_bytes();
+      --wanted.leaves;
+      is_ready = pages_.is_in_memory(value + more);
+      if (!is_ready) pages_.read_ahead(value, more + 1);
+    }
+  }
+  return is_ready;
+}
+
 [[gnu::noinline]] bool PageCursor::step(bool back, bool scans) {
   damaged_ = 0;
   if (!placed_) return valid_ = false;

@@ -232,6 +232,7 @@ void Backend::end() {
 }
 
 void Backend::interrupt() {
+  admission_.interrupt();
   locks_.interrupt();
   if (session_) session_->interrupt();
 }

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "gateway/all_gateways.hpp"
+#include "gateway/gate.hpp"
 #include "gateway/log_ins.hpp"
 #include "pg/affected_rows.hpp"
 #include "pg/catalog/environment.hpp"
@@ -74,6 +75,7 @@ struct Surroundings {
   /// The roles that there are; may be empty, and give nullptr: none.
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   bool full = false;  // there are too many clients: he is told so, once he has said what he speaks
+  gateway::Gate* gate = nullptr;  // nullptr: every statement runs at once
 };
 
 /// Not thread-safe. work() may be suspended where SQL is; feed() and interrupt() may be called meanwhile.
@@ -365,6 +367,7 @@ class Backend {
   Tag copy_out(const Statement& statement, const CopyCommand& command);
 
   Surroundings surroundings_;
+  gateway::Gate::Pass admission_{surroundings_.gate};
   gateway::LoginAttempt newcomer_;
   std::optional<sql::ScramServer> scram_;  // while the client proves himself
   bool scram_begun_ = false;

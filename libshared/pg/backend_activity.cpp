@@ -59,7 +59,11 @@ Backend::Tag Backend::measure(Statement& statement, std::span<const sql::Paramet
   gateway::Statements::Run measured{*surroundings_.statements, *account_};
   const auto so_far = [this] { return session_ ? session_->rows_examined() : 0; };
   const uint64_t before = so_far();
-  auto tag = perform(statement, parameters, rows, alone);
+  const Duration timeout = std::chrono::milliseconds{settings_.parsed().statement_timeout};
+  auto admitted = admission_.enter(*account_, last_statement_, measured.since(), timeout, block_, implicit_ || locks_.lease());
+  if (!admitted) reword(admitted.error(), late_);
+  auto tag = admitted ? perform(statement, parameters, rows, alone) : std::unexpected(admitted.error());
+  if (admitted) admission_.leave(*account_, last_statement_, tag.has_value());
   const uint64_t examined = std::max(so_far(), before) - before;  // the statement may have replaced the session
   // Not the statement's own text: DEALLOCATE may have ended its life.
   if (tag) measured.end({.text = last_statement_, .rows = rows_in_tag(*tag), .examined = examined});

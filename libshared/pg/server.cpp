@@ -64,7 +64,8 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .gateways = server.options.gateways,
                   .statements = server.options.statements,
                   .access = server.options.access,
-                  .full = full}} {
+                  .full = full,
+                  .gate = server.options.gate}} {
     server_.surplus += full_ ? 1 : 0;
   }
 

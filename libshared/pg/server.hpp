@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "gateway/all_gateways.hpp"
+#include "gateway/gate.hpp"
 #include "gateway/log_ins.hpp"
 #include "net/connection.hpp"
 #include "net/shared_port.hpp"
@@ -38,6 +39,7 @@ struct ServerOptions {
   std::shared_ptr<net::SharedPort> shared_port = {};  // with servers of other threads
   /// Hears of each cancel request, which may be meant for a session of those; may be empty.
   std::function<void(uint32_t process, uint32_t secret)> cancel_elsewhere = {};
+  gateway::Gate* gate = nullptr;  // as in Surroundings
 };
 
 /// Used on its loop's thread.

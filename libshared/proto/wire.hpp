@@ -39,6 +39,15 @@ enum class Errand : uint8_t {
   goes_on = 2,  // it goes on with what was begun, or finishes it
 };
 
+/// How a request waits at a busy node. Older nodes ignore it.
+struct Queueing {
+  uint32_t flow = 0;        // flows share the node's time equally (OV5)
+  uint32_t timeout_ms = 0;  // a read that has waited so long may be dropped (OV4); zero: never
+
+  bool operator==(const Queueing&) const = default;
+  static constexpr auto fields() { return FieldList<&Queueing::flow, &Queueing::timeout_ms>{}; }
+};
+
 /// `body` is an encoded RangeRequest for a range, OracleRequest for oracle_range at an oracle, and
 /// AdminRequest for range zero.
 struct ClientRequest {
@@ -46,10 +55,11 @@ struct ClientRequest {
   RangeId range;
   Bytes body;
   Errand errand = Errand::unknown;
+  Queueing queueing{};
 
   bool operator==(const ClientRequest&) const = default;
   static constexpr auto fields() {
-    return FieldList<&ClientRequest::id, &ClientRequest::range, &ClientRequest::body, &ClientRequest::errand>{};
+    return FieldList<&ClientRequest::id, &ClientRequest::range, &ClientRequest::body, &ClientRequest::errand, &ClientRequest::queueing>{};
   }
 };
 

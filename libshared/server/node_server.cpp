@@ -19,6 +19,7 @@
 #include "proto/process.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
+#include "server/cold_reads.hpp"
 #include "server/first_writes.hpp"
 #include "server/incoming.hpp"
 #include "server/known_level.hpp"
@@ -57,7 +58,7 @@ NodeServer::NodeServer(net::Loop& loop, const NodeServerOptions& options, Events
       retry_{loop},
       room_timer_{loop},
       queue_{std::make_unique<RequestQueue>(loop, [this](replica::RequestToken from, const proto::ClientRequest& request,
-                                                         Duration waited) { serve(from, request, waited); })} {}
+                                                         RequestQueue::Waited waited) { serve(from, request, waited.own, waited.longest); })} {}
 
 NodeServer::~NodeServer() = default;
 
@@ -132,6 +133,7 @@ Result<void> NodeServer::listen() {
        .closed =
            [this](replica::ConnectionId connection) {
              queue_->closed(connection);
+             if (cold_reads_) cold_reads_->closed(connection);
              if (host_) host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
            },
        .founding = {},
@@ -160,20 +162,30 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
   }
   if (options_.is_embedded && !first_writes_) first_writes_ = std::make_unique<FirstWrites>(loop_, *host_, *queue_);
   if (first_writes_ && first_writes_->hold(from, request)) return;
+  if (!cold_reads_->hold(from, request)) enqueue(from, std::move(request));
+}
+
+void NodeServer::enqueue(replica::RequestToken from, proto::ClientRequest request) {
   if (queue_->push(from, std::move(request))) return;
   const Error full{Code::try_again, "too many requests wait for this node", "try again in a moment", {}};
   incoming_->reply({from, codec::encode(proto::RangeReply{full})});
 }
 
-void NodeServer::serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited) {
-  const auto& [id, range, body, errand] = request;
+void NodeServer::serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait) {
+  const auto& [id, range, body, errand, queueing] = request;
+  if (queueing.timeout_ms > 0 && waited >= std::chrono::milliseconds{queueing.timeout_ms} && is_read_request(body)) {  // OV4
+    ++expired_reads_;
+    const Error expired{Code::try_again, "the read has waited too long at a busy node", "try again in a moment", {}};
+    return incoming_->reply({from, codec::encode(proto::RangeReply{expired})});
+  }
   // A8: the overlay is bounded. What is large writes; small writes go on.
   if (body.size() >= large_request_bytes && host_->behind()) {
     const Error busy{Code::try_again, "this node's disk is too slow for its writes", "try again in a moment", {}};
     return incoming_->reply({from, codec::encode(proto::RangeReply{busy})});
   }
   host_->feed([&](replica::Store& core, Instant now) {
-    const auto back = core.turn_away(range, errand, body, waited, now);
+    // U11 goes by the longest queue, and spares the flows that have not caused it.
+    const auto back = core.turn_away(range, 2 * waited < longest_wait ? proto::Errand::goes_on : errand, body, longest_wait, now);
     if (back) incoming_->reply({from, codec::encode(proto::RangeReply{proto::come_back_in(*back)})});
     else core.request(from, range, body, now);
   });
@@ -222,6 +234,8 @@ Result<void> NodeServer::serve_metrics() {
   if (options_.metrics.listen.host.empty()) return {};
   const auto figures = [this, &requests = incoming_->time_requests()](net::Exposition& out) {
     requests.add_to(out);
+    out.counter("ddb_reads_expired_total", "Reads that were dropped because their deadline had passed.", expired_reads_);
+    out.counter("ddb_reads_deferred_total", "Reads that waited for the disk while others were served.", cold_reads_ ? cold_reads_->count() : 0);
     add_node_metrics(out, host_.get(), options_.directory);
   };
   auto server = net::MetricsServer::open(
@@ -311,6 +325,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = timestamp_slack;
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
+  lmdb::Engine& engine = *store_;
   auto host = StoreHost::start(
       loop_, std::move(store_), options_.directory, options,
       [data](replica::MachineHost& machine_host) { return std::make_unique<range::DataMachine>(machine_host, data); },
@@ -323,6 +338,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .story = events_.story});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
+  cold_reads_ = std::make_unique<ColdReads>(loop_, engine, std::bind_front(&NodeServer::enqueue, this));
   return {};
 }
 

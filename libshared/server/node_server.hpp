@@ -36,6 +36,7 @@ namespace ddb::server {
 class FirstWrites;
 class Incoming;
 class Peers;
+class ColdReads;
 class RequestQueue;
 class StoreHost;
 
@@ -93,7 +94,8 @@ class NodeServer {
   Result<void> start(uint64_t cluster, NodeId node);
 
   void request(replica::RequestToken from, proto::ClientRequest request);
-  void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited);
+  void enqueue(replica::RequestToken from, proto::ClientRequest request);
+  void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait);
   void administer(replica::RequestToken from, BytesView body);
   proto::FiguresReply tell_figures(const proto::FiguresRequest& of);
 
@@ -117,6 +119,8 @@ class NodeServer {
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<StoreHost> host_;  // from start() on
   std::unique_ptr<RequestQueue> queue_;
+  std::unique_ptr<ColdReads> cold_reads_;      // with `host_`
+  uint64_t expired_reads_ = 0;
   std::unique_ptr<FirstWrites> first_writes_;  // from the first request on, if it is embedded
   net::Identity to_oracle_;          // names no cluster: the oracle says whether it goes on from the store's
   std::unique_ptr<client::OracleClient> oracle_;

@@ -1,19 +1,32 @@
 #include "server/request_queue.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace ddb::server {
 
+/// [[conf, split], [0, request]]. A number takes one byte, or a tag from 0xcc on and 1, 2, 4 or 8 bytes.
+bool is_read_request(BytesView body) {
+  size_t at = 2;
+  for (int number = 0; number < 2 && at < body.size(); ++number) {
+    const auto tag = static_cast<unsigned char>(body[at]);
+    at += 1 + (tag >= 0xcc && tag <= 0xcf ? size_t{1} << (tag - 0xcc) : 0);
+  }
+  return body.starts_with("\x92\x92") && at + 1 < body.size() && body[at + 1] == 0;
+}
+
 bool RequestQueue::push(replica::RequestToken from, proto::ClientRequest request) {
   const Instant now = net::Loop::now();
   if (!begun_) begin_slice(now);
-  if (waiting_.empty() && now - *begun_ < slice) {
+  if (flows_.empty() && now - *begun_ < slice) {
     take_(from, std::move(request), {});
     return true;
   }
   if (bytes_ + request.body.size() > bytes_max) return false;
   bytes_ += request.body.size();
-  waiting_.push_back({from, std::move(request), now});
+  const auto [flow, is_new] = flows_.try_emplace(request.queueing.flow);
+  if (is_new) turns_.emplace(served_, flow->first);
+  flow->second.push_back({from, std::move(request), now});
   return true;
 }
 
@@ -27,22 +40,37 @@ void RequestQueue::begin_slice(Instant now) {
 
 void RequestQueue::go_on() {
   const Instant begun = net::Loop::now();
-  for (Instant now = begun; !waiting_.empty() && now - begun < slice; now = net::Loop::now()) {
-    Waiting next = std::move(waiting_.front());
-    waiting_.pop_front();
+  Instant oldest = begun;
+  for (const auto& [flow, waiting] : flows_)
+    if (!waiting.empty()) oldest = std::min(oldest, waiting.front().since);
+  for (Instant now = begun; !turns_.empty() && now - begun < slice;) {
+    auto turn = turns_.extract(turns_.begin());
+    served_ = turn.key();
+    std::deque<Waiting>& waiting = flows_.at(turn.mapped());
+    if (waiting.empty()) {
+      flows_.erase(turn.mapped());
+      continue;
+    }
+    Waiting next = std::move(waiting.front());
+    waiting.pop_front();
     bytes_ -= next.request.body.size();
-    take_(next.from, std::move(next.request), now - next.since);
+    take_(next.from, std::move(next.request), {now - next.since, now - oldest});
+    const Instant before = std::exchange(now, net::Loop::now());
+    turn.key() += now - before;
+    turns_.insert(std::move(turn));
   }
   begun_.reset();
-  if (!waiting_.empty()) begin_slice(begun);
+  if (!flows_.empty()) begin_slice(begun);
 }
 
 void RequestQueue::closed(replica::ConnectionId connection) {
-  std::erase_if(waiting_, [&](const Waiting& one) {
-    if (one.from.connection != connection) return false;
-    bytes_ -= one.request.body.size();
-    return true;
-  });
+  for (auto& [flow, waiting] : flows_) {
+    std::erase_if(waiting, [&](const Waiting& one) {
+      if (one.from.connection != connection) return false;
+      bytes_ -= one.request.body.size();
+      return true;
+    });
+  }
 }
 
 }  // namespace ddb::server

@@ -1,4 +1,4 @@
-// The queue of client requests that wait for the core, in order of arrival.
+// The queue of client requests that wait for the core. Flows share its time equally, each in order of arrival (OV5).
 //
 // Between two slices of that the loop looks after connections, the disk and other nodes: so nobody takes a leader for dead whom many
 // clients ask, and it is known how long they wait (U11).
@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -15,13 +16,20 @@
 
 namespace ddb::server {
 
+/// Whether an encoded RangeRequest is a ReadRequest, by its first bytes.
+bool is_read_request(BytesView body);
+
 /// Loop's thread only.
 class RequestQueue {
  public:
   static constexpr Duration slice = std::chrono::milliseconds{5};
   static constexpr size_t bytes_max = 64 << 20;
 
-  using Take = std::function<void(replica::RequestToken from, proto::ClientRequest request, Duration waited)>;
+  struct Waited {
+    Duration own{};
+    Duration longest{};  // of the requests at the heads of all flows, lately
+  };
+  using Take = std::function<void(replica::RequestToken from, proto::ClientRequest request, Waited waited)>;
 
   /// `take` is called from push() while there is time for that, and else from the loop.
   RequestQueue(net::Loop& loop, Take take) : loop_{loop}, take_{std::move(take)} {}
@@ -46,7 +54,9 @@ class RequestQueue {
 
   net::Loop& loop_;
   const Take take_;
-  std::deque<Waiting> waiting_;
+  std::map<uint32_t, std::deque<Waiting>> flows_;  // an empty one stays until its turn
+  std::multimap<Duration, uint32_t> turns_;        // each flow once, by the time that it was served
+  Duration served_{};                              // of the flow that had the last turn; new ones begin there
   size_t bytes_ = 0;
   std::optional<Instant> begun_;  // the slice that runs
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

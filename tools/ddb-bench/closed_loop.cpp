@@ -42,9 +42,9 @@ void ClosedLoop::next(uint32_t client) {
   start_(client);
 }
 
-void ClosedLoop::ended(uint32_t client, bool ok) {
+void ClosedLoop::ended(uint32_t client, bool ok, Duration retry_after) {
   ++ended_;
-  const Duration pause = ok ? options_.pause : std::max(options_.pause, error_pause);
+  const Duration pause = ok ? options_.pause : std::max({options_.pause, error_pause, retry_after});
   if (pause == Duration{}) return next(client);
   later_.after(pause, [this, client] { next(client); });
 }

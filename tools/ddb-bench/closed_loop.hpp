@@ -30,7 +30,8 @@ class ClosedLoop {
   bool run();
 
   /// To be called once per start(). Failed operations are followed by a pause of at least 10 ms: errors may come fast.
-  void ended(uint32_t client, bool ok);
+  /// `retry_after`: a longer pause that the server has asked for.
+  void ended(uint32_t client, bool ok, Duration retry_after = {});
 
   /// Operations that end from now on come after the measured time.
   bool measuring() const { return measuring_; }

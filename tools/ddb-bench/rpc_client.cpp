@@ -10,6 +10,7 @@
 #include "codec/pack.hpp"
 #include "net/connection.hpp"
 #include "net/keys.hpp"
+#include "proto/overload.hpp"
 
 namespace ddb::bench {
 
@@ -35,6 +36,18 @@ Bytes encode_call(uint32_t id, const std::string& sql, const Parameters& paramet
   return out;
 }
 
+/// A notification, which earlier gateways ignore. The gateway gets less time, so that its error arrives before the client gives up.
+Bytes encode_timeout(Duration timeout) {
+  Bytes out;
+  codec::Packer packer{out};
+  packer.array(3);
+  packer.u64(2);
+  packer.str("timeout");
+  packer.array(1);
+  packer.u64(static_cast<uint64_t>(timeout * 9 / 10 / std::chrono::milliseconds{1}));
+  return out;
+}
+
 Code code_of(std::string_view word) {
   for (int code = 1; code <= static_cast<int>(Code::too_old); ++code)
     if (word == name_of(static_cast<Code>(code))) return static_cast<Code>(code);
@@ -45,8 +58,11 @@ Error to_error(const msgpack::object& map) {
   Error error;
   if (map.type != msgpack::type::MAP) return {Code::bad_data, "the gateway's error is no map", {}, {}};
   for (const auto& [key, value] : map.via.map) {
-    if (key.type != msgpack::type::STR || value.type != msgpack::type::STR) continue;
+    if (key.type != msgpack::type::STR) continue;
     const auto name = key.as<std::string>();
+    if (name == "retry_after_ms" && value.type == msgpack::type::POSITIVE_INTEGER)
+      error.detail = proto::come_back_in(std::chrono::milliseconds{static_cast<uint32_t>(value.via.u64)}).detail;
+    if (value.type != msgpack::type::STR) continue;
     if (name == "code") error.code = code_of(value.as<std::string>());
     if (name == "message") error.message = value.as<std::string>();
     if (name == "hint") error.hint = value.as<std::string>();
@@ -111,6 +127,7 @@ struct RpcClient::Impl {
       connection = std::move(*dialed);
       connection->start({.frame = [this](BytesView piece) { received(piece); },
                          .closed = [this](const Error& reason) { end_session(reason.message); }});
+      if (declares_timeout) connection->send(encode_timeout(timeout));
       send();
     });
   }
@@ -149,6 +166,7 @@ struct RpcClient::Impl {
   std::optional<msgpack::unpacker> reader;  // of this session; a moved one would look after its buffers in the old one's zone
   Bytes call;  // under way
   bool sent = false;
+  bool declares_timeout = false;
   bool with_rows = false;
   uint32_t last_id = 0;
   DoneRows done;
@@ -157,6 +175,8 @@ struct RpcClient::Impl {
 RpcClient::RpcClient(net::Loop& loop, const net::Address& gateway, Duration timeout)
     : impl_{std::make_unique<Impl>(loop, gateway, timeout)} {}
 RpcClient::~RpcClient() = default;
+
+void RpcClient::declare_timeout() { impl_->declares_timeout = true; }
 
 void RpcClient::execute(const std::string& sql, const Parameters& parameters, Done done) {
   impl_->begin(encode_call(++impl_->last_id, sql, parameters), false, [done = std::move(done)](const Result<Rows>& outcome) {

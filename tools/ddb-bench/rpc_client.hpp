@@ -33,6 +33,8 @@ class RpcClient {
   void execute(const std::string& sql, const Parameters& parameters, Done done);
   /// The same, for who wants the rows.
   void query(const std::string& sql, const Parameters& parameters, DoneRows done);
+  /// Tells the gateway the timeout with each new connection, so that it refuses what cannot finish.
+  void declare_timeout();
 
  private:
   struct Impl;

@@ -8,6 +8,7 @@
 #include "bench/history.hpp"
 #include "cli/settings.hpp"
 #include "env/random.hpp"
+#include "proto/overload.hpp"
 #include "read_file.hpp"
 #include "report.hpp"
 #include "rpc_client.hpp"
@@ -56,6 +57,7 @@ class Sql {
       : options_{options}, statements_{std::move(statements)}, random_{options.seed} {
     for (uint32_t client = 0; client < options.load.clients; ++client)
       clients_.push_back({std::make_unique<RpcClient>(loop_, gateways[client % gateways.size()], options.timeout), 0, 0});
+    for (const Client& client : clients_) client.session->declare_timeout();
   }
 
   Result<void> run(cli::Output& out);
@@ -122,8 +124,9 @@ void Sql::execute(uint32_t client, size_t statement) {
 /// After an error the pass is over: what it began must not leak into the next.
 void Sql::ended(uint32_t client, Result<void> outcome) {
   count(measures_.back(), clients_[client].begin_ns, outcome);
-  if (outcome || statements_.size() == 1) return run_->ended(client, outcome.has_value());
-  clients_[client].session->execute("ROLLBACK", {}, [this, client](const Result<void>&) { run_->ended(client, false); });
+  const Duration retry_after = outcome ? Duration{} : proto::time_to_come_back(outcome.error()).value_or(Duration{});
+  if (outcome || statements_.size() == 1) return run_->ended(client, outcome.has_value(), retry_after);
+  clients_[client].session->execute("ROLLBACK", {}, [this, client, retry_after](const Result<void>&) { run_->ended(client, false, retry_after); });
 }
 
 void Sql::count(Measure& measure, int64_t begin_ns, const Result<void>& outcome) {

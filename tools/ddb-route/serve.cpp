@@ -241,7 +241,8 @@ class Daemon {
                                                      .now = [this] { return gateway_.kv().now(); },
                                                      .log_ins = &*log_ins_,
                                                      .refused = refused,
-                                                     .figures = [this] { return figures(); }});
+                                                     .figures = [this] { return figures(); },
+                                                     .gate = &gate_});
       if (!server) return std::unexpected(server.error());
       rpc_ = *std::move(server);
       tell_serving("serves on", rpc_->address());
@@ -264,7 +265,8 @@ class Daemon {
                                              .refused = refused,
                                              .isolation = options_.isolation,
                                              .shared_port = first_.port_,
-                                             .cancel_elsewhere = [this](uint32_t process, uint32_t key) { cancel_everywhere(process, key); }});
+                                             .cancel_elsewhere = [this](uint32_t process, uint32_t key) { cancel_everywhere(process, key); },
+                                             .gate = &gate_});
       if (!server) return std::unexpected(server.error());
       pg_ = *std::move(server);
     }
@@ -348,6 +350,7 @@ class Daemon {
   void add_metrics(net::Exposition& out) {
     if (options_.threads > 1) out.label_samples("thread", std::to_string(number_));
     statements_.add_to(out);
+    gate_.add_to(out);
     gateway::add_session_metrics(out, sessions_);
     gateway::add_cluster_metrics(out, gateway_.figures());
     out.counter("ddb_connections_refused_total", "Connections that were refused before a log-in.", refused_);
@@ -414,6 +417,7 @@ class Daemon {
   gateway::Gateway gateway_;
   gateway::Sessions sessions_{secret()};
   gateway::Statements statements_{loop_, slow_log()};
+  gateway::Gate gate_{loop_, gateway_.fibers(), statements_};
   gateway::AllGateways gateways_{{.meta = gateway_.meta(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
