@@ -30,11 +30,13 @@ test_expect_success 'UP1: what the old node would stop at is refused, and it is 
 '
 
 test_expect_success 'UP3: so is what an old gateway would pass over, as long as somebody can go back to one' '
-	start_again node-1 && refuses "run ddb-oracle upgrade" ddb-route -c "CREATE ROLE ada" && refuses "run ddb-oracle upgrade" write_long_key
+	start_again node-1 && refuses "run ddb-oracle upgrade" ddb-route -c "CREATE ROLE ada" && refuses "run ddb-oracle upgrade" write_long_key &&
+	refuses "run ddb-oracle upgrade" ddb-route -c "PRAGMA spread_tables = t"
 '
 
 test_expect_success 'once everybody is new, ddb-oracle upgrade lets the cluster use it at once' '
-	test_within 30 ddb-oracle upgrade && write_long_key && ddb-route -c "CREATE ROLE ada" && ddb-oracle upgrade 2>note && grep already note
+	test_within 30 ddb-oracle upgrade && write_long_key && ddb-route -c "CREATE ROLE ada" && ddb-oracle upgrade 2>note && grep already note &&
+	ddb-route -c "PRAGMA spread_tables = t"
 '
 
 test_expect_success 'a gateway that looks at no levels gets no place' '

@@ -14,6 +14,7 @@
 #include "backup/scan.hpp"
 #include "backup/times.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "proto/collect.hpp"
 #include "proto/held_ids.hpp"
@@ -74,13 +75,14 @@ class Batch {
   Result<void> read(const std::optional<env::KeySpan>& all) {
     if (from_.at >= to_.at || sources_.empty()) return {};
     const auto sort = [&](const Change& change) -> Result<void> {
-      BytesView rest = change.key;
+      const Bytes key = codec::logical_key(change.key);  // GR8
+      BytesView rest = key;
       uint64_t table = 0, part = 0;
       const auto source = codec::take_key_prefix(rest, table, part) ? sources_.find(table) : sources_.end();
       if (source == sources_.end() || source->second.table.rows != part) return {};  // J2
       has_changes_ = true;
       return (source->second.anew ? of_new_tables_ : changes_)
-          .add(order_of(change), codec::encode(SortedChange{table, change.ts, change.key, change.before, change.after}));
+          .add(order_of(change), codec::encode(SortedChange{table, change.ts, key, change.before, change.after}));
     };
     if (all) return scan_changes(connection_, *all, from_.at, to_.at, sort);
     for (const auto& [id, source] : sources_) {

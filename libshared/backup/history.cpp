@@ -81,7 +81,8 @@ class Comparison {
     }
     // An index is dropped in steps, and one whose filling fails was never there.
     for (const sql::Index& index : was.indexes) {
-      const sql::Index* const now = is.index(index.id);
+      const auto namesake = std::ranges::find(is.indexes, index.name, &sql::Index::name);  // a copy of the rows has new ids
+      const sql::Index* const now = was.rows != is.rows && namesake != is.indexes.end() ? &*namesake : is.index(index.id);
       const bool goes = index.state == sql::IndexState::public_ && (now == nullptr || now->state != sql::IndexState::public_);
       if (goes && !index.sql.empty()) add(Loss::Kind::index, index.name).definition = index.sql;
     }

@@ -122,7 +122,8 @@ class SqlLines final : public Lines {
   /// a statement has given at another gateway.
   static bool is_named_by_key(const sql::Table& table, const sql::Row& row) {
     const auto is_null = [&](const sql::KeyColumn& column) { return codec::is_null(row.values[table.position(column.column)]); };
-    return table.clustering != sql::Clustering::rowid && std::ranges::none_of(table.primary_key, is_null);
+    return table.clustering != sql::Clustering::rowid && !table.primary_key.empty() &&
+           std::ranges::none_of(table.primary_key, is_null);
   }
 
   std::string erase(const sql::Table& table, const sql::Row& row) const {

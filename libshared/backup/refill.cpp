@@ -7,6 +7,7 @@
 #include <list>
 #include <string>
 
+#include "codec/group_key.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -108,6 +109,7 @@ class Refill {
     return archive.walk_keys(
         at,
         [&](Record& record, bool) -> Result<void> {
+          record.key = codec::logical_key(record.key);
           const auto rows = std::ranges::find_if(saved_, [&](const SavedRows& one) { return one.has(record.key); });
           return rows == saved_.end() ? Result<void>{} : rows->take(session_, record);
         },

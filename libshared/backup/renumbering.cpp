@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 
 namespace ddb::backup {
@@ -25,6 +26,7 @@ void each_table(sql::Schema& schema, const std::function<void(sql::Table&)>& vis
 void each_id(sql::Schema& schema, const std::function<void(uint64_t&)>& visit) {
   each_table(schema, [&](sql::Table& table) {
     visit(table.id);
+    if (table.group) visit(table.group->id);
     if (table.rows != 0) visit(table.rows);
     if (table.primary_key_index != 0) visit(table.primary_key_index);
     for (sql::Index& index : table.indexes) visit(index.id);
@@ -99,6 +101,14 @@ std::optional<uint64_t> Renumbering::id(uint64_t saved) const {
 }
 
 std::optional<Bytes> Renumbering::key(BytesView saved) const {
+  if (codec::is_stored_in_group(saved)) {  // GR8
+    const Bytes logical = codec::logical_key(saved);
+    BytesView parts = logical;
+    const auto was = codec::take_logical_prefix(parts);
+    if (!was || !stored_.contains({was->table, was->index}) || !ids_.contains(was->group)) return std::nullopt;
+    return codec::stored_key(
+        codec::logical_prefix({ids_.at(was->group), ids_.at(was->table), ids_.at(was->index), was->hash}).append(parts));
+  }
   uint64_t table = 0, part = 0;
   if (!codec::take_key_prefix(saved, table, part) || !stored_.contains({table, part})) return std::nullopt;
   Bytes key;
@@ -116,7 +126,10 @@ std::optional<Bytes> Renumbering::prefix(BytesView saved) const {
     is.pop_back();
     if (was == saved) return is;
   }
-  return key(saved);
+  if (auto moved = key(saved)) return moved;
+  const bool is_tenant = codec::tenant_prefix(saved) == saved;
+  const auto group = id(codec::take_group_prefix(saved));
+  return group && (is_tenant || saved.empty()) ? std::optional{codec::group_prefix(*group).append(saved)} : std::nullopt;
 }
 
 }  // namespace ddb::backup

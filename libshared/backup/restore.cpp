@@ -24,6 +24,8 @@
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
+#include "sql/catalog/group_layout.hpp"
+#include "sql/catalog/regrouper.hpp"
 #include "sql/catalog/row_ids.hpp"
 #include "sql/catalog/sequence.hpp"
 
@@ -78,6 +80,18 @@ bool has_objects(const sql::Schema& schema) { return !schema.tables.empty() || !
 std::unexpected<Error> not_empty(const std::string& database) {
   return fail(Code::exists, database.empty() ? "the cluster has tables already" : "database " + database + " has tables already",
               "restore into a new cluster, a database under another name with --as, or single tables with --table");
+}
+
+/// A restored group has a new id (J13), so it is another one than its namesake.
+void rename_taken_groups(const sql::Schema& present, sql::Schema& restored) {
+  std::set<std::string> taken;
+  for (const auto& [id, table] : present.tables)
+    for (const sql::Table* copy : sql::grouped_copies(table))
+      if (copy->group->tenant != 0) taken.insert(sql::to_lower(copy->group->name));
+  for (const auto& entry : restored.tables) {
+    auto& group = restored.tables.edit(entry.first).group;
+    while (group && taken.contains(sql::to_lower(group->name))) group->name += "_restored";
+  }
 }
 
 /// The roles and rights of the main database.
@@ -148,6 +162,9 @@ class Restorer {
       }
     }
     for (const DatabaseSchema& saved : selected_.databases) {
+      const bool has_groups =
+          std::ranges::any_of(saved.schema.tables, [](const auto& entry) { return !sql::grouped_copies(entry.second).empty(); });
+      if (auto known = has_groups ? sql::check_cluster_knows_groups(connection_.kv()) : Result<void>{}; !known) return known;
       const auto number = find_database(saved.name);
       if (!number) return std::unexpected(number.error());
       Target& target = targets_.emplace_back(connection_, options_, saved, *number);
@@ -169,6 +186,7 @@ class Restorer {
         return fail(Code::exists, "table " + table.name + " was made meanwhile", "run the restore again");
     }
     const sql::Schema before = schema;
+    rename_taken_groups(before, objects);
     for (const auto& [id, table] : objects.tables) schema.tables.emplace(id, table);
     schema.views.merge(objects.views);
     schema.triggers.merge(objects.triggers);

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "base/overloaded.hpp"
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "codec/row.hpp"
 
@@ -60,7 +61,8 @@ void append_literal(std::string& line, const Cell& cell) {
 
 StoredKey name_stored_key(BytesView key) {
   StoredKey name;
-  BytesView rest = key;
+  const Bytes logical = codec::logical_key(key);
+  BytesView rest = logical;
   if (!codec::take_key_prefix(rest, name.table, name.index)) return {0, 0, blob_literal(key)};
   size_t parts = 0;
   for (; !rest.empty(); ++parts) {

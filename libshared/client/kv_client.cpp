@@ -5,6 +5,7 @@
 
 #include "client/load.hpp"
 #include "env/span.hpp"
+#include "txn/grouped_txn.hpp"
 
 namespace ddb::client {
 
@@ -148,7 +149,7 @@ class FiberTxn : public env::KvTxn {
 }  // namespace
 
 Result<std::unique_ptr<env::KvTxn>> KvClient::begin(const env::TxnOptions& options) {
-  return std::make_unique<FiberTxn>(cluster_, scheduler_, options);
+  return std::make_unique<txn::GroupedTxn<FiberTxn>>(cluster_, scheduler_, options);
 }
 
 std::unique_ptr<env::KvLoad> KvClient::load() { return std::make_unique<Load>(cluster_, scheduler_); }
@@ -157,7 +158,8 @@ Result<Timestamp> KvClient::now() {
   return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { cluster_.oracle().timestamp(std::move(done)); });
 }
 
-Result<std::vector<env::RangePlace>> KvClient::places(const env::KeySpan& span) {
+Result<std::vector<env::RangePlace>> KvClient::places(const env::KeySpan& logical) {
+  const env::KeySpan span = codec::stored_span(logical);
   if (!cluster_.ranges().loaded()) {
     auto loaded = await<void>(scheduler_, [&](Done<void> done) { cluster_.ranges().load(std::move(done)); });
     if (!loaded) return std::unexpected(loaded.error());

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::client {
@@ -40,6 +41,7 @@ Result<std::vector<proto::RowLock>> row_locks(ClusterClient& cluster, Scheduler&
       return reply ? fail(Code::unavailable, "a range does not tell who has locked its rows")
                    : std::unexpected(std::move(reply.error()));
     }
+    for (proto::RowLock& lock : list->locks) lock.key = codec::logical_key(lock.key);
     std::ranges::move(list->locks, std::back_inserter(locks));
     if (last) break;
     rest.start = range.end;

@@ -30,7 +30,7 @@ struct Scans::Scan {
   std::optional<env::KeySpan> rest() const {
     if (pieces.empty()) return std::nullopt;
     const env::KeySpan& next = pieces.front().span;
-    return request.reverse ? env::KeySpan{request.span.start, next.end} : env::KeySpan{next.start, request.span.end};
+    return request.reverse ? env::KeySpan{request.span.start, next.end, request.span.member} : env::KeySpan{next.start, request.span.end, request.span.member};
   }
 };
 
@@ -97,6 +97,7 @@ void Scans::ask(const ScanPtr& scan, Pieces::iterator piece) {
   piece->span = part;
   proto::ReadRequest request;
   request.scan = part;
+  request.scan->member = scan->request.span.member;
   request.reverse = reverse;
   request.rows_max = scan->request.rows_max;
   request.bytes_max = scan->request.bytes_max;

@@ -3,6 +3,7 @@
 // Members are told by position: append new ones at the end, never reorder or reuse. A reader takes a
 // shorter array (an older writer: the rest keep their defaults) and skips what a newer one added.
 // A struct with `omits_defaults` is written without the members at its end that have their defaults, which may then never change.
+// A `leading_field` is a number that readers must not skip. Unless it is zero it precedes the fields, so older readers refuse the value.
 // A BytesView is written as Bytes are, and refers to the input when it is read.
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
@@ -118,6 +119,11 @@ void pack(Packer& p, const T& value) {
     std::visit([&](const auto& alternative) { pack(p, alternative); }, value);
   } else if constexpr (requires { T::omits_defaults; }) {
     detail::pack_without_defaults(p, value);
+  } else if constexpr (requires { T::leading_field; }) {
+    const uint64_t leading = value.*T::leading_field;
+    p.array(static_cast<uint32_t>(T::fields().size) + (leading != 0 ? 1 : 0));
+    if (leading != 0) p.u64(leading);
+    T::fields().apply([&](auto... member) { (pack(p, value.*member), ...); });
   } else {
     static_assert(Fielded<T>, "a struct on the wire needs fields()");
     T::fields().apply([&](auto... member) {
@@ -173,7 +179,9 @@ void unpack(Unpacker& u, T& value) {
     u.leave();
   } else {
     static_assert(Fielded<T>, "a struct on the wire needs fields()");
-    u.array();
+    [[maybe_unused]] const uint32_t items = u.array();
+    if constexpr (requires { T::leading_field; })
+      value.*T::leading_field = items > T::fields().size && u.peek() == Unpacker::Type::integer ? u.u64() : 0;
     T::fields().apply([&](auto... member) { ((u.at_end() ? void() : unpack(u, value.*member)), ...); });
     u.leave();
   }

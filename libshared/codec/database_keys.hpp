@@ -9,8 +9,8 @@ constexpr unsigned database_id_bits = 32;
 
 /// The number of the database that contains the key. Zero: the main one, or the key has no prefix.
 inline uint64_t database_of_key(BytesView key) {
-  uint64_t table = 0, index = 0;
-  return take_key_prefix(key, table, index) ? table >> database_id_bits : 0;
+  uint64_t first = 0;  // the id of a table or a group
+  return take_prefix_id(key, first) ? first >> database_id_bits : 0;
 }
 
 /// A key below all rows of this database, and above those of the previous one.

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "codec/decimal_order.hpp"
+#include "codec/group_key.hpp"
 #include "env/kv.hpp"
 
 namespace ddb::codec {
@@ -171,6 +172,8 @@ Result<Value> decode_part(BytesView part) {
   return Value{Blob{std::move(*bytes)}};
 }
 
+}  // namespace
+
 void append_prefix_id(Bytes& key, uint64_t id) {
   if (id <= small_prefix_max) {
     key.push_back(static_cast<char>(id));
@@ -191,14 +194,17 @@ bool take_prefix_id(BytesView& key, uint64_t& id) {
   return true;
 }
 
-}  // namespace
-
 void append_key_prefix(Bytes& key, uint64_t table, uint64_t index) {
   append_prefix_id(key, table);
   append_prefix_id(key, index);
 }
 
 Result<void> take_key_prefix(BytesView& key, uint64_t& table, uint64_t& index) {
+  if (const auto member = is_logical(key) ? take_logical_prefix(key) : std::nullopt) {
+    table = member->table;
+    index = member->index;
+    return {};
+  }
   if (!take_prefix_id(key, table) || !take_prefix_id(key, index)) return fail(Code::bad_data, "a key has no prefix");
   return {};
 }

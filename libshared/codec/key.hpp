@@ -33,6 +33,10 @@ struct KeyOrder {
   bool operator==(const KeyOrder&) const = default;
 };
 
+/// One id of a prefix. False: `key` begins with none.
+void append_prefix_id(Bytes& key, uint64_t id);
+bool take_prefix_id(BytesView& key, uint64_t& id);
+
 /// Table and index ids, both from 1; index id zero is the table's rows. Table zero is no table: see system_table.
 void append_key_prefix(Bytes& key, uint64_t table, uint64_t index);
 
@@ -51,7 +55,7 @@ Result<Value> take_key_part(BytesView& key, KeyOrder order = {});
 /// Cuts the first part off `key` without decoding it, and returns it; empty when there is none.
 BytesView skip_key_part(BytesView& key, bool descending = false);
 
-/// Cuts off what append_key_prefix wrote. bad_data when there is none.
+/// Cuts off what append_key_prefix wrote, or the prefix of a logical key of a group (group_key.hpp). bad_data when there is none.
 Result<void> take_key_prefix(BytesView& key, uint64_t& table, uint64_t& index);
 
 /// too_long above env::user_key_bytes_max; the message states the limit, and `what` (a table or index).

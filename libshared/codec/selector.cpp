@@ -7,6 +7,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
+#include "codec/group_key.hpp"
 #include "codec/pack.hpp"
 
 namespace ddb::codec {
@@ -114,6 +115,7 @@ Result<void> Selector::check_condition() const {
 }
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
+  if (reads_keys_ && is_stored_in_group(key)) key = logical_key_ = logical_key(key);
   if (selection_.sample_level > 0 && !is_sampled(key, selection_.sample_level)) return std::nullopt;
   if (auto opened = open_row(key, row); !opened) return std::unexpected(opened.error());
   if (!selection_.condition.empty()) {

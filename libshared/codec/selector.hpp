@@ -67,6 +67,7 @@ class Selector {
 
   // The row at hand.
   BytesView key_;
+  Bytes logical_key_;  // of a row in a group
   RowReader row_;
   std::vector<Value> key_values_;  // as far as they were wanted
   std::vector<Truth> stack_;

@@ -33,9 +33,11 @@ inline Bytes shared_lock_of(const Bytes& key) { return lock_of(key) + '\1'; }
 struct KeySpan {
   Bytes start;
   Bytes end;
+  uint64_t member = 0;  // not zero: only the keys of this table or index of a group, by the id in them (codec/group_key.hpp)
 
   bool operator==(const KeySpan&) const = default;
   static constexpr auto fields() { return FieldList<&KeySpan::start, &KeySpan::end>{}; }
+  static constexpr auto leading_field = &KeySpan::member;
 };
 
 struct KeyValue {

@@ -31,19 +31,19 @@ bool overlap(const KeySpan& a, const KeySpan& b) {
 std::vector<KeySpan> subtract(const KeySpan& a, const KeySpan& b) {
   if (!overlap(a, b)) return {a};
   std::vector<KeySpan> left;
-  if (a.start < b.start) left.push_back({a.start, b.start});
-  if (!b.end.empty() && (a.end.empty() || b.end < a.end)) left.push_back({b.end, a.end});
+  if (a.start < b.start) left.push_back({a.start, b.start, a.member});
+  if (!b.end.empty() && (a.end.empty() || b.end < a.end)) left.push_back({b.end, a.end, a.member});
   return left;
 }
 
 KeySpan intersect(const KeySpan& a, const KeySpan& b) {
   const bool a_ends_first = b.end.empty() || (!a.end.empty() && a.end < b.end);
-  return {std::max(a.start, b.start), a_ends_first ? a.end : b.end};
+  return {std::max(a.start, b.start), a_ends_first ? a.end : b.end, a.member};
 }
 
 KeySpan covered(const KeySpan& span, bool reverse, const std::optional<KeySpan>& rest) {
   if (!rest) return span;
-  return reverse ? KeySpan{rest->end, span.end} : KeySpan{span.start, rest->start};
+  return reverse ? KeySpan{rest->end, span.end, span.member} : KeySpan{span.start, rest->start, span.member};
 }
 
 }  // namespace ddb::env

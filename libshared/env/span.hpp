@@ -1,4 +1,5 @@
-// What spans of keys have to do with each other. An empty end lies above every key.
+// What spans of keys have to do with each other. An empty end lies above every key. Tests look at bounds alone, and parts keep the
+// `member` of the first span.
 #pragma once
 
 #include <vector>

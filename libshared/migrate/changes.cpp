@@ -229,6 +229,7 @@ class TableComparison {
 
   /// One that belongs to a UNIQUE constraint is that.
   void index(const Index& index, const Table& table, Action action, Work work) {
+    if (index.origin == sql::IndexOrigin::primary_key) return;  // it follows the primary key, whose change is listed
     const std::string columns = "(" + names_of(table, index.columns) + ")";
     if (index.sql.empty()) return add(Object::constraint, action, after_.name, "UNIQUE " + columns, work);
     add(Object::index, action, index.name,

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/row/query.hpp"
@@ -52,11 +53,13 @@ class TableMatcher {
       : before_{before}, table_{table}, cells_{cells}, next_id_{next_id} {}
 
   Result<std::map<uint32_t, Cell>> match() {
+    sql::leave_group(table_);
     match_columns();
     auto cells = rename_columns();
     if (!cells) return cells;
     table_.id = before_.id;
     table_.rows = before_.rows;
+    if (auto grouped = sql::inherit_group(table_, before_, next_id_); !grouped) return std::unexpected(grouped.error());
     match_indexes();
     if (table_.primary_key_index != 0 && before_.primary_key_index != 0) table_.primary_key_index = before_.primary_key_index;
     // What came and went in between is no matter to rows.
@@ -133,6 +136,7 @@ class TableMatcher {
   bool same_index(const Index& a, const Index& b) const {
     return a.unique == b.unique && a.tokens == b.tokens &&
            (a.origin == sql::IndexOrigin::create) == (b.origin == sql::IndexOrigin::create) &&
+           (a.origin == sql::IndexOrigin::primary_key) == (b.origin == sql::IndexOrigin::primary_key) &&
            same_key(a.columns, before_, b.columns, table_) && by_ids(before_, a.where) == by_ids(table_, b.where);
   }
 
@@ -181,7 +185,7 @@ Result<void> keep_key(const Table& before, const Table& after, const std::map<ui
     return refuse_at(place, "rows of " + before.name + " would get other keys by " + (column != nullptr ? column->name : "this"),
                      "take two migrations: one for the column, with its values, and then one that makes it the key");
   };
-  for (const auto& key : before.primary_key)
+  for (const auto& key : before.key_columns())
     if (!is_kept(key.column)) return complain(before.column(key.column));
   for (const auto& key : after.primary_key)
     if (!is_kept(key.column)) return complain(after.column(key.column));

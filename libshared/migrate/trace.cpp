@@ -9,6 +9,7 @@
 #include "sql/catalog/add_primary_key.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/shadow_reader.hpp"
+#include "sql/parse/group_request.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/function_library.hpp"
@@ -157,7 +158,7 @@ struct Trace::Impl {
   Result<void> pragma(const ParsedStatement& s) {
     const std::string& name = s.head.pragma.name;
     if (name == "legacy_alter_table") return db->run(s.cut({0, s.tokens.size()}));
-    if (s.head.pragma.assigns && (name == "user_version" || name == "application_id"))
+    if (s.head.pragma.assigns && (name == "user_version" || name == "application_id" || sql::is_group_request(s.head.pragma)))
       return refuse("PRAGMA " + name + " is no part of the schema", std::string{as_script});
     return {};
   }

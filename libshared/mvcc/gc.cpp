@@ -3,6 +3,7 @@
 #include <cstring>
 #include <memory>
 
+#include "codec/group_key.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/version.hpp"
 
@@ -74,11 +75,12 @@ Garbage find_garbage(env::State& state, const env::KeySpan& span, Timestamp thre
       continue;
     }
     encoded = parts->encoded;
-    if (finder.full() || keys == bounds.keys_max || !finder.look_at(encoded, parts->ts)) {
+    const bool is_foreign = span.member != 0 && !codec::is_of_member(user_key, span.member);  // GR7
+    if (finder.full() || keys == bounds.keys_max || (!is_foreign && !finder.look_at(encoded, parts->ts))) {
       finder.stop_at(std::move(user_key));
       break;
     }
-    valid = finder.cursor().valid();
+    valid = is_foreign ? finder.cursor().seek(encode_key(codec::skip_up_to_member(user_key, span.member))) : finder.cursor().valid();
   }
   return finder.take();
 }

@@ -8,6 +8,7 @@
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "codec/checked.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/ascending.hpp"
 #include "mvcc/key.hpp"
@@ -89,13 +90,14 @@ Result<std::vector<LockAt>> LockReader::in_the_way(const env::KeySpan& span, Tim
     if (is_met && std::ranges::find(passed, (*lock)->attempt) == passed.end()) found->push_back({span.start, **std::move(lock)});
     return found;
   }
-  const env::KeySpan stored = stored_span(span);
+  env::KeySpan stored = stored_span(span);
+  stored.member = span.member;
   if (any_) found = stored_in_the_way(stored, ts, own, locks_max);
   for (const Tentative& entry : tentatives_.all()) {
     if (!found || !found->empty()) break;
     const bool is_passed = entry.attempt == own || std::ranges::find(passed, entry.attempt) != passed.end();
     if (is_pending(entry) && entry.ts <= ts && !is_passed && env::overlap(entry.span, stored))
-      found = first_pending(entry, env::intersect(entry.span, stored));
+      found = first_pending(entry, env::intersect(stored, entry.span));
   }
   return found;
 }
@@ -108,7 +110,7 @@ Result<std::vector<LockAt>> LockReader::first_pending(const Tentative& entry, co
     if (!lock) return std::unexpected(lock.error());
     auto key = decode_key(cursor->key().substr(0, cursor->key().size() - timestamp_bytes));
     if (!key) return std::unexpected(key.error());
-    return std::vector<LockAt>{{*std::move(key), *std::move(lock)}};
+    if (codec::is_of_member(*key, stored.member)) return std::vector<LockAt>{{*std::move(key), *std::move(lock)}};
   }
   return {};
 }
@@ -124,7 +126,7 @@ Result<std::vector<LockAt>> LockReader::stored_in_the_way(const env::KeySpan& st
     if (lock->min_commit_ts > ts) continue;
     auto key = decode_key(cursor->key());
     if (!key) return std::unexpected(key.error());
-    found.push_back({*std::move(key), *std::move(lock)});
+    if (codec::is_of_member(*key, stored.member)) found.push_back({*std::move(key), *std::move(lock)});
   }
   return found;
 }

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "base/below.hpp"
+#include "codec/group_key.hpp"
 
 namespace ddb::mvcc {
 
@@ -29,14 +30,15 @@ std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(d
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts)
+  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts, uint64_t member)
       : runs_{tombstones, ts},
         ts_{ts},
+        member_{member},
         bounds_{bounds},
         selector_{selector},
         passed_{passed},
         gathers_{selector != nullptr && selector->gathers()},
-        reads_keys_{selector == nullptr || selector->reads_keys()} {}
+        reads_keys_{member != 0 || selector == nullptr || selector->reads_keys()} {}
 
   bool ended() const {
     const size_t rows = gathers_ ? selector_->gathered() : page_.rows.size();
@@ -51,6 +53,14 @@ class Reader::PageWriter {
     ++seen_;
     if (is_drawn) passed_->draw(key_);
     return true;
+  }
+
+  /// GR6: the key that was met last is of another member of its group.
+  bool is_foreign() const { return member_ != 0 && !codec::is_of_member(key_, member_); }
+  /// The encoded key to go on from then.
+  Bytes skip_foreign(bool reverse) {
+    runs_.end_run();
+    return encode_key(reverse ? codec::skip_down_to_member(key_, member_) : codec::skip_up_to_member(key_, member_));
   }
 
   /// Of the key that was met last.
@@ -92,6 +102,7 @@ class Reader::PageWriter {
 
   TombstoneRuns::Scan runs_;
   const Timestamp ts_;
+  const uint64_t member_;
   const ScanBounds& bounds_;
   codec::Selector* const selector_;
   KeySampler* const passed_;
@@ -132,7 +143,7 @@ Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, 
                           codec::Selector* selector) {
   if (is_empty(span)) return Page{};
   cursor();
-  PageWriter page{bounds, selector, passed_, tombstones_, ts};
+  PageWriter page{bounds, selector, passed_, tombstones_, ts, span.member};
   return reverse ? scan_down(span, std::move(page), ts) : scan_up(span, std::move(page), ts);
 }
 
@@ -153,6 +164,10 @@ Result<Page> Reader::scan_up(const env::KeySpan& span, PageWriter page, Timestam
     if (encoded.size() != found->encoded.size()) encoded.resize(found->encoded.size());
     std::memcpy(encoded.data(), found->encoded.data(), encoded.size());  // half the time of an assignment
     if (!page.meet(found->encoded)) return damaged_key(encoded);
+    if (page.is_foreign()) {
+      valid = skip_to(page.skip_foreign(false));
+      continue;
+    }
     if (found->ts > ts) {
       page.leave(encoded, nullptr);
       valid = skip_to(version_key(encoded, ts));
@@ -183,6 +198,10 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
 
     encoded = found->encoded;
     if (!page.meet(encoded)) return damaged_key(encoded);
+    if (page.is_foreign()) {
+      valid = cursor_->seek_before(page.skip_foreign(true));
+      continue;
+    }
     const bool is_there = found->ts <= ts && cursor_->seek_version(version_key(encoded, end_of_time));
     const bool is_newest = is_there && split_version_key(cursor_->key())->ts <= ts;
     const TombstoneRun* run = nullptr;
@@ -203,10 +222,14 @@ Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestam
   while (valid && contains(stored, cursor_->key())) {
     const auto found = split_version_key(cursor_->key());
     if (!found) return damaged_key({});
-    if (found->ts > ts) {
+    if (found->ts > ts || span.member != 0) {
       auto key = decode_key(found->encoded);
       if (!key) return std::unexpected(key.error());
-      return std::move(*key);
+      if (!codec::is_of_member(*key, span.member)) {
+        valid = skip_to(encode_key(codec::skip_up_to_member(*key, span.member)));
+        continue;
+      }
+      if (found->ts > ts) return std::move(*key);
     }
     valid = skip_key(Bytes{found->encoded});
   }

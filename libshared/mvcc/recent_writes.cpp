@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "codec/group_key.hpp"
 #include "mvcc/key.hpp"
 
 namespace ddb::mvcc {
@@ -44,7 +45,7 @@ std::vector<Bytes> RecentWrites::all_newer_in(const env::KeySpan& span, Timestam
     if (generation->highest <= ts) continue;
     sort(*generation);
     for (auto at = generation->newest.lower_bound(span.start); at != generation->newest.end() && contains(span, at->first); ++at) {
-      if (at->second > ts) keys.push_back(at->first);
+      if (at->second > ts && codec::is_of_member(at->first, span.member)) keys.push_back(at->first);
     }
   }
   std::ranges::sort(keys);
@@ -63,7 +64,7 @@ const Bytes* RecentWrites::find(Generation& generation, const env::KeySpan& span
   if (generation.highest <= ts) return nullptr;
   sort(generation);
   for (auto at = generation.newest.lower_bound(span.start); at != generation.newest.end() && contains(span, at->first); ++at) {
-    if (at->second > ts) return &at->first;
+    if (at->second > ts && codec::is_of_member(at->first, span.member)) return &at->first;
   }
   return nullptr;
 }

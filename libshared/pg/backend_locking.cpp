@@ -195,9 +195,10 @@ SqlResult<std::string> Backend::choose_rows(const LockingQuery& query, env::Lock
   std::set<Bytes> seen;
   // The row may have changed since the candidates were read, until it was locked: it is read anew.
   const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
-    const auto [wanted, key] = wanted_of(row, size);
+    const auto [wanted, stored_key] = wanted_of(row, query.table().key_columns().size());
+    const auto key = stored_key.last(size);
     if (found >= wanted) return false;
-    const auto place = lock_key_of(stored, key);
+    const auto place = lock_key_of(stored, stored_key);
     if (!place) return std::unexpected(place.error());
     if (!seen.insert(*place).second) return true;
     if (query.waits()) {

@@ -234,7 +234,8 @@ struct RestRound {
 /// 4: programs say what they know when they register (proto/level.hpp), and commands at which level they were evaluated (UP2);
 ///    leaders hand over their row locks (K12)
 /// 5: tentative versions (T1)
-constexpr uint32_t program_level = 5;
+/// 6: spans that select one member of a table group
+constexpr uint32_t program_level = 6;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.
 enum class Space : uint8_t {

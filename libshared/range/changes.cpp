@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "proto/changes.hpp"
 
 namespace ddb::range {
@@ -34,10 +35,15 @@ class ChangesPage {
     while (valid && env::contains(stored, cursor_->key())) {
       const auto found = mvcc::split_version_key(cursor_->key());
       const Bytes encoded{found ? found->encoded : BytesView{}};
-      if (!found || found->ts > since_ || full()) {
+      if (!found || found->ts > since_ || full() || span.member != 0) {
         auto key = mvcc::decode_key(encoded);
         if (!key) return std::unexpected(key.error());
         if (full()) return take({*std::move(key), span.end}, span);
+        if (!codec::is_of_member(*key, span.member)) {  // GR8
+          ++seen_;
+          valid = cursor_->seek(mvcc::encode_key(codec::skip_up_to_member(*key, span.member)));
+          continue;
+        }
         if (auto added = add(*key); !added) return std::unexpected(added.error());
       } else {
         ++seen_;

@@ -6,6 +6,8 @@
 #include "env/span.hpp"
 #include "mvcc/gc.hpp"
 #include "mvcc/key.hpp"
+#include "mvcc/lock.hpp"
+#include "mvcc/reader.hpp"
 
 namespace ddb::range {
 
@@ -16,6 +18,14 @@ bool is_clear(env::State& state, const env::KeySpan& span) {
   const env::KeySpan stored = mvcc::stored_span(span);
   return std::ranges::none_of(std::array{env::Table::data, env::Table::lock},
                               [&](env::Table table) { return state.cursor(table, stored.end)->seek(stored.start); });
+}
+
+/// The same for one member of a group. It takes a seek or two for each tenant.
+bool is_member_clear(env::State& state, const env::KeySpan& span) {
+  const mvcc::Tentatives none;
+  const auto version = mvcc::Reader{state}.newer_in(span, {});
+  const auto locks = mvcc::LockReader{state, true, none}.in_the_way(span, Timestamp{UINT64_MAX}, {}, 1);
+  return version && !*version && locks && locks->empty();
 }
 
 bool has_dropped(const env::KeySpan& range, const replica::Allowance& allowance) {
@@ -54,7 +64,7 @@ std::optional<CollectCommand> Collector::next(env::State& state, const env::KeyS
   const auto keys = static_cast<uint32_t>(std::clamp<uint64_t>(options_.piece_bytes / row_bytes, 1, options_.piece_max));
   Part& part = left_.front();
   const env::KeySpan whole = env::intersect(part.span, range);  // the range may have split
-  const env::KeySpan left{std::max(part.position, whole.start), whole.end};
+  const env::KeySpan left{std::max(part.position, whole.start), whole.end, whole.member};
   const bool none = env::is_empty(left);
   mvcc::Garbage garbage;
   if (!none) {
@@ -63,10 +73,16 @@ std::optional<CollectCommand> Collector::next(env::State& state, const env::KeyS
   }
   if (options_.pace != nullptr && garbage.next)
     options_.pace->charge((keys - std::min<uint64_t>(keys, garbage.versions.size())) * row_bytes, now);
-  const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end};
+  const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end, whole.member};
   const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());
   const auto dropped = part.dropped;
-  if (garbage.next) {
+  if (whole.member != 0) {  // GR7: other members stay, so each piece is found clear before the next one
+    if (found) return CollectCommand{piece, options_.piece_max, dropped};
+    const bool is_done = !none && is_member_clear(state, {left.start, garbage.next.value_or(whole.end), whole.member});
+    if (is_done && !garbage.next) cleared_.push_back(whole);
+    if (is_done && garbage.next) part.position = *garbage.next;
+    else left_.pop_front();
+  } else if (garbage.next) {
     part.position = *garbage.next;
   } else if (!dropped || !found) {  // else it is looked at once more, when that is gone
     if (dropped && !none && is_clear(state, whole)) cleared_.push_back(whole);

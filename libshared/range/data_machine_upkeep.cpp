@@ -4,6 +4,7 @@
 
 #include "base/rule.hpp"
 #include "range/data_machine.hpp"
+#include "replica/check_request.hpp"
 
 namespace ddb::range {
 
@@ -70,6 +71,7 @@ void DataMachine::follow_collector() {
   const TaskId id = ++last_id_;
   auto piece = collector_.next(host_.state(), host_.descriptor().span, record(), host_.now());
   for (const auto& span : collector_.take_cleared()) host_.cleared(span);
+  if (piece && piece->span.member != 0 && options_.needs) options_.needs(replica::level_of_groups);
   if (piece && host_.propose(encode_command(std::move(*piece)), id)) upkeep_ = id;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "codec/index_entry.hpp"
 #include "env/span.hpp"
 
@@ -115,11 +116,14 @@ class BatchEvaluation {
 
   /// R8: the request has not waited for the latches of these rows.
   Result<void> follow_new_entries() {
-    Bytes key;
+    Bytes key, logical;
     for (size_t i = reply_.followed.size(); i < reply_.rows.size(); ++i) {
       std::optional<Bytes>& row = reply_.followed.emplace_back();
-      const BytesView parts = codec::row_parts_of_entry(reply_.rows[i].key, reply_.rows[i].value, request_.follow->index_columns);
+      BytesView entry = reply_.rows[i].key;
+      if (codec::is_stored_in_group(entry)) entry = logical = codec::logical_key(entry);
+      const BytesView parts = codec::row_parts_of_entry(entry, reply_.rows[i].value, request_.follow->index_columns);
       key.assign(request_.follow->row_prefix).append(parts);
+      if (codec::is_logical(key)) key = codec::stored_key(key);
       if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !env::contains(context_.range, key)) continue;
       if (context_.latches != nullptr && context_.latches->is_held(key)) continue;
       if (auto read = read_key(key, row_selector_, row); !read) return std::unexpected(read.error());

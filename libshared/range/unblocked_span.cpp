@@ -40,7 +40,7 @@ Result<std::optional<env::KeySpan>> unblocked_span(env::State& state, const prot
   auto end = mvcc::decode_key(cursor->key());
   if (!end) return std::unexpected(end.error());
   if (*end == request.scan->start) return std::nullopt;
-  return env::KeySpan{request.scan->start, *std::move(end)};
+  return env::KeySpan{request.scan->start, *std::move(end), request.scan->member};
 }
 
 }  // namespace ddb::range

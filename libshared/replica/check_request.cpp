@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/overloaded.hpp"
+#include "codec/group_key.hpp"
 #include "env/limits.hpp"
 #include "env/separator.hpp"
 #include "env/span.hpp"
@@ -212,6 +213,7 @@ uint32_t level_wanted(const env::KeySpan& span) {
 uint32_t level_wanted(const proto::RangeRequestBody& body) {
   const auto is_long = [](const Bytes& key) { return key.size() > env::bound_bytes_max; };
   const auto any_long = [&](const std::vector<env::Write>& writes) { return std::ranges::any_of(writes, is_long, &env::Write::key); };
+  if (const auto* read = std::get_if<proto::ReadRequest>(&body)) return read->scan && read->scan->member == codec::probed_member ? level_of_groups : 0;
   if (const auto* split = std::get_if<proto::SplitRequest>(&body)) return is_long(split->key) ? level_of_long_bounds : 0;
   if (const auto* commit = std::get_if<proto::CommitRequest>(&body)) return any_long(commit->writes) ? level_of_long_keys : 0;
   const auto* prepare = std::get_if<proto::PrepareRequest>(&body);

@@ -16,6 +16,7 @@ Result<void> check_request(const proto::RangeRequestBody& body, size_t commit_by
 constexpr uint32_t level_of_long_keys = 1;
 constexpr uint32_t level_of_long_bounds = 3;
 constexpr uint32_t level_of_tentatives = 5;
+constexpr uint32_t level_of_groups = 6;
 
 /// What the programs of all replicas have to know to apply it.
 uint32_t level_wanted(const proto::RangeRequestBody& body);

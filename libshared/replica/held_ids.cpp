@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/assert.hpp"
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "mvcc/key.hpp"
 #include "replica/sealed.hpp"
@@ -14,9 +15,10 @@ namespace {
 
 /// Of keys of rows and of index entries.
 struct Highest {
-  std::map<uint64_t, uint64_t> objects;  // by database
-  std::map<uint64_t, uint64_t> rows;     // by table
-  std::map<uint64_t, uint64_t> numbers;  // by table
+  std::map<uint64_t, uint64_t> objects;                      // by database
+  std::map<uint64_t, uint64_t> rows;                         // by table
+  std::map<uint64_t, uint64_t> numbers;                      // by table
+  std::map<uint64_t, std::map<uint64_t, uint64_t>> members;  // as `rows`, by table and member of a group
 };
 
 void raise(std::map<uint64_t, uint64_t>& highest, uint64_t of, uint64_t to) {
@@ -31,8 +33,25 @@ std::optional<uint64_t> take_number(BytesView& rest) {
   return number != nullptr && *number > 0 ? std::optional{static_cast<uint64_t>(*number)} : std::nullopt;
 }
 
+/// GR8: the same as note(), of a key in a group. Each tenant may have other members.
+std::optional<BytesView> note_grouped(BytesView key, Highest& out) {
+  const Bytes logical = codec::logical_key(key);
+  BytesView rest = logical;
+  const auto member = codec::take_logical_prefix(rest);
+  if (!member) return std::nullopt;
+  for (const uint64_t id : {member->group, member->table, member->index}) raise(out.objects, id >> proto::object_ids_log2, id);
+  BytesView last = member->hash == 0 ? codec::skip_key_part(rest) : BytesView{};
+  const BytesView prefix = key.substr(0, key.size() - rest.size());
+  // A number alone, after the tenant or as the tenant, may be a rowid.
+  if (!rest.empty()) last = rest;
+  const uint64_t number = take_number(last).value_or(0);
+  raise(out.members[member->table], member->index, last.empty() ? number : 0);
+  return prefix;
+}
+
 /// Returns what all keys of the same kind begin with: the last of them has the highest number. Nullopt: it is nobody's.
 std::optional<BytesView> note(BytesView key, Highest& out) {
+  if (codec::is_stored_in_group(key)) return note_grouped(key, out);
   uint64_t table = 0, index = 0;
   BytesView rest = key;
   if (!codec::take_key_prefix(rest, table, index)) return std::nullopt;
@@ -127,6 +146,8 @@ std::optional<proto::HeldIds> held_ids(const Replicas& replicas, env::State& sta
   }
   for (const env::Table table : {env::Table::data, env::Table::lock}) note_all(state, table, highest);
   for (const auto& [database, id] : highest.objects) held.objects.push_back(id);
+  for (const auto& [table, members] : highest.members)  // the rows have a lower id than their indexes
+    if (const uint64_t number = members.begin()->second; number != 0) raise(highest.rows, table, number);
   held.rows.assign(highest.rows.begin(), highest.rows.end());
   held.numbers.assign(highest.numbers.begin(), highest.numbers.end());
   held.peers.assign(peers.begin(), peers.end());

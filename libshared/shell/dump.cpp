@@ -8,6 +8,7 @@
 #include "shell/row_columns.hpp"
 #include "shell/same_rows.hpp"
 #include "shell/text_dump.hpp"
+#include "sql/parse/group_request.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
@@ -36,10 +37,21 @@ class Dump {
       if (auto told = setting(name); !told) return told;
     for (const auto& [id, sql] : others())
       if (auto told = sink_.statement(sql); !told) return told;
+    if (auto told = groups(); !told) return told;
     return module_tables();
   }
 
  private:
+  /// SQLite ignores these statements.
+  Result<void> groups() {
+    std::vector<const sql::Table*> tables;
+    for (const auto& [id, table] : schema_->tables)
+      if (wanted(table.name)) tables.push_back(&table);
+    for (const sql::GroupRequest& request : sql::group_requests(tables))
+      if (auto told = sink_.statement(request.text()); !told) return told;
+    return {};
+  }
+
   /// Their stand-ins are among the views. CREATE VIRTUAL TABLE would have the module make its tables a second time.
   Result<void> module_tables() {
     for (const auto& [id, view] : schema_->views) {

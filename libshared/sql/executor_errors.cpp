@@ -1,6 +1,7 @@
 // Errors of the store name keys; clients know tables and columns.
 #include <charconv>
 
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/executor.hpp"
@@ -49,9 +50,10 @@ void Executor::name_key(Error& error) const {
     const Bytes key = leading_hex(std::string_view{message}.substr(at + word.size()));
     const KeyName name = name_of_key(schema_ ? *schema_ : *present_schema(), key);
     std::string words{word};
-    if (!name.table.empty() && (key == error.detail || error.code == Code::deadlock)) {
+    if (!name.table.empty() && (codec::logical_key(key) == error.detail || error.code == Code::deadlock)) {
       words = (is_definition_key(key) ? "the definition of table " : "table ") + name.table;
-      if (!is_definition_key(key) && may(Right::select, OwnTables::table_of(key))) words += ", key " + name.literals + ",";
+      if (!is_definition_key(key) && may(Right::select, OwnTables::table_of(codec::logical_key(key))))
+        words += ", key " + name.literals + ",";
       message.replace(at, word.size() + 2 * key.size(), words);
     }
     at += words.size();

@@ -333,7 +333,9 @@ std::vector<std::string> Session::Impl::catch_up(const std::vector<Later>& put_o
     auto ran = found ? SqlResult<void>{} : std::unexpected(found.error());
     if (!one.ddl.empty()) {
       const ParsedStatement s = parse_statement(one.ddl);
-      const auto defined = define(s);
+      DiscardRows discard;
+      Delivery delivery{discard};
+      const auto defined = s.head.kind == StatementKind::pragma ? pragma(s, delivery) : define(s);
       if (!defined) ran = std::unexpected(defined.error());
     } else if (found && *found) {
       ran = std::unexpected(unfit(*added));

@@ -180,6 +180,7 @@ struct Session::Impl {
     std::string name = {};
   };
   StatementSqlResult put_off(const ParsedStatement& s, const std::string& table);
+  StatementSqlResult pragma_groups(const ParsedStatement& s, Delivery& delivery);
   bool builds_on_later(const ParsedStatement& s) const;
   SqlResult<void> judge_later();
   std::vector<std::string> catch_up(const std::vector<Later>& put_off);

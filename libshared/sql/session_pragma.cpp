@@ -4,6 +4,8 @@
 
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/regrouper.hpp"
+#include "sql/group_report.hpp"
 #include "sql/integrity.hpp"
 #include "sql/planner_commands.hpp"
 #include "sql/pragma.hpp"
@@ -63,6 +65,7 @@ SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Deliv
   if (name == "migration") return pragma_migration(s, delivery);
   if (name == "transaction_id") return pragma_transaction_id(s, delivery);
   if (name == "statistics") return deliver(pragma_statistics(s, executor, catalog.statistics()), delivery);
+  if (name == "table_groups" || is_group_request(s.head.pragma)) return pragma_groups(s, delivery);
   if (name == "foreign_key_check") return foreign_key_check(s, delivery);
   const bool looks_at_all = name == "integrity_check" || name == "quick_check";
   const bool sets_for_all = s.head.pragma.assigns && DatabaseNumbers::has(s.head.pragma);
@@ -72,6 +75,38 @@ SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Deliv
   if (looks_at_all) return integrity_check(s, delivery);
   if (DatabaseNumbers::has(s.head.pragma)) return run({s.text, {}, &s}, delivery);
   return deliver(run_pragma(s, executor, open), delivery);
+}
+
+/// Within a transaction the tables move after the commit, so that a dump can declare its groups.
+SqlResult<StatementResult> Session::Impl::pragma_groups(const ParsedStatement& s, Delivery& delivery) {
+  const PragmaHead& pragma = s.head.pragma;
+  std::set<std::string> moved;
+  if (is_group_request(pragma)) {
+    if (auto may = may_administer("PRAGMA " + pragma.name); !may) return std::unexpected(may.error());
+    if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
+    if (executor.is_read_only()) return std::unexpected(read_only_session());
+    if (executor.in_transaction() && !executor.transaction().savepoint_names().empty())
+      return refuse("PRAGMA " + pragma.name + " cannot be rolled back to a savepoint: release all first", Code::refused);
+    const auto request = parse_group_request(pragma);
+    if (!request) return std::unexpected(to_sql_error(request.error()));
+    const auto done = open ? catalog.regrouper().check(*request, *executor.present_schema()) : catalog.regrouper().run(*request);
+    if (!done) return std::unexpected(to_sql_error(done.error()));
+    if (open) {
+      later.push_back({.ddl = request->text(), .added = {}, .name = request->members.front().table});
+      return result_of(s);
+    }
+    for (const GroupRequest::Member& member : request->members) moved.insert(to_lower(member.table));
+  } else if (pragma.assigns) {
+    return refuse("table_groups takes no value: PRAGMA group_tables makes a group", Code::usage);
+  }
+  const auto hidden = executor.hidden();
+  const auto shows = [&](const Table& table) {
+    return moved.empty() ? !hidden || !hidden->contains(to_lower(table.name)) : moved.contains(to_lower(table.name));
+  };
+  Outcome outcome;
+  outcome.result = result_of(s);
+  report_groups(*executor.present_schema(), shows, outcome);
+  return deliver(std::move(outcome), delivery);
 }
 
 SqlResult<StatementResult> Session::Impl::foreign_key_check(const ParsedStatement& s, Delivery& delivery) {

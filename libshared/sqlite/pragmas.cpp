@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "sql/parse/group_request.hpp"
+
 namespace ddb::sqlite {
 
 namespace {
@@ -110,7 +112,7 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
 
 bool returns_rows(const sql::PragmaHead& pragma) {
   return !pragma.assigns || std::ranges::count(with_subject, pragma.name) > 0 || pragma.name == "busy_timeout" ||
-         pragma.name == "journal_mode";
+         pragma.name == "journal_mode" || sql::is_group_request(pragma);
 }
 
 }  // namespace ddb::sqlite

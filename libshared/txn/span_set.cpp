@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "codec/group_key.hpp"
 
 namespace ddb::txn {
 
@@ -30,7 +31,7 @@ void SpanSet::add(env::KeySpan span) {
 }
 
 bool SpanSet::covers(BytesView key) const {
-  return std::ranges::any_of(spans_, [&](const env::KeySpan& span) { return span.start <= key && (span.end.empty() || key < span.end); });
+  return std::ranges::any_of(spans_, [&](const env::KeySpan& span) { return span.start <= key && (span.end.empty() || key < span.end) && codec::is_of_member(key, span.member); });
 }
 
 const std::vector<env::KeySpan>& SpanSet::spans() {
@@ -41,11 +42,12 @@ const std::vector<env::KeySpan>& SpanSet::spans() {
 
 void SpanSet::normalize() {
   if (normal_) return;
-  if (!std::ranges::is_sorted(spans_, {}, &env::KeySpan::start)) std::ranges::sort(spans_, {}, &env::KeySpan::start);
+  const auto precedes = [](const env::KeySpan& a, const env::KeySpan& b) { return a.member != b.member ? a.member < b.member : a.start < b.start; };
+  if (!std::ranges::is_sorted(spans_, precedes)) std::ranges::sort(spans_, precedes);
   std::vector<env::KeySpan> united;
   united.reserve(spans_.size());
   for (auto& span : spans_) {
-    if (!united.empty() && reaches(united.back(), span.start)) {
+    if (!united.empty() && united.back().member == span.member && reaches(united.back(), span.start)) {
       extend(united.back(), span.end);
     } else {
       united.push_back(std::move(span));
@@ -60,11 +62,12 @@ void SpanSet::join_neighbours() {
   DDB_ASSERT(normal_);
   while (spans_.size() > std::max<size_t>(spans_max_ / 2, 1)) {
     std::vector<env::KeySpan> joined;
-    for (size_t i = 0; i < spans_.size(); i += 2) {
+    for (size_t i = 0; i < spans_.size(); ++i) {
       joined.push_back(std::move(spans_[i]));
-      if (i + 1 < spans_.size()) joined.back().end = std::move(spans_[i + 1].end);
+      if (i + 1 < spans_.size() && spans_[i + 1].member == joined.back().member) joined.back().end = std::move(spans_[++i].end);
     }
-    spans_ = std::move(joined);
+    spans_.swap(joined);
+    if (spans_.size() == joined.size()) return;  // each member has one left
   }
 }
 

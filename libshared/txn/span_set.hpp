@@ -22,7 +22,7 @@ class SpanSet {
   /// Before those that overlap are joined: it costs nothing.
   bool has_at_most(size_t spans) const { return spans_.size() <= spans; }
   bool covers(BytesView key) const;
-  /// Sorted by start; disjoint and not adjacent.
+  /// Sorted by member and start; those of one member are disjoint and not adjacent.
   const std::vector<env::KeySpan>& spans();
 
  private:

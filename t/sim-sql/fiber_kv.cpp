@@ -4,6 +4,7 @@
 #include <map>
 
 #include "codec/selector.hpp"
+#include "txn/grouped_txn.hpp"
 
 namespace sim {
 
@@ -13,7 +14,7 @@ ddb::Error the_program_ends() { return {ddb::Code::unavailable, "the program end
 
 }  // namespace
 
-class FiberKv::Txn final : public ddb::env::KvTxn {
+class FiberKv::Txn : public ddb::env::KvTxn {
  public:
   Txn(FiberKv& kv, const ddb::env::TxnOptions& options) : kv_{kv}, client_{kv.take()} {
     client_->isolate(options.isolation);
@@ -128,7 +129,7 @@ void FiberKv::give_back(std::unique_ptr<Client> client) { idle_.push_back(std::m
 
 ddb::Result<std::unique_ptr<ddb::env::KvTxn>> FiberKv::begin(const ddb::env::TxnOptions& options) {
   if (fibers_.stopping()) return std::unexpected(the_program_ends());
-  return std::make_unique<Txn>(*this, options);
+  return std::make_unique<ddb::txn::GroupedTxn<Txn>>(*this, options);
 }
 
 /// Each call is a transaction.

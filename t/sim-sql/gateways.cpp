@@ -1,6 +1,7 @@
 // SQL gateways that lag, sleep and are killed, while tables change under them: the real catalog and its sessions.
 #include <sqlite3.h>
 
+#include <array>
 #include <cstdio>
 #include <set>
 
@@ -144,6 +145,7 @@ class Gateway {
     const std::string id = std::to_string(world_.random().below(40)), value = std::to_string(world_.random().below(6));
     const std::string column = "c" + std::to_string(world_.random().below(columns_max));
     if (ended_ || drawn < 30) return compare(session);
+    if (drawn < 33 && regroups_) return regroup(session);
     if (drawn < 50) return run(session, "INSERT INTO t (id, a) VALUES (" + id + "," + value + ")");
     if (drawn < 70) return run(session, "UPDATE t SET a = " + value + " WHERE id = " + id);
     if (drawn < 77) return run(session, "DELETE FROM t WHERE id = " + id);
@@ -153,6 +155,18 @@ class Gateway {
     if (drawn < 96) return run(session, "DROP INDEX IF EXISTS by_a");
     if (drawn < 98) return run(session, "ALTER TABLE t ADD COLUMN " + column + " INTEGER DEFAULT 7");
     return run(session, "ALTER TABLE t DROP COLUMN " + column);
+  }
+
+  /// GR9: also of tables that a killed gateway has left with two copies.
+  void regroup(ddb::sql::Session& session) {
+    constexpr std::array pragmas{"group_tables = 'g(t.a)'",
+                                 "group_tables = 'g(t.id)'",
+                                 "spread_tables = t",
+                                 "ungroup_tables = t",
+                                 "group_tables = 'g(team.id, member.team)'",
+                                 "spread_tables = member",
+                                 "ungroup_tables = 'team, member'"};
+    if (does(session, std::string{"PRAGMA "} + pragmas[world_.random().below(pragmas.size())])) tell("has regrouped");
   }
 
   /// SC4: a table and a row of one that others know come in one transaction, or go.
@@ -243,6 +257,7 @@ class Gateway {
   std::unique_ptr<Fibers> fibers_;
   std::unique_ptr<FiberKv> kv_;
   std::unique_ptr<ddb::sql::Catalog> catalog_;
+  const bool regroups_ = world_.chance(0.3);  // some runs stay without, for a table on the move refuses other changes
   bool ended_ = false;
   bool looked_at_the_end_ = false;
   std::string trouble_;

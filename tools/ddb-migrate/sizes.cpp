@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/row/spans.hpp"
@@ -46,7 +47,8 @@ Sizes::Sizes(client::ClusterClient& cluster, client::Scheduler& scheduler, env::
 }
 
 Result<Size> Sizes::of(const sql::Table& table, sql::Session& session) const {
-  const env::KeySpan span = sql::table_span(table);
+  // Ranges do not count the tables of a group apart, so the estimate is that of the whole group.
+  const env::KeySpan span = table.group ? sql::span_of_prefix(codec::group_prefix(table.group->id)) : sql::table_span(table);
   uint64_t rows = 0;
   uint64_t bytes = 0;
   for (const auto& range : leaders_) {

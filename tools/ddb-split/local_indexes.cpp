@@ -6,6 +6,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
+#include "codec/group_key.hpp"
 #include "policy/place_rules.hpp"
 #include "sql/row/index_entries.hpp"
 
@@ -22,11 +23,14 @@ bool begins_with(const std::vector<sql::KeyColumn>& columns, uint32_t column) {
 }  // namespace
 
 Result<std::vector<Bytes>> local_parts(const sql::Table& table) {
+  if (table.group && table.group->tenant == 0)
+    return fail(Code::refused, "table " + table.name + " is spread by a hash, not sorted by region");
   const sql::KeyColumn& first = table.key_columns().front();
   const sql::Column* column = table.column(first.column);
   if (column == nullptr || column->affinity != sql::Affinity::text || !begins_with(table.key_columns(), first.column))
     return fail(Code::refused, fmt::format("the key of table {} does not begin with a region", table.name),
                 "have it begin with a TEXT column that names one, as PRIMARY KEY (region, id)");
+  if (table.group) return std::vector{codec::group_prefix(table.group->id)};
   std::vector<Bytes> parts{sql::row_prefix(table)};
   for (const sql::Index& index : table.indexes) {
     if (begins_with(index.columns, first.column)) parts.push_back(sql::index_prefix(table, index));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "keeper/nodes.hpp"
 #include "keeper/rules.hpp"
 #include "keeper/survey.hpp"
@@ -54,12 +55,19 @@ Result<Subject> find_subject(Session& session, const PlaceOptions& options) {
     const auto index = std::ranges::find_if((*table)->indexes, [&](const auto& one) { return sql::same_name(one.name, name); });
     if (index == (*table)->indexes.end()) return fail(Code::not_found, "table " + (*table)->name + " has no index " + name);
     if (!options.key.empty()) return fail(Code::usage, "a key is one of a table's rows, not of an index");
+    if (sql::is_in_group(**table, *index))
+      return fail(Code::refused, "index " + name + " is stored with its rows", "place those");
     subject.index = &*index;
     subject.prefix = sql::index_prefix(**table, *index);
   } else if (!options.key.empty()) {
     const auto key = sql::key_of_literals(**table, options.key);
     if (!key) return std::unexpected(key.error());
+    if ((*table)->group && codec::tenant_prefix(*key) != *key)
+      return fail(Code::refused, "a rule for a grouped or spread table is for all rows or for one tenant",
+                  "give no key, or only the tenant");
     subject.prefix = *key;
+  } else if ((*table)->group) {
+    subject.prefix = codec::group_prefix((*table)->group->id);
   } else {
     codec::append_key_prefix(subject.prefix, (*table)->id, 0);
     subject.prefix.pop_back();  // of all its indexes
@@ -164,7 +172,7 @@ void note_crossings(Session& session, const sql::Schema& schema, const Subject& 
   if (rule.regions.empty()) return;
   const bool by_region = !rule.by_region.empty();
   const sql::Table& table = *subject.table;
-  const bool part_of_table = subject.index != nullptr || subject.prefix.size() > sql::row_prefix(table).size();
+  const bool part_of_table = subject.index != nullptr || table.group || subject.prefix.size() > sql::row_prefix(table).size();
   const auto is_near = [&](const Bytes& prefix) {
     const auto& there = places.at(prefix).rule;
     return there && !by_region && there->regions.front() == rule.regions.front();
@@ -174,14 +182,15 @@ void note_crossings(Session& session, const sql::Schema& schema, const Subject& 
   };
   for (const sql::Index& index : subject.index == nullptr ? table.indexes : std::vector<sql::Index>{}) {
     const Bytes prefix = sql::index_prefix(table, index);
-    if (!index.has_entries() || std::ranges::count(rule.by_region, prefix) > 0) continue;
+    if (!index.has_entries() || sql::is_in_group(table, index) || std::ranges::count(rule.by_region, prefix) > 0) continue;
     if ((by_region || part_of_table) && !is_near(prefix)) note("index " + index.name + " is not kept with its rows");
   }
   if (subject.index != nullptr) return;
   for (const sql::ForeignKey& key : sql::foreign_keys(schema)) {
     if (key.parent == nullptr || key.parent == key.child || (key.child != &table && key.parent != &table)) continue;
     const sql::Table& other = key.child == &table ? *key.parent : *key.child;
-    if (!is_near(sql::row_prefix(other)))
+    if (table.group && other.group && table.group->id == other.group->id) continue;
+    if (!is_near(codec::stored_bound(sql::row_prefix(other))))
       note(fmt::format("table {}, by a foreign key, is not kept in the same region", other.name));
   }
 }

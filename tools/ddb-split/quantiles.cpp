@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "codec/tenant_prefix.hpp"
 #include "env/separator.hpp"
 
 namespace ddb::split {
@@ -19,7 +20,8 @@ class Sample {
   void add(const Bytes& key) {
     const Bytes before = std::exchange(last_, key);
     if (seen_++ % stride_ != 0) return;
-    keys_.emplace_back(env::cut_between(before, key));
+    const BytesView tenant = codec::tenant_prefix(key);
+    keys_.emplace_back(tenant.empty() ? env::cut_between(before, key) : tenant);
     if (keys_.size() < 2 * keys_min_) return;
     for (size_t i = 0; i < keys_min_; ++i) keys_[i] = std::move(keys_[2 * i]);
     keys_.resize(keys_min_);

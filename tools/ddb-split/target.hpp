@@ -14,7 +14,7 @@ class Target {
   /// `name`: TABLE or TABLE.INDEX, in the selected database. Errors: not_found; refused: the index has no entries by its columns.
   static Result<Target> find(Session& session, const std::string& name);
 
-  /// The prefix of all its keys.
+  /// The prefix of all its keys; in a group, that of the group.
   Bytes prefix() const;
   /// The first key with these SQL literals in its first columns. Errors: of sql::key_of_literals().
   Result<Bytes> key(std::string_view literals) const { return sql::key_of_literals(keyed_, literals); }

@@ -29,7 +29,7 @@ std::vector<std::string> referring_names(const TenantColumn& key) {
   return names;
 }
 
-bool can_join(const sql::Table& table) { return !table.text; }
+bool can_join(const sql::Table& table) { return !table.text && !table.group; }
 
 class ColumnGraph {
  public:

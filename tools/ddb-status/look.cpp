@@ -9,6 +9,7 @@
 #include "certificate_expiry.hpp"
 #include "client/admin_client.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "keeper/leader_election.hpp"
 #include "keeper/nodes.hpp"
 #include "policy/memory.hpp"
@@ -242,7 +243,10 @@ class Looker {
     if (std::ranges::all_of(health_.ranges, is_well)) return;
     const auto stored = sql::SchemaStore{admin_client_.meta()}.load();
     if (!stored) return;
-    for (const auto& [id, table] : stored->schema.tables) health_.tables.push_back({table.name, sql::table_span(table)});
+    for (const auto& [id, table] : stored->schema.tables) {
+      health_.tables.push_back({table.name, sql::table_span(table)});
+      if (table.group) health_.tables.back().span = codec::stored_span(sql::row_and_index_spans(table).front());
+    }
   }
 
   std::vector<Server> servers() const {

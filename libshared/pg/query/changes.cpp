@@ -86,14 +86,15 @@ std::string key_columns(const sql::Table& table, const std::vector<sql::KeyColum
 }
 
 bool has_single_key(const sql::Table& table) {
-  const auto& key = table.key_columns();
-  return key.size() == 1 && (table.clustering != sql::Clustering::primary_key || table.column(key[0].column)->not_null);
+  const auto& key = table.declared_key();
+  return key.size() == 1 &&
+         (table.clustering != sql::Clustering::primary_key || table.primary_key.empty() || table.column(key[0].column)->not_null);
 }
 
 /// The key that a row has once these assignments are made.
 std::string key_after(const sql::Table& table, const auto& assignments) {
   std::string out;
-  for (const sql::KeyColumn& part : table.key_columns()) {
+  for (const sql::KeyColumn& part : table.declared_key()) {
     const std::string name = key_columns(table, {part});
     const auto given = std::ranges::find_if(assignments, [&](const auto& one) { return one.first == name; });
     append(out, given != assignments.end() ? given->second : fmt::format("{}.{}", sql_name(table.name), name));
@@ -123,7 +124,7 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
     const auto index = std::ranges::find_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(one.name, name); });
     if (index != table.indexes.end()) return of_index(*index);
     if (sql::same_name(table.name + "_pkey", name) || sql::same_name(table.primary_key_index_name, name))
-      return fmt::format("({})", key_columns(table, table.key_columns()));
+      return fmt::format("({})", key_columns(table, table.declared_key()));
     stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", constraint.text(), table.name),
          target.offset());
   }
@@ -150,7 +151,7 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
 }  // namespace
 
 std::string key_of_row(const sql::Table& table, const std::string& alias) {
-  return key_columns(table, table.key_columns(), alias + ".");
+  return key_columns(table, table.declared_key(), alias + ".");
 }
 
 Select Writer::change(const Node& node, Scope* outer) {

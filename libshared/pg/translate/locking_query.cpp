@@ -183,7 +183,9 @@ SqlResult<std::optional<LockingQuery>> LockingQuery::of(std::string_view stateme
   out.table_ = schema.find_table(sources.front().table);
   if (out.table_ == nullptr)
     return unsupported("locking rows of what is no table with", "name the table: FOR UPDATE OF t " + std::string{how});
-  for (const sql::KeyColumn& key : out.table_->key_columns()) {
+  if (out.table_->prepends_tenant())
+    out.tenant_ = sources.front().label + "." + sql::quote_name(out.table_->column(out.table_->group->tenant)->name);
+  for (const sql::KeyColumn& key : out.table_->declared_key()) {
     const sql::Column* column = out.table_->column(key.column);
     out.keys_.push_back(sources.front().label + "." + (column == nullptr ? "rowid" : sql::quote_name(column->name)));
   }
@@ -242,6 +244,7 @@ std::string LockingQuery::condition(size_t rows, size_t parameter) const {
 
 std::string LockingQuery::candidates() const {
   std::string out = with_ + "SELECT " + (order_.empty() ? "" : items_ + ", ");
+  if (!tenant_.empty()) out += tenant_ + " AS pg_tenant, ";
   for (size_t i = 0; i < keys_.size(); ++i) out += fmt::format("{} AS pg_key{}, ", keys_[i], i);
   return out + fmt::format("({})::bigint AS pg_limit, ({})::bigint AS pg_offset {}{}{} {}{}", limit_, offset_, from_,
                            where_.empty() ? "" : " WHERE ", where_, order_, for_policies_);

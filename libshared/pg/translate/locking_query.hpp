@@ -19,6 +19,7 @@ class LockingQuery {
   static SqlResult<std::optional<LockingQuery>> of(std::string_view statement, const sql::Schema& schema, bool plain = false);
 
   const sql::Table& table() const { return *table_; }
+  /// Of the declared key, by which conditions name rows.
   size_t key_size() const { return keys_.size(); }
   bool skips() const { return skips_; }  // rows that are locked
   bool waits() const { return waits_; }  // for them; else it fails
@@ -37,6 +38,7 @@ class LockingQuery {
 
   const sql::Table* table_ = nullptr;
   std::vector<std::string> keys_;  // columns of the table, qualified
+  std::string tenant_;             // the same, if stored keys have it before these
   std::string for_policies_;       // a locking clause, by which only rows are found that the role may change
   bool skips_ = false;
   bool waits_ = false;

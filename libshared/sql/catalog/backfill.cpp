@@ -24,7 +24,8 @@ env::KeySpan rows_span(const Table& table) { return span_of_prefix(row_prefix(ta
 
 bool have_same_keys(const Table& one, const Table& other) {
   const auto same = [](const KeyColumn& a, const KeyColumn& b) { return a.column == b.column && a.order() == b.order(); };
-  return one.clustering == other.clustering && std::ranges::equal(one.key_columns(), other.key_columns(), same);
+  return !one.group && !other.group && one.clustering == other.clustering &&
+         std::ranges::equal(one.key_columns(), other.key_columns(), same);
 }
 
 Result<std::optional<Row>> sample_row(env::Kv& kv, const Table& table) {
@@ -45,7 +46,7 @@ namespace {
 uint32_t rows_at_once(env::Kv& kv, const Table& target, uint32_t rows_max) {
   constexpr size_t keys_max = 1000;
   const auto ranges = kv.places(table_span(target));
-  if (!ranges || ranges->size() < 2) return rows_max;
+  if (!target.group && (!ranges || ranges->size() < 2)) return rows_max;
   const auto entries = static_cast<size_t>(std::ranges::count_if(target.indexes, &Index::has_entries));
   return std::min(rows_max, std::max(static_cast<uint32_t>(keys_max / (1 + entries)), 1u));
 }

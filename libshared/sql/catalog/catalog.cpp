@@ -12,6 +12,7 @@
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/migration_clients.hpp"
 #include "sql/catalog/open_writers.hpp"
+#include "sql/catalog/regrouper.hpp"
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
@@ -66,6 +67,8 @@ struct Catalog::Impl {
   RowidFloors rowid_floors{metadata, gateway, drafts, row_ids};
   OpenWriters open_writers{metadata, gateway, options};
   SchemaChanger changer;
+  Regrouper regrouper{{key_space, options.journal != nullptr ? *options.journal : metadata, gateway, changer, rowid_floors,
+                       options.backfill_rows}};
   DroppedTables dropped;
   Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   std::atomic<bool> ticking = false;
@@ -230,7 +233,12 @@ std::unique_ptr<Draft> Catalog::draft(std::shared_ptr<const Schema> base) {
 Result<void> Catalog::commit(Draft& draft, const CommitRows& rows, bool placed) {
   return impl_->changer.commit(draft, rows, placed);
 }
-Result<void> Catalog::follow(const Draft& draft) { return impl_->changer.follow(draft); }
+Result<void> Catalog::follow(const Draft& draft) {
+  const auto followed = impl_->changer.follow(draft);
+  const auto rejoined = impl_->regrouper.rejoin(draft.base(), *draft.schema());
+  return followed ? rejoined : followed;
+}
+Regrouper& Catalog::regrouper() { return impl_->regrouper; }
 
 /// What this leaves behind, sweep() finds once the gateway is gone.
 void Catalog::discard(Draft& draft, bool placed) {

@@ -90,6 +90,7 @@ class DatabaseNumbers;
 class InDoubtSchema;
 class Draft;
 class OpenWriters;
+class Regrouper;
 class RowidFloors;
 class Statistics;
 enum class Side : uint8_t;
@@ -233,6 +234,7 @@ class Catalog {
   RowIds& row_ids();
   RowidFloors& rowid_floors();
   OpenWriters& open_writers();
+  Regrouper& regrouper();
   Statistics& statistics();
   DatabaseNumbers numbers();
 

@@ -77,6 +77,7 @@ Result<void> SchemaChanger::close_dropped(const Draft& draft, std::map<IndexRef,
 }
 
 Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool placed) {
+  if (auto free = none_is_moving(draft.base(), *draft.schema()); !free) return free;  // before any index is closed
   auto scanned = scanned_and_frozen(kv_, draft);
   if (!scanned) return std::unexpected(scanned.error());
   if (auto known = scanned->empty() ? Result<void>{} : gateway_.all_know(level_of_frozen_tables); !known) return known;
@@ -119,6 +120,7 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
     if (auto edited = draft.access_edit()(*after, access); !edited) return std::unexpected(edited.error());
     if (access != (after->access ? *after->access : Access{})) after->access = std::make_shared<const Access>(std::move(access));
   }
+  if (auto free = none_is_moving(before->schema, *after); !free) return std::unexpected(free.error());
   if (auto alone = leaves_migration_alone(before->schema, *after); !alone) return std::unexpected(alone.error());
   if (!same_definitions(before->schema, draft.base()) ||
       !before->schema.open.empty()) {  // names that others have taken meanwhile, tables that triggers miss

@@ -35,7 +35,7 @@ std::string related(const Exclusion::Key& key, const std::string& a, const std::
 
 /// The row with this identity, whose values are ?1 and so on.
 std::string identified_by(const Table& table, std::span<const Value> identity) {
-  const std::vector<KeyColumn>& key = table.key_columns();
+  const std::vector<KeyColumn>& key = table.declared_key();
   std::string out;
   for (size_t i = 0; i < identity.size(); ++i) {
     const Column* const column = i < key.size() ? table.column(key[i].column) : nullptr;
@@ -115,7 +115,7 @@ std::vector<uint32_t> Exclusion::columns(const Table& table) const {
 
 std::vector<ValueView> Exclusion::identity(const Table& table, const RowView& row) {
   std::vector<ValueView> out;
-  for (const KeyColumn& part : table.key_columns()) out.push_back(column_value(table, row, part.column));
+  for (const KeyColumn& part : table.declared_key()) out.push_back(column_value(table, row, part.column));
   if (std::ranges::any_of(out, [](const ValueView& value) { return codec::is_null(value); })) out.emplace_back(row.rowid);
   return out;
 }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "proto/held_ids.hpp"
+#include "sql/catalog/group_layout.hpp"
 #include "sql/row/spans.hpp"
 
 namespace ddb::sql {
@@ -51,6 +53,8 @@ Result<uint64_t> GivenNumbers::note(uint64_t table, uint64_t end, uint64_t ahead
 
 void add_spans(const Table& table, std::vector<env::KeySpan>& dropped) {
   dropped.push_back(table_span(table));
+  for (const Table* copy : grouped_copies(table))  // GR7
+    std::ranges::copy_if(row_and_index_spans(*copy), std::back_inserter(dropped), codec::is_logical, &env::KeySpan::start);
   if (table.autoincrement) dropped.push_back(GivenNumbers::span(table.id, table.id + 1));
 }
 

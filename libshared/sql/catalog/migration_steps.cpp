@@ -104,6 +104,7 @@ Result<void> SchemaChanger::open_migration(const MigrationOrder& order) {
       return fail(Code::try_again, "migration " + before.open.front().name + " is open", "finish it, or abort it, first");
     auto open = opened(order, after);
     if (!open) return std::unexpected(open.error());
+    if (auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());
     after.open = {*std::move(open)};
     beside.also.ops = order.record;
     return true;

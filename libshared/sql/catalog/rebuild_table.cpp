@@ -76,7 +76,7 @@ std::string copying(const Table& table, const std::string& to, const ConvertedCo
     names += (names.empty() ? "" : ", ") + name;
     values += (values.empty() ? "" : ", ") + from;
   };
-  const std::string rowid = table.clustering == Clustering::rowid && table.rowid_alias == 0 ? rowid_name(table) : "";
+  const std::string rowid = table.primary_key.empty() ? rowid_name(table) : "";
   if (!rowid.empty()) add(rowid, rowid);
   for (const Column& one : table.columns) {
     if (one.generated == Generated::no)

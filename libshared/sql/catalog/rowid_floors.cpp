@@ -63,6 +63,14 @@ Result<RowidFloors::Published> RowidFloors::publish(uint64_t table, uint64_t nee
   return fail(Code::try_again, "the schema keeps changing", "try again");
 }
 
+Result<void> RowidFloors::revoke_all(uint64_t table) {
+  const auto last = row_ids_.last(table);
+  if (!last) return std::unexpected(last.error());
+  const uint64_t end = static_cast<uint64_t>(last->value_or(0)) + 1;
+  const auto published = end > 1 ? publish(table, end, end) : Published{};
+  return published ? Result<void>{} : std::unexpected(published.error());
+}
+
 Result<void> RowidFloors::revoke(uint64_t table, int64_t lowest, int64_t highest) {
   if (highest < 1) return {};
   const uint64_t first = std::max<int64_t>(lowest, 1), end = static_cast<uint64_t>(highest) + 1;

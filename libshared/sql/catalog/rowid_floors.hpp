@@ -37,6 +37,8 @@ class RowidFloors {
   /// Afterwards no rowid in [lowest, highest] commits unchecked. RowIds must have observed them. Costs nothing if they were never given out.
   /// Also fails as GatewaySchema::await_commits().
   Result<void> revoke(uint64_t table, int64_t lowest, int64_t highest);
+  /// Raises the floor above all blocks, for a table whose keys have kept its rowids unique until now.
+  Result<void> revoke_all(uint64_t table);
 
  private:
   struct Published;

@@ -22,17 +22,6 @@ constexpr int change_attempts_max = 20;  // of one change, against other gateway
 std::unexpected<Error> keeps_changing() { return fail(Code::try_again, "the schema keeps changing", "try again"); }
 std::unexpected<Error> dropped_meanwhile() { return fail(Code::failed, "the index was dropped while it was being built"); }
 
-/// While a table's rows are on their way to another order it may be dropped, and not changed.
-Result<void> none_is_moving(const Schema& before, const Schema& after) {
-  for (const auto& [id, table] : before.tables) {
-    const auto at = after.tables.find(id);
-    if (table.second.empty() || at == after.tables.end() || at->second == table) continue;
-    return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
-                "try again when that has finished; if its gateway is gone, repeat the ALTER TABLE");
-  }
-  return {};
-}
-
 /// Generated columns of tables that stay, which a change drops while gateways still take a NULL in them for what they come to.
 std::vector<std::pair<uint64_t, uint32_t>> sure_columns_dropped(const Schema& before, const Schema& after) {
   std::vector<std::pair<uint64_t, uint32_t>> dropped;
@@ -53,6 +42,18 @@ std::vector<std::string_view> definition_of(const ParsedStatement& s) {
 }
 
 }  // namespace
+
+Result<void> none_is_moving(const Schema& before, const Schema& after) {
+  for (const auto& [id, table] : before.tables) {
+    const auto at = after.tables.find(id);
+    if (table.second.empty() || at == after.tables.end() || at->second == table) continue;
+    if (table.primary_key == table.second.front().primary_key)
+      return fail(Code::try_again, "table " + table.name + " is joining or leaving a group", "try again when that has finished; if its gateway is gone, repeat the PRAGMA");
+    return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
+                "try again when that has finished; if its gateway is gone, repeat the ALTER TABLE");
+  }
+  return {};
+}
 
 const Index* SchemaChanger::find(const Schema& schema, IndexRef ref) {
   const auto at = schema.tables.find(ref.table);
@@ -105,6 +106,16 @@ Result<void> SchemaChanger::change_access(const std::function<Result<void>(const
     if (next == (before.access ? *before.access : Access{})) return false;
     after.access = std::make_shared<const Access>(std::move(next));
     return true;
+  });
+}
+
+Result<void> SchemaChanger::change_tables(const EditTables& edit) {
+  const Turn turn{changing_, options_};
+  if (auto held = gateway_.ensure_lease(); !held) return held;
+  return publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+    const auto changes = edit(after, beside.dropped);
+    const auto free = changes && *changes ? leaves_migration_alone(before, after) : Result<void>{};
+    return free ? changes : std::unexpected(free.error());
   });
 }
 
@@ -386,7 +397,7 @@ Result<uint64_t> SchemaChanger::step(IndexRef ref, IndexState from, IndexState t
 /// Several gateways may be at it, and each fills all of it. A failed build leaves no index behind.
 /// One unanswered request does not cost the index: the transaction that has made it may have committed already.
 Result<void> SchemaChanger::build(IndexRef ref) {
-  constexpr int attempts_max = 2;
+  constexpr int build_attempts_max = 2;
   for (int attempt = 1;; ++attempt) {
     const auto schema = gateway_.schema();
     const Index* const index = find(*schema, ref);
@@ -396,7 +407,7 @@ Result<void> SchemaChanger::build(IndexRef ref) {
     auto filled = stepped ? fill(ref) : std::unexpected(stepped.error());
     if (filled) return filled;
     const bool is_unanswered = filled.error().code == Code::unavailable || filled.error().code == Code::unknown_outcome;
-    if (is_unanswered && attempt < attempts_max) continue;
+    if (is_unanswered && attempt < build_attempts_max) continue;
     if (auto done = stepped ? drop(ref) : Result<void>{}; !done) return done;
     return filled;
   }
@@ -548,15 +559,6 @@ std::unexpected<Error> given_up() { return fail(Code::failed, "the table was dro
 
 bool has_exchanged(const Table& table) { return !table.primary_key.empty(); }
 
-std::vector<env::KeySpan> spans_of_second(const Table& table) {
-  std::vector<env::KeySpan> spans;
-  for (const Table& second : table.second) {
-    spans.push_back(span_of_prefix(row_prefix(second)));
-    for (const auto& index : second.indexes) spans.push_back(index_span(second, index));
-  }
-  return spans;
-}
-
 }  // namespace
 
 /// Goes on where a gateway that is gone may have left off.
@@ -575,13 +577,14 @@ Result<uint64_t> SchemaChanger::add_second(const AddPrimaryKey& key) {
   const auto added = publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
     const Table* table = before.find_table(key.table);
     if (table != nullptr) id = table->id;
-    if (table != nullptr && !table->second.empty()) return false;
+    if (table != nullptr && !table->second.empty() && table->second.front().primary_key != table->primary_key) return false;
     auto second = clustered_by(key, before, after.next_id);
     if (!second) return std::unexpected(second.error());
     Table& changed = after.tables.edit(id);
     changed.version = second->version = after.version;
     changed.second = {std::move(*second)};
     changed.second_state = IndexState::delete_only;
+    if (const auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());
     if (const auto free = leaves_migration_alone(before, after); !free) return std::unexpected(free.error());
     return true;
   });
@@ -640,7 +643,7 @@ Result<void> SchemaChanger::drop_second(uint64_t id) {
       if (dropped) t.second.clear();
       return dropped;
     };
-    if (auto done = alter(id, edit, spans_of_second(table->second)); !done) return done;
+    if (auto done = alter(id, edit, row_and_index_spans(table->second.second.front())); !done) return done;
     if (dropped) return {};
   }
   return keeps_changing();

@@ -52,6 +52,9 @@ struct MigrationOrder {
   std::vector<env::MetaOp> record{};                            // written when it is opened
 };
 
+/// try_again: a table whose rows are being copied to another order is changed. It may be dropped.
+Result<void> none_is_moving(const Schema& before, const Schema& after);
+
 /// Thread-safe: statements take turns.
 class SchemaChanger {
  public:
@@ -62,6 +65,10 @@ class SchemaChanger {
   Result<void> execute(std::string_view ddl);
   Result<void> with_shadow(const Schema& seen, const std::function<Result<void>(sqlite3*)>& use);
   Result<void> change_access(const std::function<Result<void>(const Schema& now, Access& access)>& edit);
+  /// Publishes what `edit` makes of the tables, unless it returns false, and waits for all gateways. `after` has the next version, and
+  /// `dropped` takes the spans to be cleared. `edit` may be called again.
+  using EditTables = std::function<Result<bool>(Schema& after, std::vector<env::KeySpan>& dropped)>;
+  Result<void> change_tables(const EditTables& edit);
   /// As Catalog's.
   Result<void> commit(Draft& draft, const CommitRows& rows, bool placed);
   Result<void> follow(const Draft& draft);

@@ -6,6 +6,7 @@
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/catalog/twin_names.hpp"
@@ -87,6 +88,7 @@ SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  if (any([](const Table& table) { return !grouped_copies(table).empty(); })) return {11, "0.3.0"};
   if (needs_newer_sqlite(schema)) return {10, "0.3.0"};
   const auto opens_level_10 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_10); };
   if (any(takes_level_10) || std::ranges::any_of(schema.open, opens_level_10)) return {10, "0.3.0"};

@@ -18,7 +18,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 10;
+constexpr uint32_t known_level = 11;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -39,6 +39,7 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///      type of its column changes
 ///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record.
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
+///  11  a table is in a group, or is joining or leaving one: an earlier program would find it empty
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/dropped.hpp"
 #include "policy/place_rules.hpp"
+#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/inherited_places.hpp"
 #include "proto/migration.hpp"
 #include "sql/catalog/rowid_floors.hpp"
@@ -116,7 +118,7 @@ Result<Revision> SchemaStore::revision() {
 }
 
 env::MetaOp SchemaStore::drop_span(const env::KeySpan& span, uint64_t version) {
-  return put(dropped_key(span), codec::encode(env::Dropped{.spans = {span}, .schema_version = version}));
+  return put(dropped_key(span), codec::encode(env::Dropped{.spans = {codec::stored_span(span)}, .schema_version = version}));
 }
 
 namespace {
@@ -145,6 +147,10 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   for (const auto& span : dropped) {
     ops.push_back(drop_span(span, after.version));
     const Bytes rules = policy::place_key(prefix_of(span));  // and of all keys that begin so
+    ops.push_back({.key = rules, .value = std::nullopt, .end = prefix_end(rules), .lease = {}});
+  }
+  for (const uint64_t group : ended_groups(before.schema, after)) {
+    const Bytes rules = policy::place_key(codec::group_prefix(group));
     ops.push_back({.key = rules, .value = std::nullopt, .end = prefix_end(rules), .lease = {}});
   }
   also.compares.push_back({version_key, before.revision});

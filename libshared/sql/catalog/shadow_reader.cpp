@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/partial_index.hpp"
 #include "sql/catalog/placeholders.hpp"
@@ -130,7 +131,7 @@ class TableReader {
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
       if (auto done = (this->*step)(); !done) return done;
-    return {};
+    return before_ != nullptr ? inherit_group(table_, *before_, next_id_) : Result<void>{};
   }
 
  private:

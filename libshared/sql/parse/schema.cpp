@@ -73,9 +73,16 @@ const Index* Table::index(uint64_t index_id) const {
   return at == indexes.end() ? nullptr : &*at;
 }
 
-const std::vector<KeyColumn>& Table::key_columns() const {
+const std::vector<KeyColumn>& Table::key_columns() const { return prepends_tenant() ? group->key : declared_key(); }
+
+const Index* Table::key_index() const {
+  const auto at = prepends_tenant() ? std::ranges::find(indexes, IndexOrigin::primary_key, &Index::origin) : indexes.end();
+  return at == indexes.end() ? nullptr : &*at;
+}
+
+const std::vector<KeyColumn>& Table::declared_key() const {
   static const std::vector<KeyColumn> rowid{KeyColumn{.column = rowid_column, .expression = {}}};
-  return clustering == Clustering::rowid && rowid_alias == 0 ? rowid : primary_key;
+  return primary_key.empty() || (clustering == Clustering::rowid && rowid_alias == 0) ? rowid : primary_key;
 }
 
 size_t SchemaNames::Hash::operator()(std::string_view name) const {
@@ -150,6 +157,7 @@ std::vector<SchemaRow> schema_rows(const Schema& schema) {
     for (const auto& index : table.indexes)
       rows[index.id] = {"index", index.name, table.name, index.id,
                         index.sql.empty() ? std::nullopt : std::optional{index.sql}};
+    if (const Index* const hidden = table.key_index()) rows.erase(hidden->id);
   }
   for (const auto& [id, view] : schema.views) rows[id] = {"view", view.name, view.name, 0, view.sql};
   for (const auto& [id, trigger] : schema.triggers) rows[id] = {"trigger", trigger.name, trigger.table, 0, trigger.sql};

@@ -84,7 +84,7 @@ enum class IndexState : uint8_t {
   public_ = 3,
 };
 
-/// text: the index that a full-text table has by itself. No statement can name it.
+/// text: the index that a full-text table has by itself; primary_key: see Table::key_index(). No statement can name these.
 enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3, text = 4 };
 
 /// What a token index cuts its values into (row/token_entries.hpp). Numbers are stored: never reuse.
@@ -129,7 +129,7 @@ struct Index {
 /// What a row's key is made of. Numbers are stored: never reuse.
 enum class Clustering : uint8_t {
   rowid = 1,        // the rowid, which is the INTEGER PRIMARY KEY if there is one
-  primary_key = 2,  // the declared PRIMARY KEY of a rowid table; a rowid completes it when NULLs are in it
+  primary_key = 2,  // the declared PRIMARY KEY of a rowid table; a rowid completes it when NULLs are in it. Without one: tenant and rowid
   without_rowid = 3,
 };
 
@@ -194,6 +194,17 @@ struct TextOptions {
   }
 };
 
+/// A table's place in a group, which stores the rows of all its tables tenant by tenant.
+struct TableGroup {
+  uint64_t id = 0;
+  std::string name{};
+  uint32_t tenant = 0;           // column id; zero: the table is alone in its group, and spread by a hash of its key
+  std::vector<KeyColumn> key{};  // the tenant and then the declared key; empty: the declared key begins with the tenant
+
+  bool operator==(const TableGroup&) const = default;
+  static constexpr auto fields() { return FieldList<&TableGroup::id, &TableGroup::name, &TableGroup::tenant, &TableGroup::key>{}; }
+};
+
 struct Table {
   uint64_t id = 0;
   uint64_t version = 0;           // schema version that last changed it
@@ -228,6 +239,7 @@ struct Table {
   Upkeep upkeep{};  // the same, of the table in `other` alone
   std::optional<TextOptions> text{};  // of a full-text table, whose only index is its token index
   SqliteVersion oldest_sqlite = 0;    // of `sql`; each index has its own
+  std::optional<TableGroup> group{};
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
   const Column* column(uint32_t column_id) const;               // nullptr: no such column
@@ -239,16 +251,21 @@ struct Table {
   const Table* holding(uint64_t rows_or_index) const;
   /// Reads below it miss some, or do not fit what the table says. `rows_or_index`: `rows`, or a public index's id.
   Timestamp readable_since(uint64_t rows_or_index) const;
-  /// The columns that make up the row's key, the rowid that completes a NULL aside. For Clustering::rowid one column:
-  /// the alias or rowid_column.
+  /// The columns that make up the row's key, the rowid that completes a NULL aside: the declared key, with the tenant in front of it if
+  /// prepends_tenant().
   const std::vector<KeyColumn>& key_columns() const;
+  /// The primary key, or rowid_column if there is none.
+  const std::vector<KeyColumn>& declared_key() const;
+  bool prepends_tenant() const { return group && !group->key.empty(); }
+  /// Keeps the primary key unique over all tenants if prepends_tenant(); nullptr: there is none.
+  const Index* key_index() const;
   bool operator==(const Table&) const = default;
   static constexpr auto fields() {
     return FieldList<&Table::id, &Table::version, &Table::name, &Table::sql, &Table::columns, &Table::next_column_id,
                      &Table::clustering, &Table::primary_key, &Table::rowid_alias, &Table::primary_key_index,
                      &Table::primary_key_index_name, &Table::autoincrement, &Table::strict, &Table::indexes, &Table::stage_sql,
                      &Table::since, &Table::rows, &Table::second, &Table::second_state, &Table::hidden, &Table::unwritten,
-                     &Table::readable, &Table::text, &Table::oldest_sqlite>{};
+                     &Table::readable, &Table::text, &Table::oldest_sqlite, &Table::group>{};
   }
 };
 

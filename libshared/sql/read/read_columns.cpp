@@ -145,7 +145,7 @@ Result<int64_t> ReadCursor::rowid() {
   if (adds_up_) return 0;
   Result<ValueView> value;
   if (table().clustering == Clustering::rowid) {
-    const uint32_t id = table().key_columns().front().column;
+    const uint32_t id = table().key_columns().back().column;
     if (has_row(position_)) {
       value = key_column(id);
     } else {

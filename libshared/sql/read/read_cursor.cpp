@@ -10,6 +10,7 @@
 #include "sql/catalog/index_expressions.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/row_selection.hpp"
+#include "sql/row/second_keys.hpp"
 
 namespace ddb::sql {
 
@@ -332,6 +333,7 @@ Result<void> ReadCursor::lock_page() {
     rows.push_back(*std::move(key));
   }
   if (auto locked = reader().lock(rows, context_.locks); !locked) return locked;
+  if (auto added = add_second_keys(reader(), table(), rows); !added) return added;
   if (context_.locks > env::LockMode::key_share) reader().keep(rows, context_.locks > env::LockMode::share);
   return {};
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <ranges>
 
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "env/span.hpp"
 #include "sql/row/rows.hpp"
@@ -72,10 +73,23 @@ struct Answers {
   uint64_t examined = 0;
 };
 
+/// A request in a group may begin before a tenant, or in a table that it skips. Then it is of the access whose span has that key.
+Bytes logical_place(const Bytes& key, const RouteLog& log) {
+  const Bytes logical = codec::logical_key(key);
+  BytesView rest = logical;
+  const auto member = codec::take_logical_prefix(rest);
+  if (member && std::ranges::count(log.accesses, member->table, &RouteAccess::table) > 0) return logical;
+  for (const RouteAccess& access : log.accesses)
+    for (const env::KeySpan& span : access.spans)
+      if (codec::is_logical(span.start) && env::contains(codec::stored_span(span), key)) return span.start;
+  return logical;
+}
+
 std::vector<Answers> answers_of(const Schema& schema, const RouteLog& log) {
   std::vector<Answers> all;
   for (const env::ReadTrace& read : log.reads) {
-    BytesView key = read.key;
+    const Bytes logical = logical_place(read.key, log);
+    BytesView key = logical;
     Owner place;
     (void)codec::take_key_prefix(key, place.table, place.index);
     if (const auto table = schema.tables.find(place.table); table != schema.tables.end() && table->second.rows == place.index) place.index = 0;

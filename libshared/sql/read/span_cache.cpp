@@ -68,7 +68,7 @@ Result<SpanCache::Fetched> SpanCache::fetch(Reader& reader, env::BatchRequest re
   for (size_t i = 0, begin = 0; i < request.spans.size() && begin <= *complete; begin += batch->spans[i++].rows) {
     env::SpanResult& result = batch->spans[i];
     if (!result.is_read) continue;
-    auto& [start, end] = request.spans[i];
+    auto& [start, end, member] = request.spans[i];
     ++fetched.spans;
     bytes_ += span_entry_overhead + start.size() + end.size();
     entries_.insert_or_assign(

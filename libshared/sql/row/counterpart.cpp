@@ -30,18 +30,19 @@ ValueView value_here(const Table& from, const RowView& row, uint32_t column) {
 }  // namespace
 
 Result<Bytes> counterpart_key(const Table& from, const RowView& row, const Table& to) {
-  std::vector<ValueView> values;
-  for (const KeyColumn& part : to.key_columns()) values.push_back(value_here(from, row, part.column));
   Bytes key = row_prefix(to);
-  if (append_parts(key, to.key_columns(), values)) codec::append_key_part(key, row.rowid);
+  bool has_null = false;
+  for (const KeyColumn& part : to.key_columns()) {
+    const ValueView value = value_here(from, row, part.column);
+    has_null |= append_parts(key, {&part, 1}, {&value, 1}) && null_needs_rowid(to, part);
+  }
+  if (has_null) codec::append_key_part(key, row.rowid);
   if (auto fits = codec::check_key_length(key, "table " + to.name); !fits) return std::unexpected(fits.error());
   return key;
 }
 
 bool can_be_counterparts(const Table& a, const Table& b) {
-  const auto has_nothing_else = [](const Table& table) {
-    return table.clustering == Clustering::rowid && table.rowid_alias == 0;
-  };
+  const auto has_nothing_else = [](const Table& table) { return table.primary_key.empty(); };
   return share_rowid(a, b) || (!has_nothing_else(a) && !has_nothing_else(b));
 }
 

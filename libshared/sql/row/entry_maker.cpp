@@ -86,7 +86,7 @@ Result<void> EntryMaker::add_stored(const std::vector<env::KeyValue>& rows, Sort
     for (size_t i = 0; i < values.size(); ++i) read(index.columns[i].column, values[i]);
     // A rowid is exact in every key, so its value does not matter.
     for (const KeyColumn& part : table_.key_columns())
-      if (table_.clustering != Clustering::rowid) read(part.column, cells[table_.position(part.column)]);
+      if (part.column != table_.rowid_alias) read(part.column, cells[table_.position(part.column)]);
     if (!whole) return fail(Code::bad_data, "a row of table " + table_.name + " is damaged");
     if (auto made = make_entry(table_, index, values, {.rowid = 0, .values = cells}, BytesView{key}.substr(prefix), entry); !made)
       return made;

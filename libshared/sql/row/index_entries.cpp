@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "codec/group_key.hpp"
 #include "codec/row.hpp"
 #include "env/limits.hpp"
 #include "sql/row/dual_write.hpp"
@@ -19,7 +20,14 @@ namespace ddb::sql {
 using codec::BlobView;
 using codec::is_null;
 
+/// GR5, GR12: equal values of a unique index must have one key, whichever rows they are of.
+bool is_in_group(const Table& table, const Index& index) {
+  if (!table.group || index.tokens != Tokens::none) return false;
+  return table.group->tenant == 0 ? !index.unique : index.columns.front() == table.key_columns().front();
+}
+
 Bytes index_prefix(const Table& table, const Index& index) {
+  if (is_in_group(table, index)) return codec::logical_prefix({table.group->id, table.id, index.id, table.group->tenant == 0 ? 1 + index.columns.size() : 0});
   Bytes prefix;
   codec::append_key_prefix(prefix, table.id, index.id);
   return prefix;
@@ -74,7 +82,8 @@ Result<void> make_entry(const Table& table, const Index& index, std::span<const 
   entry.index = &index;
   entry.key.clear();
   entry.value.clear();
-  codec::append_key_prefix(entry.key, table.id, index.id);
+  if (table.group) entry.key += index_prefix(table, index);
+  else codec::append_key_prefix(entry.key, table.id, index.id);
   const bool has_null = append_parts(entry.key, index.columns, values);
   entry.unique = index.unique && !has_null;
   if (!entry.unique) entry.key.append(row_parts);
@@ -306,7 +315,7 @@ Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, c
   if (auto more = impl_->add_others(*old_key, previous, *old_entries); !more) return more;
   if (auto more = impl_->add_others_of_new(*new_key, value, *new_entries); !more) return more;
   impl_->has_freed = *old_key != *new_key;
-  if (*old_key != *new_key) {
+  if (*old_key != *new_key) {  // also for another tenant (GR10)
     buffer.erase(*old_key);
     buffer.insert(*new_key, std::move(value));
   } else if (value != previous) {
@@ -385,7 +394,8 @@ std::optional<Error> unique_violation(const Schema& schema, BytesView key, const
   if (at->second.holding(index_id) == nullptr) return std::nullopt;
   const Table& table = *at->second.holding(index_id);
   const Index* index = table.index(index_id);
-  const auto& columns = index == nullptr ? table.key_columns() : index->columns;
+  const auto& columns = index == nullptr ? table.declared_key() : index->columns;
+  if (index == nullptr && table.prepends_tenant()) codec::skip_key_part(key);
   std::string values;
   for (const auto& column : columns) {
     const auto value = take_key_value(key, column, affinity_of(table, column));

@@ -19,6 +19,8 @@
 
 namespace ddb::sql {
 
+/// Whether the index's entries are stored with their rows, in the table's group. Stored keys depend on it: never change.
+bool is_in_group(const Table& table, const Index& index);
 Bytes index_prefix(const Table& table, const Index& index);
 
 /// One entry that a row has in an index.

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "codec/group_key.hpp"
 #include "env/kv.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/rows.hpp"
@@ -64,6 +65,7 @@ std::string declare(const Table& table, std::span<const KeyColumn> columns) {
   for (const KeyColumn& key : columns) {
     const Column* column = table.column(key.column);
     keys.columns.push_back(column != nullptr ? *column : rowid);
+    keys.columns.back().name = "c" + std::to_string(keys.columns.size());  // a tenant may be there twice
   }
   return "CREATE TABLE k(" + declared_columns(keys) + ")";
 }
@@ -98,6 +100,19 @@ struct Literal {
   std::string operator()(const codec::Blob& blob) const { return fmt::format("x'{}'", to_hex(blob.bytes)); }
 };
 
+/// A bound that is within a group, and within none of its tables. `rest`: what follows the group's prefix.
+KeyName name_in_group(const Schema& schema, uint64_t group, BytesView rest, const KeyName& unknown) {
+  for (const auto& [id, table] : schema.tables) {
+    if (!table.group || table.group->id != group) continue;
+    const bool is_spread = table.group->tenant == 0;
+    const std::string& name = is_spread ? table.name : table.group->name;
+    if (rest.empty()) return {name, {}};
+    const auto tenant = codec::take_key_part(rest);
+    return {name, tenant && rest.empty() ? (is_spread ? "bucket " : "") + std::visit(Literal{}, *tenant) : unknown.literals};
+  }
+  return unknown;
+}
+
 }  // namespace
 
 Result<Bytes> key_of_literals(const Table& table, std::string_view text) {
@@ -109,18 +124,20 @@ Result<Bytes> key_of_literals(const Table& table, std::string_view text) {
   const auto first = columns.first(literals->size());
   const auto values = evaluate(table, first, *literals);
   if (!values) return std::unexpected(values.error());
-  if (table.clustering == Clustering::rowid && !std::holds_alternative<int64_t>(values->front()))
+  if (table.clustering == Clustering::rowid && first.size() == columns.size() && !std::holds_alternative<int64_t>(values->back()))
     return fail(Code::failed, fmt::format("{} is no key of table {}: it has integers", text, table.name));
   std::vector<ValueView> borrowed;
   for (const Value& value : *values) borrowed.push_back(codec::to_view(value));
   Bytes key = row_prefix(table);
   append_parts(key, first, borrowed);
-  return key;
+  return codec::stored_bound(key);
 }
 
 KeyName name_of_key(const Schema& schema, BytesView key) {
   const KeyName unknown{{}, fmt::format("x'{}'", to_hex(key))};
-  BytesView rest = key;
+  const Bytes logical = codec::logical_key(key);
+  BytesView rest = logical;
+  if (const uint64_t group = codec::take_group_prefix(rest)) return name_in_group(schema, group, rest, unknown);
   uint64_t table_id = 0, index_id = 0;
   if (!codec::take_key_prefix(rest, table_id, index_id)) return unknown;
   const auto found = schema.tables.find(table_id);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "codec/group_key.hpp"
 #include "codec/row.hpp"
 #include "env/kv.hpp"
 
@@ -102,6 +103,7 @@ std::vector<ValueView> views(const Row& row) {
 }
 
 Bytes row_prefix(const Table& table) {
+  if (table.group) return codec::logical_prefix({table.group->id, table.id, table.rows, table.group->tenant == 0 ? 1U : 0U});
   Bytes prefix;
   codec::append_key_prefix(prefix, table.id, table.rows);
   return prefix;
@@ -112,7 +114,7 @@ Result<Bytes> row_key(const Table& table, const RowView& row) {
   bool has_null = false;
   for (const KeyColumn& column : table.key_columns()) {
     const ValueView value = column_value(table, row, column.column);
-    has_null |= append_parts(key, {&column, 1}, {&value, 1});
+    has_null |= append_parts(key, {&column, 1}, {&value, 1}) && null_needs_rowid(table, column);
   }
   if (has_null) codec::append_key_part(key, row.rowid);
   return if_it_fits(std::move(key), table);
@@ -172,7 +174,7 @@ Result<Row> decode_stored(const Table& table, BytesView key, BytesView value, ui
     auto from_key = take_key_value(key, part, affinity_of(table, part));
     if (!from_key) return damaged(table);
     has_null |= is_null(*from_key);
-    if (table.clustering == Clustering::rowid) row.rowid = std::get<int64_t>(*from_key);
+    if (table.clustering == Clustering::rowid && part.column == table.rowid_alias) row.rowid = std::get<int64_t>(*from_key);
     if (part.column == rowid_column) continue;
     Value& cell = row.values[table.position(part.column)];
     if (is_null(cell)) cell = std::move(*from_key);

@@ -39,6 +39,9 @@ std::vector<ValueView> views(const Row& row);
 
 Bytes row_prefix(const Table& table);
 
+/// Whether a NULL in this part of the row's key lets rows share that key, so that the rowid has to complete it.
+inline bool null_needs_rowid(const Table& table, const KeyColumn& part) { return !table.group || &part != table.group->key.data(); }
+
 /// The row's key. too_long, naming the table and the limit.
 Result<Bytes> row_key(const Table& table, const RowView& row);
 /// Key of the row with these values in its key columns, in order of Table::key_columns(), affinities applied.

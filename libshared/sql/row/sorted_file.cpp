@@ -77,7 +77,7 @@ Result<void> SortedFile::load(size_t block) {
 }
 
 Result<env::ScanPage> SortedFile::scan(const env::ScanRequest& request) {
-  const auto& [start, end] = request.span;
+  const auto& [start, end, member] = request.span;
   env::ScanPage page;
   if (blocks_.empty()) return page;
   size_t bytes = 0;

@@ -24,6 +24,12 @@ env::KeySpan span_of_prefix(Bytes prefix) {
 
 env::KeySpan index_span(const Table& table, const Index& index) { return span_of_prefix(index_prefix(table, index)); }
 
+std::vector<env::KeySpan> row_and_index_spans(const Table& table) {
+  std::vector<env::KeySpan> spans{span_of_prefix(row_prefix(table))};
+  for (const Index& index : table.indexes) spans.push_back(index_span(table, index));
+  return spans;
+}
+
 Result<uint64_t> count_keys(env::KvTxn& txn, const env::KeySpan& span) {
   constexpr uint32_t ranges_at_once = 8;
   codec::Selection selection;

@@ -6,9 +6,11 @@
 
 namespace ddb::sql {
 
-/// Everything a table has: its rows and all of its indexes.
+/// Everything that a table has outside of groups: its rows and all of its indexes.
 env::KeySpan table_span(const Table& table);
 env::KeySpan index_span(const Table& table, const Index& index);
+/// A span for its rows, and one for each index.
+std::vector<env::KeySpan> row_and_index_spans(const Table& table);
 /// All keys that begin so.
 env::KeySpan span_of_prefix(Bytes prefix);
 

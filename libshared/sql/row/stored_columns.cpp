@@ -13,7 +13,7 @@ Result<void> StoredColumns::open(BytesView key, BytesView value) {
 
 Result<ValueView> StoredColumns::value(uint32_t column) {
   const bool is_rowid = column == rowid_column || column == table_.rowid_alias;
-  if (is_rowid && table_.clustering == Clustering::rowid) return key_value(table_.key_columns().front().column);
+  if (is_rowid && table_.clustering == Clustering::rowid) return key_value(table_.key_columns().back().column);
   if (column >= cells_.cells()) {
     const Column* const declared = table_.column(column);
     if (declared == nullptr || declared->missing.empty()) return ValueView{};

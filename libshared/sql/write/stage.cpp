@@ -110,6 +110,14 @@ std::vector<IndexEntry> claims_of_stored(const Table& table, RowWriter& writer, 
   return writer.claims({row->rowid, values}).value_or(std::vector<IndexEntry>{});
 }
 
+/// The key that keeps a rowid unique under Clustering::rowid: that of its row, or of its entry in the key index.
+IndexEntry rowid_claim(const Table& table, int64_t rowid) {
+  const Index* const index = table.key_index();
+  IndexEntry claim{.index = index, .key = index != nullptr ? index_prefix(table, *index) : row_prefix(table), .value = {}};
+  codec::append_key_part(claim.key, rowid);
+  return claim;
+}
+
 /// Copies the values of `holders` to `rows`, if all of them are among the keys.
 bool take_holders(std::span<const Bytes> keys, const std::vector<std::optional<Bytes>>& values, const std::vector<Bytes>& holders,
                   std::vector<std::optional<Bytes>>& rows) {
@@ -179,13 +187,11 @@ struct Stages::Hooks {
     for (int64_t skip = 0;; skip = std::min<int64_t>(2 * skip + 1, RowIds::block_max)) {
       const auto drawn = stages.draw_rowid(stage);
       if (!drawn) return drawn;
-      const ValueView id = *drawn;
-      const auto key = row_key_of(table, {&id, 1});
-      if (!key) return std::unexpected(key.error());
-      if (!stages.looked_up_.contains(*key)) {
-        if (auto looked = stages.look_up({{&stage, IndexEntry{.key = *key, .value = {}}}}); !looked) return std::unexpected(looked.error());
+      const IndexEntry claim = rowid_claim(table, *drawn);
+      if (!stages.looked_up_.contains(claim.key)) {
+        if (auto looked = stages.look_up({{&stage, claim}}); !looked) return std::unexpected(looked.error());
       }
-      if (!stages.paged_.contains(*key)) return drawn;
+      if (claim.index != nullptr ? stages.absent_.contains(claim.key) : !stages.paged_.contains(claim.key)) return drawn;
       stage.sole.reset();
       if (*drawn < INT64_MAX / 2) stage.brought = *drawn + skip;  // it may be the first of many
     }
@@ -228,7 +234,7 @@ struct Stages::Hooks {
     RowView row{0, values};
     for (size_t i = 0; i < table.key_columns().size() && static_cast<int>(i) + 1 < count; ++i) {
       const uint32_t column = table.key_columns()[i].column;
-      if (table.clustering == Clustering::rowid) row.rowid = sqlite3_value_int64(arguments[i + 1]);
+      if (column == table.rowid_alias) row.rowid = sqlite3_value_int64(arguments[i + 1]);
       if (column != rowid_column) values[table.position(column)] = view_of(arguments[i + 1]);
     }
     const auto key = row_key(table, row);
@@ -694,7 +700,11 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   auto claims = stage.writer.claims(row);
   if (!claims) return std::unexpected(claims.error());
   std::vector<std::pair<Stage*, IndexEntry>> fresh;
+  // A row with this tenant and key would also have the entry in the key index, or the rowid that was just drawn.
+  const Table& table = *stage.table;
+  const bool is_implied = table.prepends_tenant() && (table.rowid_alias != 0 || (table.primary_key.empty() && stage.has_drawn(row.rowid)));
   for (IndexEntry& entry : *claims) {
+    if (is_implied && entry.index == nullptr) continue;
     if (!looked_up_.contains(entry.key)) fresh.emplace_back(&stage, std::move(entry));
   }
   if (pass_ == Pass::real) return look_up(fresh);
@@ -732,13 +742,8 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
 Result<void> Stages::claim_new_rowids(Stage& stage) {
   if (stage.dry_rows == 0 || stage.dry_draws != stage.dry_rows || stage.table->clustering != Clustering::rowid) return {};
   if (auto reserved = reserve_rowids(stage, stage.dry_rows); !reserved) return reserved;
-  std::erase_if(claimed_, [&](const auto& claim) { return claim.first == &stage && claim.second.index == nullptr; });  // of rowid -1
-  for (const Stage::Reserved& reserved : stage.reserved) {
-    const ValueView id = reserved.rowid;
-    auto key = row_key_of(*stage.table, {&id, 1});
-    if (!key) return std::unexpected(key.error());
-    claimed_.emplace_back(&stage, IndexEntry{.key = *std::move(key), .value = {}});
-  }
+  std::erase_if(claimed_, [&](const auto& claim) { return claim.first == &stage && claim.second.index == stage.table->key_index(); });  // of rowid -1
+  for (const Stage::Reserved& reserved : stage.reserved) claimed_.emplace_back(&stage, rowid_claim(*stage.table, reserved.rowid));
   return {};
 }
 
@@ -895,6 +900,15 @@ Result<void> Stages::insert_row(uint64_t table, const RowView& row, bool foreign
 
 /// Rowids that follow each other have no other key of the table between them, so a load leaves a few runs here, and not a key for each row.
 void Stages::note_drawn(Stage& stage, const RowView& row) {
+  const auto note_singly = [&](const Table& table) {
+    if (table.primary_key != stage.table->primary_key) return;  // a copy for ADD PRIMARY KEY
+    if (const auto key = row_key(table, row)) drawn_[*key] = *key;
+    if (table.rowid_alias == 0) return;
+    const Bytes claim = rowid_claim(table, row.rowid).key;
+    drawn_[claim] = claim;
+  };
+  std::ranges::for_each(stage.table->second, note_singly);
+  if (stage.table->prepends_tenant()) return note_singly(*stage.table);
   auto key = row_key(*stage.table, row);
   if (!key) return;
   const bool follows = stage.run != nullptr && stage.run_end == row.rowid - 1;
@@ -920,7 +934,7 @@ void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& afte
   if (table.clustering == Clustering::primary_key) used_rowids_.add(table, new_rowid);
   if (stage.drawn != new_rowid) {
     stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
-  } else if (table.clustering == Clustering::rowid) {
+  } else if (table.clustering == Clustering::rowid || table.primary_key.empty()) {
     note_drawn(stage, after);
     stage.drawn.reset();  // who brings the same one later is no longer next to certain of it
   }

@@ -69,7 +69,7 @@ struct ModelCluster {
 
   std::span<const Key> keys_of(const Range& range) const {
     const auto at = [&](const Bytes& key) { return std::ranges::lower_bound(keys, key, {}, &Key::name); };
-    const auto& [start, end] = range.descriptor.span;
+    const Bytes &start = range.descriptor.span.start, &end = range.descriptor.span.end;
     return {at(start), end.empty() ? keys.end() : at(end)};
   }
 

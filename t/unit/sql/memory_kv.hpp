@@ -15,6 +15,7 @@
 #include "codec/selector.hpp"
 #include "env/kv.hpp"
 #include "env/span.hpp"
+#include "txn/grouped_txn.hpp"
 
 namespace ddb::test {
 
@@ -36,7 +37,7 @@ class MemoryKv final : public env::Kv {
   Result<std::unique_ptr<env::KvTxn>> begin(const env::TxnOptions& options) override {
     const std::lock_guard lock{mutex_};
     const Timestamp newest = options.newest ? std::max(options.read_ts, near) : options.read_ts;
-    return std::make_unique<Txn>(*this, newest || late ? newest : Timestamp{clock_}, options);
+    return std::make_unique<txn::GroupedTxn<Txn>>(*this, newest || late ? newest : Timestamp{clock_}, options);
   }
 
   /// Each call is a transaction.
@@ -97,7 +98,7 @@ class MemoryKv final : public env::Kv {
   using Versions = std::vector<std::pair<Timestamp, std::optional<Bytes>>>;  // oldest first
   using Data = std::map<Bytes, Versions, std::less<>>;
 
-  class Txn final : public env::KvTxn {
+  class Txn : public env::KvTxn {
    public:
     Txn(MemoryKv& kv, Timestamp read_ts, const env::TxnOptions& options)
         : kv_{kv}, read_ts_{read_ts}, given_{options.read_ts}, isolation_{options.isolation}, lease_{options.lease}, counts_{options.counts} {}
@@ -194,7 +195,7 @@ class MemoryKv final : public env::Kv {
       request.reverse ? kv_.scan_down(request, read_ts_, given) : kv_.scan_up(request, read_ts_, given);
       env::ScanPage page = given.take();
       kv_.counters_.rows += page.rows.size();
-      if (is_validated()) read_spans_.push_back({covered(request, page), read_ts_});
+      if (is_validated()) read_spans_.push_back({env::covered(request.span, request.reverse, page.rest), read_ts_});
       count(request.span.start, page.rows.size(), given.examined);
       return page;
     }
@@ -213,8 +214,8 @@ class MemoryKv final : public env::Kv {
         if (page) batch.rows.insert(batch.rows.end(), page->rows.begin(), page->rows.end());
       }
       for (size_t i = 0; request.follow && i < batch.rows.size(); ++i) {
-        const Bytes parts{codec::row_parts_of_entry(batch.rows[i].key, batch.rows[i].value, request.follow->index_columns)};
-        const auto row = read_in_batch({.span = env::point_span(request.follow->row_prefix + parts), .select = request.follow->select}, examined);
+        const Bytes parts{codec::row_parts_of_entry(codec::logical_key(batch.rows[i].key), batch.rows[i].value, request.follow->index_columns)};
+        const auto row = read_in_batch({.span = env::point_span(codec::stored_key(request.follow->row_prefix + parts)), .select = request.follow->select}, examined);
         batch.followed.push_back(row && !row->rows.empty() ? std::optional{row->rows.front().value} : std::nullopt);
       }
       count(request.spans.front().start, kv_.counters_.rows - rows_before, examined);
@@ -352,7 +353,7 @@ class MemoryKv final : public env::Kv {
   }
   bool newer_than(const env::KeySpan& span, Timestamp at) const {
     for (auto row = data_.lower_bound(span.start); row != end_of(span); ++row)
-      if (!row->second.empty() && row->second.back().first > at) return true;
+      if (!row->second.empty() && row->second.back().first > at && codec::is_of_member(row->first, span.member)) return true;
     return false;
   }
   /// A page in the making.
@@ -368,6 +369,7 @@ class MemoryKv final : public env::Kv {
       return (totals() ? selector->gathered() : page.rows.size()) >= request.rows_max || bytes >= request.bytes_max;
     }
     void give(const Bytes& key, BytesView value) {
+      if (!codec::is_of_member(key, request.span.member)) return;
       ++examined;
       if (selector) {
         const auto wanted = selector->take(key, value);
@@ -409,11 +411,6 @@ class MemoryKv final : public env::Kv {
       }
       given.give(row->first, *value);
     }
-  }
-  static env::KeySpan covered(const env::ScanRequest& request, const env::ScanPage& page) {
-    if (!page.rest) return request.span;
-    if (request.reverse) return {page.rest->end, request.span.end};
-    return {request.span.start, page.rest->start};
   }
 
   mutable std::mutex mutex_;

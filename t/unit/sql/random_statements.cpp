@@ -261,7 +261,12 @@ std::string outcome(const std::string& out, bool ordered) {
   return std::string{error.substr(0, error.find(':', 7))};
 }
 
-void run_statements(uint64_t seed, int statements) {
+std::string regrouping(StatementGenerator& g, const std::string& table) {
+  if (g.one_in(3)) return g.pick({"PRAGMA spread_tables = ", "PRAGMA spread_tables = ", "PRAGMA ungroup_tables = "}) + table;
+  return "PRAGMA group_tables = '" + g.pick({"one", "one", "two"}) + "(" + table + "." + g.pick({"a", "b", "c"}) + ")'";
+}
+
+void run_statements(uint64_t seed, int statements, bool regroups = false) {
   StatementGenerator g{seed};
   Database database;
   Stock stock;
@@ -294,6 +299,12 @@ void run_statements(uint64_t seed, int statements) {
   both({"INSERT INTO w VALUES(1, '5', 'abc', 2, 'b'), ('2024-06-30', 'b', 5, NULL, '2'), ('abc', 2, 1, 1, 1)"});
   for (int i = 0; i < 4; ++i) both(g.index());
   for (int i = 0; i < statements && !failed; ++i) {
+    for (const char* name : {"t", "u"}) {
+      if (!regroups || i % 16 != 0 || session->in_transaction()) break;
+      const std::string pragma = regrouping(g, name), said = run(*session, pragma);
+      history += pragma + ";\n";
+      CHECK_MESSAGE((!said.contains("Error") || said.contains("differ in type")), history << said);
+    }
     const Statement next = g.next();
     if (session->in_transaction() && next.text.starts_with("CREATE")) continue;  // t/unit/sql/session.cpp has these
     both(next);
@@ -311,4 +322,10 @@ TEST_CASE("random statements do as stock SQLite does") {
   const uint64_t first = setting("DDB_SEED", 1);
   const uint64_t seeds = setting("DDB_STATEMENT_SEEDS", 40);
   for (uint64_t seed = first; seed < first + seeds; ++seed) run_statements(seed, 60);
+}
+
+TEST_CASE("random statements do as stock SQLite does while tables join and leave groups (GR10)") {
+  const uint64_t first = setting("DDB_SEED", 1);
+  const uint64_t seeds = setting("DDB_STATEMENT_SEEDS", 40);
+  for (uint64_t seed = first; seed < first + seeds; ++seed) run_statements(seed, 60, true);
 }

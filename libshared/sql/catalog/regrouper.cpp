@@ -1,0 +1,268 @@
+#include "sql/catalog/regrouper.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "codec/group_key.hpp"
+#include "policy/place_rules.hpp"
+#include "sql/catalog/group_layout.hpp"
+#include "sql/catalog/rowid_floors.hpp"
+#include "sql/catalog/schema_change.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/row/spans.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+using GroupAction = GroupRequest::Action;
+
+/// Equal tenants must have equal keys. Numbers do, whatever their type.
+bool have_like_tenants(const Table& a, const Table& b) {
+  const auto kind = [](const Table& table) {
+    return std::pair{std::min(table.column(table.group->tenant)->affinity, Affinity::numeric),
+                     table.key_columns().front().collation};
+  };
+  return kind(a) == kind(b);
+}
+
+/// The id of the requested group; zero if it has no table. refused: `joining` does not fit the others.
+Result<uint64_t> find_group_for(const Table& joining, const Schema& schema) {
+  uint64_t found = 0;
+  for (const auto& [id, table] : schema.tables) {
+    for (const Table* peer : grouped_copies(table)) {
+      if (peer->group->tenant == 0 || !same_name(peer->group->name, joining.group->name)) continue;
+      found = peer->group->id;
+      if (id == joining.id || have_like_tenants(*peer, joining)) continue;
+      return fail(Code::refused, "the tenant columns of " + peer->name + " and " + joining.name + " differ in type or collation",
+                  "give them the same, or use two groups");
+    }
+  }
+  return found;
+}
+
+/// The table in the requested layout, with new ids from `schema` for its rows and indexes.
+Result<Table> regrouped_copy(const GroupRequest& request, const GroupRequest::Member& member, Schema& schema) {
+  const Table* const table = schema.find_table(member.table);
+  if (table == nullptr) return fail(Code::failed, "no such table: " + member.table);
+  Table copy = *table;
+  copy.second.clear();
+  leave_group(copy);
+  if (request.action != GroupAction::ungroup) {
+    if (table->text || Sequence::of(*table))
+      return fail(
+          Code::refused,
+          table->name + (table->text ? " is a full-text table" : " is a sequence") + ", which cannot be grouped or spread",
+          "leave it out");
+    const Column* const tenant = request.action == GroupAction::group ? table->find_column(member.tenant) : nullptr;
+    if (request.action == GroupAction::group && tenant == nullptr)
+      return fail(Code::failed, "no such column: " + table->name + "." + member.tenant);
+    if (tenant != nullptr && tenant->generated != Generated::no)
+      return fail(Code::refused, "the generated column " + table->name + "." + tenant->name + " cannot be a tenant",
+                  "name an ordinary column");
+    uint64_t first = 0;  // the key index comes first, so that a duplicate key is reported before other violations
+    enter_group(copy, {.name = request.name, .tenant = tenant != nullptr ? tenant->id : 0}, first);
+    const auto group = tenant != nullptr ? find_group_for(copy, schema) : uint64_t{0};
+    if (!group) return std::unexpected(group.error());
+    copy.group->id = *group != 0 ? *group : request.id != 0 ? request.id : schema.next_id++;
+  }
+  copy.rows = schema.next_id++;
+  for (Index& index : copy.indexes) index.id = schema.next_id++;
+  return copy;
+}
+
+/// A rule names keys of the table's own, and would silently lose its rows.
+Result<void> check_unplaced(env::Meta& cluster, const Table& table) {
+  Bytes prefix;
+  codec::append_prefix_id(prefix, table.id);
+  const Bytes key = policy::place_key(prefix);
+  const auto rules = cluster.range(key, prefix_end(key));
+  if (!rules) return std::unexpected(rules.error());
+  if (rules->entries.empty()) return {};
+  return fail(Code::refused, "table " + table.name + " has a placement rule, which would not hold in a group",
+              "drop it with ddb-split place --drop, and place the group or its tenants afterwards");
+}
+
+/// One request under way.
+class Regrouping {
+ public:
+  Regrouping(const Regrouper::Context& context, const GroupRequest& request) : context_{context}, request_{request} {}
+
+  Result<void> run() {
+    constexpr int rounds_max = 32;  // eleven suffice, unless another gateway has the opposite request
+    for (int round = 0; round < rounds_max; ++round) {
+      auto done = context_.changer.change_tables([&](Schema& after, auto& dropped) { return step_all(after, dropped); });
+      if (done && !has_stepped_) {
+        if (waiting_.empty()) return outcome_;
+        done = prepare_all();
+      }
+      if (done) continue;
+      const Code code = done.error().code;
+      const bool is_lasting = code == Code::too_long || code == Code::exists || code == Code::bad_data || code == Code::failed;
+      if (round > 0 && !is_lasting) done.error().hint = "repeat the PRAGMA to go on; the tables can be used meanwhile";
+      if (round == 0 || !is_lasting || !outcome_) return done;
+      outcome_ = std::move(done);
+    }
+    return contested();
+  }
+
+ private:
+  static std::unexpected<Error> contested() {
+    return fail(Code::try_again, "another session is moving or has dropped one of the tables",
+                "see PRAGMA table_groups, and try again");
+  }
+
+  bool has_layout(const Table& table, const GroupRequest::Member& member) const {
+    if (!table.group) return request_.action == GroupAction::ungroup;
+    const Column* const tenant = table.column(table.group->tenant);
+    if (tenant == nullptr) return request_.action == GroupAction::spread;
+    return request_.action == GroupAction::group && same_name(table.group->name, request_.name) &&
+           same_name(tenant->name, member.tenant);
+  }
+
+  Result<bool> step_all(Schema& after, std::vector<env::KeySpan>& dropped) {
+    has_stepped_ = false;
+    waiting_.clear();
+    for (const GroupRequest::Member& member : request_.members) {
+      const Table* const table = after.find_table(member.table);
+      if (table == nullptr && outcome_) return fail(Code::failed, "no such table: " + member.table);
+      if (table == nullptr) continue;
+      Table& edited = after.tables.edit(table->id);
+      const auto stepped = step(edited, member, after, dropped);
+      if (!stepped) return stepped;
+      if (*stepped) edited.version = after.version;
+      has_stepped_ = has_stepped_ || *stepped;
+    }
+    settled_ = after;
+    return has_stepped_;
+  }
+
+  /// False: the table is done, or waits for prepare_all().
+  Result<bool> step(Table& table, const GroupRequest::Member& member, Schema& after, std::vector<env::KeySpan>& dropped) {
+    const bool stays = !outcome_ || has_layout(table, member);
+    if (table.second.empty()) return stays ? false : add_copy(table, member, after);
+    if (table.second.front().primary_key != table.primary_key)
+      return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
+                  "try again when that has finished");
+    const bool rises = !stays && has_layout(table.second.front(), member);
+    if (table.second_state == IndexState::delete_only) {
+      if (rises) {
+        table.second_state = IndexState::write_only;
+      } else {
+        std::ranges::move(row_and_index_spans(table.second.front()), std::back_inserter(dropped));
+        table.second.clear();
+      }
+      return true;
+    }
+    if (prepared_[table.id] != table.version) {
+      waiting_.emplace_back(table.id, rises);
+      return false;
+    }
+    if (rises) {
+      Table old = std::exchange(table, Table{table.second.front()});
+      old.second.clear();
+      table.second = {std::move(old)};
+    }
+    table.second_state = rises ? IndexState::write_only : IndexState::delete_only;
+    return true;
+  }
+
+  Result<bool> add_copy(Table& table, const GroupRequest::Member& member, Schema& after) const {
+    if (std::ranges::any_of(table.indexes, [](const Index& index) { return index.state != IndexState::public_; }))
+      return fail(Code::try_again, "an index of table " + table.name + " is being built", "try again when it is there");
+    auto copy = regrouped_copy(request_, member, after);
+    if (!copy) return std::unexpected(copy.error());
+    copy->version = after.version;
+    table.second = {*std::move(copy)};
+    table.second_state = IndexState::delete_only;
+    return true;
+  }
+
+  /// The work that needs all gateways to write both copies (SC1). It counts only while the table keeps its version.
+  Result<void> prepare_all() {
+    for (const auto& [id, rises] : waiting_) {
+      const Table& table = settled_.tables.at(id);
+      // SC20: the old copy's keys have caught explicit rowids within leased blocks so far.
+      const bool loses_rowid_key = table.prepends_tenant() && table.primary_key.empty();
+      if (auto done = rises ? backfill(table) : loses_rowid_key ? context_.floors.revoke_all(id) : Result<void>{}; !done)
+        return done;
+      prepared_[id] = table.version;
+    }
+    return {};
+  }
+
+  Result<void> backfill(const Table& table) const {
+    const auto guard = [&]() -> Result<void> {
+      if (auto held = context_.gateway.ensure_lease(); !held) return held;
+      const auto now = context_.gateway.schema();
+      return now->tables.contains(table.id) && now->tables.at(table.id).version == table.version ? Result<void>{} : contested();
+    };
+    return backfill_second(context_.kv, settled_, table, context_.backfill_rows, {.guard = guard});
+  }
+
+  const Regrouper::Context& context_;
+  const GroupRequest& request_;
+  Result<void> outcome_;                   // after an error, the second copies are taken away
+  std::map<uint64_t, uint64_t> prepared_;  // versions, by table
+  // Of the last round.
+  bool has_stepped_ = false;
+  std::vector<std::pair<uint64_t, bool>> waiting_;  // tables, and whether their second copy is the wanted one
+  Schema settled_;
+};
+
+}  // namespace
+
+Result<void> check_cluster_knows_groups(env::Kv& kv) {
+  const auto txn = kv.begin({});
+  if (!txn) return std::unexpected(txn.error());
+  env::KeySpan span = span_of_prefix(codec::group_prefix(codec::system_table));
+  span.member = codec::probed_member;
+  const auto page = (*txn)->scan({.span = std::move(span)});
+  if (page) return {};
+  // UP4: an older node cannot decode the request, and a newer one holds it back as it does a long key.
+  const Code code = page.error().code;
+  if (code != Code::bad_data && code != Code::usage && code != Code::too_long) return std::unexpected(page.error());
+  return fail(Code::refused, "table groups cannot be used while the cluster may go back to an earlier release",
+              "once all machines have this release, run ddb-oracle upgrade");
+}
+
+Result<void> Regrouper::check(const GroupRequest& request, const Schema& schema) const {
+  const bool joins = request.action != GroupAction::ungroup;
+  Schema after = schema;
+  for (const GroupRequest::Member& member : request.members) {
+    auto copy = regrouped_copy(request, member, after);
+    if (!copy) return std::unexpected(copy.error());
+    Table& table = after.tables.edit(copy->id);
+    if (auto free = joins && !table.group ? check_unplaced(context_.cluster, table) : Result<void>{}; !free) return free;
+    table.second = {*std::move(copy)};
+  }
+  return joins ? check_cluster_knows_groups(context_.kv) : Result<void>{};
+}
+
+Result<void> Regrouper::run(const GroupRequest& request) const {
+  auto checked = context_.changer.change_tables([&](const Schema& newest, auto&) -> Result<bool> {
+    const auto fits = check(request, newest);
+    return fits ? Result<bool>{false} : std::unexpected(fits.error());
+  });
+  return checked ? Regrouping{context_, request}.run() : checked;
+}
+
+Result<void> Regrouper::rejoin(const Schema& before, const Schema& after) const {
+  std::vector<const Table*> rebuilt;
+  for (const auto& [id, was] : before.tables) {
+    const Table* const is = was.group && !after.tables.contains(id) ? after.find_table(was.name) : nullptr;
+    if (is == nullptr || is->group) continue;
+    const Column* const tenant = was.column(was.group->tenant);
+    if (tenant == nullptr || is->find_column(tenant->name) != nullptr) rebuilt.push_back(&was);
+  }
+  for (const GroupRequest& request : group_requests(rebuilt)) {
+    auto done = run(request);
+    if (done) continue;
+    done.error().message.insert(0, "without " + request.text() + ": ");
+    return done;
+  }
+  return {};
+}
+
+}  // namespace ddb::sql
