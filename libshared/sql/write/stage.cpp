@@ -19,21 +19,21 @@ namespace ddb::sql {
 
 struct Stages::Stage {
   const Table* table;
-  std::string name;      // t$w
+  std::string name;  // t$w
   RowWriter writer;
-  Query insert;          // pages a row in
+  Query insert;                       // pages a row in
   std::vector<size_t> claim_columns;  // what the claim trigger passes
-  bool claims = false;   // it has the claim triggers
-  std::optional<int64_t> drawn;     // the rowid drawn last
-  std::optional<int64_t> brought;   // the highest one that a row brought, not told to row_ids_ yet
-  std::optional<int64_t> sole = {};  // that the row which is written has drawn: see begin_row()
-  Bytes* run = nullptr;              // in drawn_: the last key of the run that was added to last; null: none in this statement
-  int64_t run_end = 0;               // its rowid
+  bool claims = false;                // it has the claim triggers
+  std::optional<int64_t> drawn;       // the rowid drawn last
+  std::optional<int64_t> brought;     // the highest one that a row brought, not told to row_ids_ yet
+  std::optional<int64_t> sole = {};   // that the row which is written has drawn: see begin_row()
+  Bytes* run = nullptr;               // in drawn_: the last key of the run that was added to last; null: none in this statement
+  int64_t run_end = 0;                // its rowid
   /// Columns have all names of the rowid: no text can say it, and SQLite numbers the stage's rows itself. Theirs by those, of this run.
   bool unnamed = false;
   std::unordered_map<int64_t, int64_t> rowids = {};
-  std::set<int64_t> paged = {};  // of the rows that were there before
-  const Table* beyond = nullptr;           // SC10: the table as the other side has it, if foreign keys there want to hear of changes
+  std::set<int64_t> paged = {};   // of the rows that were there before
+  const Table* beyond = nullptr;  // SC10: the table as the other side has it, if foreign keys there want to hear of changes
   std::optional<RowDecoder> decoder = {};  // of that
   std::unique_ptr<TextWriter> text = {};   // of a full-text table, in place of `writer`
   Query remove = {};                       // of that: takes a row off the stage
@@ -96,8 +96,10 @@ std::string page_in_text(const Table& table) {
 }
 
 Error too_large(size_t bytes, size_t bytes_max) {
-  return {Code::too_long, "transaction too large: " + std::to_string(bytes) + " bytes, over the limit of " + std::to_string(bytes_max),
-          "use smaller transactions", {}};
+  return {Code::too_long,
+          "transaction too large: " + std::to_string(bytes) + " bytes, over the limit of " + std::to_string(bytes_max),
+          "use smaller transactions",
+          {}};
 }
 
 /// The unique keys of a stored row. Empty if they cannot be told from what is stored.
@@ -254,7 +256,8 @@ struct Stages::Hooks {
     std::vector<ValueView> values(at->table->columns.size());
     for (size_t i = 0; i < at->claim_columns.size(); ++i) values[at->claim_columns[i]] = view_of(arguments[i + 2]);
     const RowView row{sqlite3_value_int64(arguments[1]), values};
-    const bool takes_rowid = static_cast<size_t>(count) > at->claim_columns.size() + 2 && sqlite3_value_int(arguments[count - 1]) != 0;
+    const bool takes_rowid =
+        static_cast<size_t>(count) > at->claim_columns.size() + 2 && sqlite3_value_int(arguments[count - 1]) != 0;
     if (takes_rowid && failed(context, stages.claim_rowid(*at, row))) return;
     failed(context, stages.claim(*at, row));
   }
@@ -270,7 +273,11 @@ struct Stages::Hooks {
 
 Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
                DeferredUnique& deferred_unique)
-    : db_{db}, row_ids_{row_ids}, numbers_{numbers}, foreign_keys_{foreign_keys}, deferred_unique_{deferred_unique},
+    : db_{db},
+      row_ids_{row_ids},
+      numbers_{numbers},
+      foreign_keys_{foreign_keys},
+      deferred_unique_{deferred_unique},
       used_rowids_{row_ids, floors} {
   const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db_, without_quotes(name).c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr,
@@ -327,11 +334,17 @@ Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
   if (auto can = can_stage(table, create); !can) return std::unexpected(can.error());
   auto writer = RowWriter::open(table, row_ids_.numbering(table_id, table.autoincrement));
   if (!writer) return std::unexpected(writer.error());
-  auto stage = std::make_unique<Stage>(Stage{.table = &table, .name = stage_name(table.name), .writer = *std::move(writer),
-                                             .insert = {}, .claim_columns = columns_in_claims(table), .drawn = {},
-                                             .brought = {}, .unnamed = table.has_rowid() && rowid_name(table).empty()});
+  auto stage = std::make_unique<Stage>(Stage{.table = &table,
+                                             .name = stage_name(table.name),
+                                             .writer = *std::move(writer),
+                                             .insert = {},
+                                             .claim_columns = columns_in_claims(table),
+                                             .drawn = {},
+                                             .brought = {},
+                                             .unnamed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
-    if (auto made = run_once(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)); !made) return std::unexpected(made.error());
+    if (auto made = run_once(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)); !made)
+      return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
     stage->beyond = &schema_->beyond->tables.at(table_id);
@@ -375,7 +388,8 @@ std::vector<Bytes> Stages::take_folds() {
   std::vector<Bytes> prefixes;
   if (text_slot_ == 0 || text_slot_ % sessions != 0) return prefixes;
   for (const auto& [id, stage] : stages_)
-    if (stage->text != nullptr && stage->text->take_new_slot()) prefixes.push_back(index_prefix(*stage->table, stage->table->indexes.front()));
+    if (stage->text != nullptr && stage->text->take_new_slot())
+      prefixes.push_back(index_prefix(*stage->table, stage->table->indexes.front()));
   return prefixes;
 }
 
@@ -402,7 +416,8 @@ Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
     if (fresh) {
       if (auto done = create_triggers(name, ready->second); !done) {
         triggers_ready_.erase(ready);  // or the next statement would run without the rest of them
-        for (const Trigger* trigger : schema_->triggers_of(name)) (void)run_once("DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
+        for (const Trigger* trigger : schema_->triggers_of(name))
+          (void)run_once("DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
         return done;
       }
     }
@@ -438,7 +453,8 @@ Result<void> Stages::create_actions(const Table& table, std::vector<std::string>
     if (!child) return std::unexpected(child.error());
     writes.push_back(to_lower(key->child->name));
     std::string columns;
-    for (const size_t column : key->child_columns) columns += (columns.empty() ? "" : ", ") + quote_name(key->child->columns[column].name);
+    for (const size_t column : key->child_columns)
+      columns += (columns.empty() ? "" : ", ") + quote_name(key->child->columns[column].name);
     const std::string index = "CREATE INDEX IF NOT EXISTS " + quote_name("$" + key->child->name + "(" + columns + ")") + " ON ";
     if (auto made = run_once(index + quote_name((*child)->name) + "(" + columns + ")"); !made) return made;
   }
@@ -588,7 +604,8 @@ bool Stages::end_run() {
   if (!rolled_back) {
     const auto empty = [&] { return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run(); };
     auto emptied = empty();
-    if (!emptied) emptied = empty();  // SQLite counts the steps of all its runs towards the next yield, which may bring an interrupt
+    if (!emptied)
+      emptied = empty();  // SQLite counts the steps of all its runs towards the next yield, which may bring an interrupt
     DDB_ASSERT(emptied.has_value());  // nothing is open that could refuse
   }
   return rolled_back;
@@ -634,7 +651,9 @@ Result<void> Stages::reserve_rowids(Stage& stage, size_t count) {
   while (stage.reserved.size() < count) {
     const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
     // A watcher remembers rowids itself, and two records of them would give one twice.
-    const auto drawn = earlier ? Result<int64_t>{*earlier} : watcher_ != nullptr ? fresh() : numbers_.draw(stage.table->id, fresh);
+    const auto drawn = earlier               ? Result<int64_t>{*earlier}
+                       : watcher_ != nullptr ? fresh()
+                                             : numbers_.draw(stage.table->id, fresh);
     if (!drawn) return std::unexpected(drawn.error());
     if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
     stage.reserved.push_back({*drawn, earlier.has_value()});
@@ -702,7 +721,8 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   std::vector<std::pair<Stage*, IndexEntry>> fresh;
   // A row with this tenant and key would also have the entry in the key index, or the rowid that was just drawn.
   const Table& table = *stage.table;
-  const bool is_implied = table.prepends_tenant() && (table.rowid_alias != 0 || (table.primary_key.empty() && stage.has_drawn(row.rowid)));
+  const bool is_implied =
+      table.prepends_tenant() && (table.rowid_alias != 0 || (table.primary_key.empty() && stage.has_drawn(row.rowid)));
   for (IndexEntry& entry : *claims) {
     if (is_implied && entry.index == nullptr) continue;
     if (!looked_up_.contains(entry.key)) fresh.emplace_back(&stage, std::move(entry));
@@ -720,7 +740,8 @@ Result<void> Stages::claim_rowid(Stage& stage, const RowView& row) {
   const auto key = row_key(table, row);
   const auto stored = key ? reader_->get(*key) : std::unexpected(key.error());
   if (!stored) return std::unexpected(stored.error());
-  if (const auto same = *stored ? decode_stored(table, *key, **stored) : Row{}; *stored && same && same->rowid == row.rowid) return {};
+  if (const auto same = *stored ? decode_stored(table, *key, **stored) : Row{}; *stored && same && same->rowid == row.rowid)
+    return {};
   const auto holder = used_rowids_.holder(*reader_, table, row.rowid);
   if (!holder) return std::unexpected(holder.error());
   return *holder ? page_in(stage, (*holder)->key, (*holder)->value) : Result<void>{};
@@ -733,7 +754,9 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
   const bool is_known = (before == nullptr && stage.has_drawn(after.rowid)) || (stage.claims && (claims_ || always_claims_));
   const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : used_rowids_.holder(*reader_, table, after.rowid);
   if (!holder) return std::unexpected(holder.error());
-  if (*holder) return fail(Code::exists, "UNIQUE constraint failed: " + table.name + ".rowid", "another row has " + std::to_string(after.rowid));
+  if (*holder)
+    return fail(Code::exists, "UNIQUE constraint failed: " + table.name + ".rowid",
+                "another row has " + std::to_string(after.rowid));
   if (before != nullptr) used_rowids_.add(table, after.rowid);  // note_rowid() does it for new rows
   return {};
 }
@@ -742,7 +765,9 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
 Result<void> Stages::claim_new_rowids(Stage& stage) {
   if (stage.dry_rows == 0 || stage.dry_draws != stage.dry_rows || stage.table->clustering != Clustering::rowid) return {};
   if (auto reserved = reserve_rowids(stage, stage.dry_rows); !reserved) return reserved;
-  std::erase_if(claimed_, [&](const auto& claim) { return claim.first == &stage && claim.second.index == stage.table->key_index(); });  // of rowid -1
+  std::erase_if(claimed_, [&](const auto& claim) {
+    return claim.first == &stage && claim.second.index == stage.table->key_index();
+  });  // of rowid -1
   for (const Stage::Reserved& reserved : stage.reserved) claimed_.emplace_back(&stage, rowid_claim(*stage.table, reserved.rowid));
   return {};
 }
@@ -762,7 +787,8 @@ struct Stages::Claimed {
 
 /// K5: an UPSERT is going to write the row, there or not. Outside a transaction several keys are left to the commit (K8), but not the rows
 /// in the way that it may leave as they are: they may be about to go.
-Result<void> Stages::get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys, Claimed& out) {
+Result<void> Stages::get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys,
+                                 Claimed& out) {
   const bool locks = keys.size() == 1 || locks_claims_;
   auto values = locks ? reader_->get_locked(keys, {claim_lock_, env::LockMode::update}) : reader_->get(keys);
   if (!values) return std::unexpected(values.error());
@@ -796,7 +822,8 @@ Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& c
   const auto get = [&] { return get_claimed(claims, keys, found); };
   const bool locks_entries = (claims.size() == 1 || locks_claims_) &&
                              std::ranges::any_of(claims, [](const auto& claim) { return claim.second.index != nullptr; });
-  if (auto got = locks_entries ? reader_->lock_together(keys, {claim_lock_, env::LockMode::update}, get) : get(); !got) return got;
+  if (auto got = locks_entries ? reader_->lock_together(keys, {claim_lock_, env::LockMode::update}, get) : get(); !got)
+    return got;
   // DO UPDATE claims the other unique keys of the row in its way. Their holder is that row, so they need no look-up.
   const auto page_holder = [&](Stage& stage, const Bytes& key, const Bytes& value) {
     for (IndexEntry& held : claims_of_stored(*stage.table, stage.writer, key, value)) looked_up_.insert(std::move(held.key));
@@ -859,7 +886,8 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   if (operation != SQLITE_DELETE) note(check_rowid(stage, inserts ? nullptr : &before, after));
   if (error_) return;
   note(write_change(stage, inserts ? nullptr : &before, operation == SQLITE_DELETE ? nullptr : &after));
-  if (inserts && !table.has_rowid()) unnamed_insert_ = {new_rowid, last_insert_rowid()};  // the stage may have rowids all the same
+  if (inserts && !table.has_rowid())
+    unnamed_insert_ = {new_rowid, last_insert_rowid()};  // the stage may have rowids all the same
   if (operation != SQLITE_DELETE) note_rowid(stage, inserts ? nullptr : &before, after);
 }
 
@@ -927,8 +955,10 @@ void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& afte
   const Table& table = *stage.table;
   const int64_t new_rowid = after.rowid;
   if (!table.has_rowid()) return;
-  const bool lowers = before != nullptr && new_rowid < before->rowid && table.clustering == Clustering::primary_key;  // for UsedRowids
-  if (before != nullptr && (new_rowid > before->rowid || lowers)) stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
+  const bool lowers =
+      before != nullptr && new_rowid < before->rowid && table.clustering == Clustering::primary_key;  // for UsedRowids
+  if (before != nullptr && (new_rowid > before->rowid || lowers))
+    stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
   if (before != nullptr) return;
   stage.sole.reset();
   if (table.clustering == Clustering::primary_key) used_rowids_.add(table, new_rowid);
@@ -976,7 +1006,7 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
   if (foreign_keys_on_) foreign_keys_.on_change(table.id, before, after);
   deferred_unique_.on_change(table.id, before, after);
   const bool tells_beyond = foreign_keys_on_ && stage.beyond != nullptr;  // SC10
-  Bytes previous;  // copies: what the buffer has is about to change
+  Bytes previous;                                                         // copies: what the buffer has is about to change
   Bytes counterpart;
   if (before != nullptr && (after != nullptr || !table.other.empty() || tells_beyond)) {
     const auto key = row_key(table, *before);
@@ -998,7 +1028,8 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
                                           : stage.writer.update(*before, stored, *after, *buffer_);
   if (!written) return written;
   constexpr size_t freed_max = 10'000;  // rows of one table and statement; an INSERT does not wait for the others
-  if (notes_freed_ && before != nullptr && (after == nullptr || stage.writer.has_freed()) && freed_[table.id].size() < freed_max) {
+  if (notes_freed_ && before != nullptr && (after == nullptr || stage.writer.has_freed()) &&
+      freed_[table.id].size() < freed_max) {
     if (auto key = row_key(table, *before)) freed_[table.id].push_back(*std::move(key));
   }
   if (tells_beyond) {
