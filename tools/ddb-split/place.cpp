@@ -46,7 +46,7 @@ struct Subject {
 };
 
 Result<Subject> find_subject(Session& session, const PlaceOptions& options) {
-  const size_t dot = options.table.find('.');
+  const size_t dot = session.table(options.table) ? options.table.npos : options.table.find('.');  // it may be schema.table
   const auto table = session.table(options.table.substr(0, dot));
   if (!table) return std::unexpected(table.error());
   Subject subject{*table, nullptr, {}};
