@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "client/load.hpp"
+#include "codec/grouped_txn.hpp"
 #include "env/span.hpp"
-#include "txn/grouped_txn.hpp"
 
 namespace ddb::client {
 
@@ -149,7 +149,7 @@ class FiberTxn : public env::KvTxn {
 }  // namespace
 
 Result<std::unique_ptr<env::KvTxn>> KvClient::begin(const env::TxnOptions& options) {
-  return std::make_unique<txn::GroupedTxn<FiberTxn>>(cluster_, scheduler_, options);
+  return std::make_unique<codec::GroupedTxn<FiberTxn>>(cluster_, scheduler_, options);
 }
 
 std::unique_ptr<env::KvLoad> KvClient::load() { return std::make_unique<Load>(cluster_, scheduler_); }

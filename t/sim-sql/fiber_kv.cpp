@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "codec/grouped_txn.hpp"
 #include "codec/selector.hpp"
-#include "txn/grouped_txn.hpp"
 
 namespace sim {
 
@@ -129,7 +129,7 @@ void FiberKv::give_back(std::unique_ptr<Client> client) { idle_.push_back(std::m
 
 ddb::Result<std::unique_ptr<ddb::env::KvTxn>> FiberKv::begin(const ddb::env::TxnOptions& options) {
   if (fibers_.stopping()) return std::unexpected(the_program_ends());
-  return std::make_unique<ddb::txn::GroupedTxn<Txn>>(*this, options);
+  return std::make_unique<ddb::codec::GroupedTxn<Txn>>(*this, options);
 }
 
 /// Each call is a transaction.

@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include "codec/grouped_txn.hpp"
 #include "codec/index_entry.hpp"
 #include "codec/selector.hpp"
 #include "env/kv.hpp"
 #include "env/span.hpp"
-#include "txn/grouped_txn.hpp"
 
 namespace ddb::test {
 
@@ -37,7 +37,7 @@ class MemoryKv final : public env::Kv {
   Result<std::unique_ptr<env::KvTxn>> begin(const env::TxnOptions& options) override {
     const std::lock_guard lock{mutex_};
     const Timestamp newest = options.newest ? std::max(options.read_ts, near) : options.read_ts;
-    return std::make_unique<txn::GroupedTxn<Txn>>(*this, newest || late ? newest : Timestamp{clock_}, options);
+    return std::make_unique<codec::GroupedTxn<Txn>>(*this, newest || late ? newest : Timestamp{clock_}, options);
   }
 
   /// Each call is a transaction.

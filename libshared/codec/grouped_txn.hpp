@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "codec/group_key.hpp"
-#include "txn/group_scans.hpp"
+#include "codec/group_scans.hpp"
 
-namespace ddb::txn {
+namespace ddb::codec {
 
 /// An env::KvTxn that also takes logical keys, and answers in the form that it was asked in. Errors have logical keys in their detail.
 /// It derives from `Base` instead of wrapping it, so that other keys cost neither an allocation nor a second virtual call.
@@ -36,15 +36,13 @@ class GroupedTxn final : public Base {
   }
 
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
-    return logical(codec::member_of(request.span) ? scans_.scan(request) : Base::scan(request));
+    return logical(member_of(request.span) ? scans_.scan(request) : Base::scan(request));
   }
   Result<env::BatchPage> read_batch(const env::BatchRequest& request) override {
-    return logical(std::ranges::any_of(request.spans, codec::is_logical, &env::KeySpan::start) ? scans_.read_batch(request)
-                                                                                               : Base::read_batch(request));
+    return logical(std::ranges::any_of(request.spans, is_logical, &env::KeySpan::start) ? scans_.read_batch(request)
+                                                                                        : Base::read_batch(request));
   }
-  void note_read(env::KeySpan span) override {
-    codec::member_of(span) ? scans_.note_read(span) : Base::note_read(std::move(span));
-  }
+  void note_read(env::KeySpan span) override { member_of(span) ? scans_.note_read(span) : Base::note_read(std::move(span)); }
   void leave(const env::KeySpan& rest) override { Base::leave(scans_.resume(rest)); }
 
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
@@ -56,22 +54,22 @@ class GroupedTxn final : public Base {
 
  private:
   static void make_stored(Bytes& key) {
-    if (codec::is_logical(key)) key = codec::stored_key(key);
+    if (is_logical(key)) key = stored_key(key);
   }
   static void make_logical(Bytes& key) {
-    if (codec::is_stored_in_group(key)) key = codec::logical_key(key);
+    if (is_stored_in_group(key)) key = logical_key(key);
   }
 
   /// Valid until the end of the caller's expression, as `copies` is.
   static std::span<const Bytes> stored(std::span<const Bytes> keys, std::vector<Bytes>&& copies = {}) {
-    if (std::ranges::none_of(keys, codec::is_logical)) return keys;
+    if (std::ranges::none_of(keys, is_logical)) return keys;
     copies.reserve(keys.size());
-    for (const Bytes& key : keys) copies.push_back(codec::stored_key(key));
+    for (const Bytes& key : keys) copies.push_back(stored_key(key));
     return copies;
   }
 
   static std::vector<env::Write> stored_writes(std::vector<env::Write> writes) {
-    if (std::ranges::none_of(writes, codec::is_logical, &env::Write::key)) return writes;
+    if (std::ranges::none_of(writes, is_logical, &env::Write::key)) return writes;
     std::ranges::for_each(writes, make_stored, &env::Write::key);
     std::ranges::sort(writes, {}, &env::Write::key);
     return writes;
@@ -86,4 +84,4 @@ class GroupedTxn final : public Base {
   GroupScans scans_{*this};
 };
 
-}  // namespace ddb::txn
+}  // namespace ddb::codec

@@ -6,7 +6,7 @@
 
 #include "env/kv.hpp"
 
-namespace ddb::txn {
+namespace ddb::codec {
 
 /// Calls and errors are those of env::KvTxn. Not thread-safe.
 class GroupScans {
@@ -30,4 +30,4 @@ class GroupScans {
   std::vector<std::pair<env::KeySpan, env::KeySpan>> rests_;  // logical and stored, oldest first
 };
 
-}  // namespace ddb::txn
+}  // namespace ddb::codec

@@ -1,4 +1,4 @@
-#include "txn/group_scans.hpp"
+#include "codec/group_scans.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -8,26 +8,26 @@
 #include "codec/selection.hpp"
 #include "env/span.hpp"
 
-namespace ddb::txn {
+namespace ddb::codec {
 
 namespace {
 
 bool needs_buckets(const env::KeySpan& span) {
-  const auto member = codec::member_of(span);
+  const auto member = member_of(span);
   return member && member->hash != 0 && !env::is_point(span);
 }
 
 /// The keys of totals are encoded rows, whose second byte is never the mark of a group.
 void make_rows_logical(std::vector<env::KeyValue>& rows) {
-  for (env::KeyValue& row : rows) row.key = codec::logical_key(row.key);
+  for (env::KeyValue& row : rows) row.key = logical_key(row.key);
 }
 
 /// What a stored rest leaves of the logical span. Nullopt: none of its keys.
 std::optional<env::KeySpan> logical_rest(env::KeySpan span, bool reverse, const std::optional<env::KeySpan>& stored) {
-  const auto member = stored ? codec::member_of(span) : std::nullopt;
+  const auto member = stored ? member_of(span) : std::nullopt;
   if (!member) return stored;
-  if (reverse) span.end = std::min(span.end, codec::logical_bound(stored->end, *member));
-  else span.start = std::max(span.start, codec::logical_bound(stored->start, *member));
+  if (reverse) span.end = std::min(span.end, logical_bound(stored->end, *member));
+  else span.start = std::max(span.start, logical_bound(stored->start, *member));
   return env::is_empty(span) ? std::nullopt : std::optional{std::move(span)};
 }
 
@@ -35,14 +35,13 @@ std::optional<env::KeySpan> logical_rest(env::KeySpan span, bool reverse, const 
 class BucketMerge {
  public:
   BucketMerge(env::KvTxn& txn, const env::ScanRequest& request) : txn_{txn}, request_{request}, share_{request} {
-    const auto selection = request.select.empty() ? Result<codec::Selection>{} : codec::decode<codec::Selection>(request.select);
+    const auto selection = request.select.empty() ? Result<Selection>{} : decode<Selection>(request.select);
     can_batch_ = selection.has_value();  // a scan for changes has no selection
     has_rows_ = selection && selection->totals.empty();
     share_.ahead = 0;
     // A little more than the mean, because the bucket that fills its share first ends the page.
-    if (has_rows_ && selection->first == 0)
-      share_.rows_max = std::min(request.rows_max, request.rows_max / codec::spread_buckets + 8);
-    share_.bytes_max = std::max(request.bytes_max / codec::spread_buckets, 1U);
+    if (has_rows_ && selection->first == 0) share_.rows_max = std::min(request.rows_max, request.rows_max / spread_buckets + 8);
+    share_.bytes_max = std::max(request.bytes_max / spread_buckets, 1U);
   }
 
   Result<env::ScanPage> run() && {
@@ -69,7 +68,7 @@ class BucketMerge {
   /// A page of each bucket from `first` on, at once where that is possible.
   Result<Rests> read_buckets(const env::KeySpan& span, int first) {
     env::BatchRequest batch{{}, share_.reverse, share_.rows_max, request_.bytes_max, share_.select};
-    for (int bucket = first; bucket < codec::spread_buckets; ++bucket) batch.spans.push_back(codec::stored_bucket(span, bucket));
+    for (int bucket = first; bucket < spread_buckets; ++bucket) batch.spans.push_back(stored_bucket(span, bucket));
     auto pages = can_batch_ && !env::is_point(span) ? txn_.read_batch(batch)
                                                     : env::BatchPage{std::vector<env::SpanResult>(batch.spans.size())};
     if (!pages) return std::unexpected(std::move(pages.error()));
@@ -105,7 +104,7 @@ class BucketMerge {
 
   /// Totals and changes cannot be cut afterwards. So the first bucket decides where the page ends, and the others are read up to there.
   Result<void> read_summaries(const env::KeySpan& span) {
-    const auto first = scan_bucket(codec::stored_bucket(span, 0));
+    const auto first = scan_bucket(stored_bucket(span, 0));
     if (!first) return std::unexpected(first.error());
     page_.rest = logical_rest(span, request_.reverse, *first);
     const auto rests = read_buckets(env::covered(span, request_.reverse, page_.rest), 1);
@@ -131,7 +130,7 @@ class BucketMerge {
 
 env::KeySpan GroupScans::resume(const env::KeySpan& span) {
   const auto known = std::ranges::find_if(rests_, [&](const auto& rest) { return rest.first == span; });
-  if (known == rests_.end()) return codec::stored_span(span);
+  if (known == rests_.end()) return stored_span(span);
   env::KeySpan stored = std::move(known->second);
   rests_.erase(known);
   return stored;
@@ -158,8 +157,8 @@ Result<env::BatchPage> GroupScans::read_batch(const env::BatchRequest& request) 
   env::BatchRequest stored = request;
   for (env::KeySpan& span : stored.spans) {
     const bool is_merged = needs_buckets(span);
-    span = codec::stored_span(span);
-    if (is_merged || codec::is_logical(span.start)) return env::BatchPage{std::vector<env::SpanResult>(request.spans.size())};
+    span = stored_span(span);
+    if (is_merged || is_logical(span.start)) return env::BatchPage{std::vector<env::SpanResult>(request.spans.size())};
   }
   auto page = txn_.read_batch(stored);
   if (!page) return page;
@@ -173,8 +172,8 @@ Result<env::BatchPage> GroupScans::read_batch(const env::BatchRequest& request) 
 }
 
 void GroupScans::note_read(const env::KeySpan& span) {
-  if (!needs_buckets(span)) return txn_.note_read(codec::stored_span(span));
-  for (int bucket = 0; bucket < codec::spread_buckets; ++bucket) txn_.note_read(codec::stored_bucket(span, bucket));
+  if (!needs_buckets(span)) return txn_.note_read(stored_span(span));
+  for (int bucket = 0; bucket < spread_buckets; ++bucket) txn_.note_read(stored_bucket(span, bucket));
 }
 
-}  // namespace ddb::txn
+}  // namespace ddb::codec
