@@ -67,7 +67,10 @@ void append_real(Bytes& out, double real) {
 /// 00 ends the string, so 00 and 01 inside are escaped.
 void append_string(Bytes& out, uint8_t tag, BytesView bytes) {
   out.push_back(static_cast<char>(tag));
-  for (const char c : bytes) {
+  size_t plain = 0;
+  while (plain < bytes.size() && static_cast<uint8_t>(bytes[plain]) > 1) ++plain;
+  out.append(bytes.data(), plain);
+  for (const char c : bytes.substr(plain)) {
     if (static_cast<uint8_t>(c) <= 1) {
       out.push_back(1);
       out.push_back(static_cast<char>(c + 1));
