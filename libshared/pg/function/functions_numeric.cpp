@@ -438,6 +438,38 @@ void spread_final(sqlite3_context* context) {
   else sql::set_result(context, std::string_view{text});
 }
 
+constexpr int packed_scale_bits = 5;
+
+/// pg_numeric_packed(steps, operand...), for sql/optimize/rule_numeric.cpp: units and scale of the result in one integer, or NULL. The
+/// steps are in postfix order: ? takes the next operand, a digit rounds to that scale, and +, - and * combine two results.
+[[gnu::flatten]] void packed_numeric(const Call& call) {
+  const ValueView first = call.count() > 0 ? call.view(0) : ValueView{};
+  const auto* const steps = std::get_if<std::string_view>(&first);
+  if (steps == nullptr) return;
+  std::array<SmallDecimal, 6> stack;
+  size_t depth = 0;
+  int operand = 0;
+  for (const char step : *steps) {
+    const size_t takes = step == '?' ? 0 : step >= '0' && step <= '9' ? 1 : 2;
+    if (depth < takes || depth - takes == stack.size()) return;
+    depth -= takes;
+    const auto result = takes == 0    ? small_decimal(call, ++operand)
+                        : takes == 1  ? stack[depth].rounded(step - '0')
+                        : step == '+' ? stack[depth].plus(stack[depth + 1])
+                        : step == '-' ? stack[depth].minus(stack[depth + 1])
+                                      : stack[depth].times(stack[depth + 1]);
+    if (!result) return;
+    stack[depth++] = *result;
+  }
+  if (int64_t shifted = 0; depth == 1 && !__builtin_mul_overflow(stack[0].units, 1 << packed_scale_bits, &shifted))
+    call.give(shifted + stack[0].scale);
+}
+
+SmallDecimal unpacked_numeric(int64_t packed) {
+  return {packed >> packed_scale_bits,
+          std::min(static_cast<int>(packed & ((1 << packed_scale_bits) - 1)), SmallDecimal::scale_max)};
+}
+
 // Aggregates, which windows may take values away from.
 struct Total {
   Decimal large;
@@ -458,6 +490,7 @@ struct Total {
     return large.plus(*Decimal::of(small.text(buffer)));
   }
 };
+/// With a second argument, an integer is a result of pg_numeric_packed().
 template <bool away>
 void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
   auto** held = static_cast<Total**>(sqlite3_aggregate_context(context, sizeof(Total*)));
@@ -466,7 +499,7 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
   if (*held == nullptr) *held = new Total;
   Total& total = **held;
   total.count += away ? -1 : 1;
-  const auto small = small_decimal(call, 0);
+  const auto small = count > 1 && call.type(0) == SQLITE_INTEGER ? unpacked_numeric(call.integer(0)) : small_decimal(call, 0);
   if (const auto sum = !small ? std::nullopt : away ? total.small.minus(*small) : total.small.plus(*small)) {
     total.count_scale(small->scale, away ? -1 : 1);
     total.small = *sum;
@@ -474,7 +507,7 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
     total.not_numbers += away ? -1 : 1;
   } else if (const auto infinite = infinite_numeric(call, 0)) {
     (*infinite > 0 ? total.infinities : total.minus_infinities) += away ? -1 : 1;
-  } else if (const auto number = decimal(call, 0)) {
+  } else if (SmallDecimal::Buffer buffer; const auto number = small ? Decimal::of(small->text(buffer)) : decimal(call, 0)) {
     total.count_scale(number->scale(), away ? -1 : 1);
     if (small) total.large = total.sum(), total.small = {};
     total.large = away ? total.large.minus(*number) : total.large.plus(*number);
@@ -530,6 +563,7 @@ constexpr std::array of_numbers{
     Function{"pg_number", 1, entry<to_number>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
+    Function{"pg_numeric_packed", -1, entry<packed_numeric>},
     Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<of_two<add>, limit_of<std::plus<>>>>>},
     Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<of_two<subtract>, limit_of<std::minus<>>>>>},
     Function{"pg_numeric_multiply",
@@ -627,11 +661,11 @@ int add_numeric_aggregates(sqlite3* db) {
   int rc = sqlite3_create_collation_v2(db, "pg_numeric", SQLITE_UTF8, nullptr, compare_numerics, nullptr);
   if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_networks", SQLITE_UTF8, nullptr, compare_addresses, nullptr);
   if (rc == SQLITE_OK) {
-    rc = sqlite3_create_window_function(db, "pg_numeric_sum", 1, SQLITE_UTF8, nullptr, total_step<false>, total_final<false>,
+    rc = sqlite3_create_window_function(db, "pg_numeric_sum", -1, SQLITE_UTF8, nullptr, total_step<false>, total_final<false>,
                                         total_value<false>, total_step<true>, nullptr);
   }
   if (rc != SQLITE_OK) return rc;
-  return sqlite3_create_window_function(db, "pg_numeric_avg", 1, SQLITE_UTF8, nullptr, total_step<false>, total_final<true>,
+  return sqlite3_create_window_function(db, "pg_numeric_avg", -1, SQLITE_UTF8, nullptr, total_step<false>, total_final<true>,
                                         total_value<true>, total_step<true>, nullptr);
 }
 
