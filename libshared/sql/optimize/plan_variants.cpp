@@ -121,18 +121,21 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     apply(Mechanism::conditions, add_implied_conditions);
     apply(Mechanism::semi_joins, turn_semi_joins,
           !changes_);  // a change's subqueries may see its own rows, so their timing stays
+    if (!changes_) apply(Mechanism::semi_joins, postpone_semi_joins);
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
     has_hints |= text->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
     if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = text->estimator.of(text->blocks.all().back()).rows();
     apply(Mechanism::expressions, name_expressions);
     apply(Mechanism::limits, bound_partial_order);
     apply(Mechanism::null_order, name_sort_keys);
+    apply(Mechanism::numeric_sums, pack_numeric_sums);
     written.push_back(slot.written);
     rewritten.push_back(text->sql == slot.expanded ? slot.written : text->sql);
   }
   variant.guards = constants_.take_guards();
   for (const Slot& slot : slots_) {
     hints.stage_rows = slot.joins_stage ? loaded_rows : std::nullopt;
+    hints.adds_up = !changes_ && &slot != &slots_.front();  // the second query of a SELECT is the probe of its totals
     variant.hints.push_back(has_hints ? std::make_shared<const PlanHints>(hints) : nullptr);
   }
   if (rewritten != written && prepare(connection, rewritten, variant)) return variant;

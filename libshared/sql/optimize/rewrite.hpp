@@ -60,10 +60,12 @@ Rule inline_views;
 Rule fold_conditions;
 Rule add_implied_conditions;
 Rule turn_semi_joins;
+Rule postpone_semi_joins;
 Rule read_extremes;
 Rule name_expressions;
 Rule bound_partial_order;
 Rule name_sort_keys;
+Rule pack_numeric_sums;
 
 /// The expression is a call whose result is a text or NULL.
 bool yields_text(const Syntax& s, TokenSpan expression);

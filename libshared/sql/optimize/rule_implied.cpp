@@ -40,6 +40,35 @@ std::string range_of_pattern(Rewrite& rewrite, const Block& block, TokenSpan ter
   return fmt::format(" AND {0} >= {1}0) AND {0} < {1}1)", s.cut(arguments[0]), prefix);
 }
 
+/// (a, b) IN ((1, 2), (3, 4)) implies a IN (1, 3) and b IN (2, 4).
+std::string lists_of_rows(Rewrite& rewrite, const Block& block, TokenSpan term) {
+  const Syntax& s = rewrite.s;
+  const auto items = [&](TokenSpan row) {
+    return s.symbol(row.first, "(") && s.skip(row.first) == row.last ? s.list({row.first + 1, row.last - 1})
+                                                                     : std::vector<TokenSpan>{};
+  };
+  const auto comparison =
+      s.comparison(s.is_call_of(term, {"+"}) ? s.unwrap({term.first + 1, term.last}) : term);  // parse/row_lists.hpp
+  if (!comparison || comparison->op != ConstraintOp::in) return {};
+  const auto columns = items(comparison->left);
+  const TokenSpan rows{comparison->right.first + (s.is(comparison->right.first, "VALUES") ? 1 : 0), comparison->right.last};
+  if (columns.size() < 2 || s.contains(term, "SELECT") || s.contains(rows, "CAST") || s.contains(rows, "COLLATE")) return {};
+  std::vector<std::string> lists(columns.size());
+  for (const TokenSpan row : s.list(rows)) {
+    const auto values = items(row);
+    if (values.size() != columns.size() || !rewrite.resolver.is_constant(row)) return {};
+    for (size_t i = 0; i < values.size(); ++i) lists[i].append(lists[i].empty() ? "" : ", ").append(s.cut(values[i]));
+  }
+  std::string implied;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    const auto column = rewrite.resolver.column(block, columns[i]);
+    if (column && column->declared() != nullptr &&
+        column->declared()->affinity != Affinity::real)  // a list does not round integers
+      implied += fmt::format(" AND {} IN ({})", s.cut(columns[i]), lists[i]);
+  }
+  return implied;
+}
+
 /// Comparisons of columns and constants. They cannot fail for a row, so they may be evaluated earlier and twice.
 std::vector<TokenSpan> plain_terms(Rewrite& rewrite, const Block& block, TokenSpan arm) {
   const auto is_plain = [&](TokenSpan side) {
@@ -128,7 +157,8 @@ void add_prefix_function(sqlite3* db) {
 void add_implied_conditions(Rewrite& rewrite, const Block& block) {
   for (const TokenSpan clause : block.conditions()) {
     for (const TokenSpan term : rewrite.s.conjuncts(clause)) {
-      const std::string implied = range_of_pattern(rewrite, block, term) + implied_by_arms(rewrite, block, term);
+      const std::string implied =
+          range_of_pattern(rewrite, block, term) + lists_of_rows(rewrite, block, term) + implied_by_arms(rewrite, block, term);
       if (!implied.empty()) rewrite.replace(term, fmt::format("({}){}", rewrite.text(term), implied));
     }
   }

@@ -10,6 +10,7 @@ namespace ddb::sql::optimize {
 namespace {
 
 constexpr double probe_cost = 1 + costs::seek;
+constexpr double postponing_share = 0.25;  // of the rows that pass a join
 constexpr double turning_gain =
     2;  // estimates are rough, so the statement's own direction stays unless the other is clearly better
 
@@ -88,7 +89,40 @@ void drive_from_outer(Rewrite& rewrite, const Block& outer, TokenSpan term, Toke
                         quote_name(label), quote_name(outer_key->declared()->name)));
 }
 
+/// The rows of the largest outer table that the subquery depends on, after that table's own conditions.
+double rows_before_joins(Rewrite& rewrite, const Block& outer, const Block& inner) {
+  double rows = 0;
+  for (const TokenSpan reference : rewrite.s.references(inner.where)) {
+    const auto column = rewrite.resolver.is_outer(inner, reference) ? rewrite.resolver.column(outer, reference) : std::nullopt;
+    if (!column) continue;
+    const Relation& relation = rewrite.estimator.of(outer).of(column->source);
+    rows = std::max(rows, relation.rows * relation.share());
+  }
+  return rows;
+}
+
 }  // namespace
+
+/// SQLite runs EXISTS as soon as its tables have their rows, although the next join may drop most of these. EXISTS is never NULL, so
+/// coalesce() only makes it depend on the other tables.
+void postpone_semi_joins(Rewrite& rewrite, const Block& block) {
+  const Syntax& s = rewrite.s;
+  if (block.sources.size() < 2 || !s.contains(block.where, "EXISTS") || !is_estimated(rewrite.estimator.of(block))) return;
+  const Estimate& estimate = rewrite.estimator.of(block);
+  std::string columns;
+  for (const Source& source : block.sources) {
+    if (source.table == nullptr || source.optional) continue;
+    const Column* const key = source.table->column(source.table->key_columns().front().column);
+    columns += fmt::format(", {}.{}", quote_name(source.label), key != nullptr ? quote_name(key->name) : "rowid");
+  }
+  for (const TokenSpan term : s.conjuncts(block.where)) {
+    const TokenSpan call = s.is(term.first, "NOT") ? s.unwrap({term.first + 1, term.last}) : term;
+    const Block* const inner = s.is_call_of(call, {"EXISTS"}) ? rewrite.blocks.find({call.first + 2, call.last - 1}) : nullptr;
+    if (inner == nullptr || columns.empty() || !rewrite.resolver.is_repeatable(inner->whole)) continue;
+    if (estimate.rows() < postponing_share * rows_before_joins(rewrite, block, *inner))
+      rewrite.replace(term, fmt::format("coalesce({}{})", rewrite.text(term), columns));
+  }
+}
 
 void turn_semi_joins(Rewrite& rewrite, const Block& block) {
   const Syntax& s = rewrite.s;

@@ -136,7 +136,8 @@ int KeyPredictor::score(uint64_t loop) const {
   return sum;
 }
 
-size_t KeyPredictor::predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, const Sink& sink) {
+size_t KeyPredictor::predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, Lookahead* lookahead,
+                             const Sink& sink) {
   std::vector<Pattern> patterns;
   for (const KeyPiece& piece : pieces)
     if (auto pattern = pattern_of(piece)) patterns.push_back(*std::move(pattern));
@@ -144,47 +145,55 @@ size_t KeyPredictor::predict(std::span<const KeyPiece> pieces, std::vector<Outer
   if (auto results = may_recurse_ ? earlier_results(patterns.front()) : std::nullopt)
     outer.insert(outer.begin(), *std::move(results));
   learn(patterns.front(), outer);
+  for (Pattern& pattern : patterns)
+    if (bounds_vary_) pattern.start_tail = pattern.end_tail = Bytes{};  // they depend on the outer row
+  const Lookahead::Sink give = [&](const Lookahead::Parts& parts) { return give_spans(patterns, parts, sink); };
+  if (lookahead != nullptr) lookahead->add_filters(outer);
+  size_t examined = lookahead != nullptr ? lookahead->predict(patterns.front().parts, outer, give) : 0;
   int best = 0;
   for (const OuterRows& rows : outer) best = std::max(best, score(rows.loop));
-  has_source_ = best > 0;
-  if (!has_source_) return 0;
+  has_source_ = best > 0 || examined > 0;
+  if (best == 0 || examined > 0) return examined;
   // The rows of an inner loop have passed more conditions, but those of an outer loop reach further.
-  size_t examined = 0;
   for (const OuterRows& rows : std::views::reverse(outer)) {
     if (score(rows.loop) != best) continue;
     if (rows.loop != 0) may_recurse_ = false;
-    if (!predict_from(rows, patterns, sink, examined) || examined >= enough_predicting_rows) break;
+    if (!predict_from(rows, give, examined) || examined >= enough_predicting_rows) break;
   }
   return examined;
 }
 
-/// False: the sink has enough. Bounds that depend on the outer row are left out.
-bool KeyPredictor::predict_from(const OuterRows& rows, std::vector<Pattern> patterns, const Sink& sink, size_t& examined) const {
+/// False: the sink has enough.
+bool KeyPredictor::give_spans(const std::vector<Pattern>& patterns, const Lookahead::Parts& parts, const Sink& sink) {
+  for (const Pattern& pattern : patterns) {
+    Bytes head = pattern.prefix;
+    for (size_t part = 0; part < parts.size(); ++part) head += parts[part].empty() ? pattern.parts[part] : parts[part];
+    if (head.size() + pattern.start_tail.size() + pattern.end_tail.size() > env::user_key_bytes_max) continue;
+    Bytes end = pattern.is_point ? head + '\0' : pattern.end_tail.empty() ? prefix_end(head) : head + pattern.end_tail;
+    if (!sink({std::move(head.append(pattern.start_tail)), std::move(end)})) return false;
+  }
+  return true;
+}
+
+/// False: the sink has enough.
+bool KeyPredictor::predict_from(const OuterRows& rows, const Lookahead::Sink& sink, size_t& examined) const {
   std::vector<const Source*> sources;
   std::vector<uint32_t> columns;
   for (const Part& part : parts_)
     if (const Source* source = sources.emplace_back(source_in(part, rows.loop))) columns.push_back(source->column);
-  for (Pattern& pattern : patterns)
-    if (bounds_vary_) pattern.start_tail = pattern.end_tail = Bytes{};
-
+  Lookahead::Parts parts(sources.size());
   for (size_t row = rows.position + 1; row < std::min(rows.size, rows.position + predicting_rows_max); ++row, ++examined) {
+    if (!rows.passes(row)) continue;
     const OuterRows::Cells cells = rows.peek(row, columns);
-    for (const Pattern& pattern : patterns) {
-      Bytes head = pattern.prefix;
-      bool has_null = false;
-      for (size_t part = 0, cell = 0; part < sources.size(); ++part) {
-        if (sources[part] == nullptr) {
-          head += pattern.parts[part];
-          continue;
-        }
-        const ValueView value = plus_offset(cells[cell++], sources[part]->offset);
-        has_null = has_null || codec::is_null(value);
-        codec::append_key_part(head, value, plan_.path.parts[part].order());
-      }
-      if (has_null || head.size() + pattern.start_tail.size() + pattern.end_tail.size() > env::user_key_bytes_max) continue;
-      Bytes end = pattern.is_point ? head + '\0' : pattern.end_tail.empty() ? prefix_end(head) : head + pattern.end_tail;
-      if (!sink({std::move(head.append(pattern.start_tail)), std::move(end)})) return false;
+    bool has_null = false;
+    for (size_t part = 0, cell = 0; part < sources.size(); ++part) {
+      if (sources[part] == nullptr) continue;
+      const ValueView value = plus_offset(cells[cell++], sources[part]->offset);
+      has_null = has_null || codec::is_null(value);
+      parts[part].clear();
+      codec::append_key_part(parts[part], value, plan_.path.parts[part].order());
     }
+    if (!has_null && !sink(parts)) return false;
   }
   return true;
 }

@@ -13,20 +13,10 @@
 #include <vector>
 
 #include "sql/read/key_ranges.hpp"
+#include "sql/read/lookahead.hpp"
 #include "sql/row/rows.hpp"
 
 namespace ddb::sql {
-
-/// The rows that a cursor has in memory. Valid until it moves.
-struct OuterRows {
-  using Cells = std::vector<std::optional<Value>>;  // nullopt: not in memory
-
-  uint64_t loop = 0;              // not zero; stays the same when SQLite opens the cursor again
-  std::vector<uint32_t> columns;  // ids
-  size_t position = 0;            // of the current row
-  size_t size = 0;
-  std::function<Cells(size_t row, const std::vector<uint32_t>& columns)> peek;
-};
 
 /// For the look-ups of one loop. A wrong prediction only wastes a read. Not thread-safe.
 class KeyPredictor {
@@ -38,8 +28,8 @@ class KeyPredictor {
   explicit KeyPredictor(const ReadPlan& plan) : plan_{plan} {}
 
   /// Learns from a look-up of these pieces, and predicts those after it, in their order. `outer`: the outermost loop first.
-  /// Returns how many rows it has looked at.
-  size_t predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, const Sink& sink);
+  /// Returns how many rows it has looked at. `lookahead` is asked first, and may be null.
+  size_t predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, Lookahead* lookahead, const Sink& sink);
   /// The last predict() knew where the values come from.
   bool has_source() const { return has_source_; }
 
@@ -75,7 +65,8 @@ class KeyPredictor {
   void learn(const Pattern& pattern, const std::vector<OuterRows>& outer);
   const Source* source_in(const Part& part, uint64_t loop) const;
   int score(uint64_t loop) const;
-  bool predict_from(const OuterRows& rows, std::vector<Pattern> patterns, const Sink& sink, size_t& examined) const;
+  static bool give_spans(const std::vector<Pattern>& patterns, const Lookahead::Parts& parts, const Sink& sink);
+  bool predict_from(const OuterRows& rows, const Lookahead::Sink& sink, size_t& examined) const;
 
   const ReadPlan& plan_;
   std::vector<Part> parts_;

@@ -27,6 +27,11 @@ constexpr int64_t budget_per_miss = 32;
 constexpr int64_t budget_max = 8 * batched_rows_max;
 constexpr size_t predictions_per_row = 4;
 
+// When key queries are worth deriving and running.
+constexpr uint64_t unpredicted_min = 3;
+constexpr size_t wasted_guesses_min = 48;
+constexpr uint64_t rows_per_round_trip = 1000;
+
 // Reading on.
 constexpr uint32_t rising_misses_min = 8;
 constexpr uint32_t first_read_on_rows = 64;
@@ -108,6 +113,7 @@ Result<std::optional<SpanCache::Slice>> LookupBatcher::read(Reader& reader, cons
   if (!fetched) return std::unexpected(fetched.error());
   fetched_ += fetched->rows;
   hits_ = 0;
+  guessed_ = guesses ? fetched->spans : 0;
   rows_per_span_ = 1 + fetched->rows / std::max<size_t>(fetched->spans, 1);
   if (guesses) budget_ -= static_cast<int64_t>(fetched->spans + fetched->rows);
   if (is_list) listed_max_ = std::clamp(batch_growth * fetched->spans, first_guesses, batched_spans_max);
@@ -126,9 +132,24 @@ void LookupBatcher::add_list(const Lookup& lookup, env::BatchRequest& request) {
   }
 }
 
+/// Null: the predictor does well enough alone. A subquery is only repeated when single look-ups have cost as much.
+Lookahead* LookupBatcher::lookahead(const Lookup& lookup) {
+  if (std::exchange(last_predicted_, lookups_) + 1 == lookups_) ++unpredicted_;
+  const bool does_badly = unpredicted_ >= unpredicted_min || guessed_ >= 2 * hits_ + wasted_guesses_min;
+  if (!lookahead_ && does_badly) {
+    lookahead_.emplace(table_, plan_, lookup.key_queries());
+    budget_ = std::max(budget_, first_budget);
+  }
+  if (!lookahead_) return nullptr;
+  if (unpredicted_ >= unpredicted_min + lookup.work / rows_per_round_trip) lookahead_->allow_costly();
+  return &*lookahead_;
+}
+
 /// False: it has added none.
 bool LookupBatcher::add_guesses(const Lookup& lookup, env::BatchRequest& request) {
-  if (std::exchange(has_predicted_, true) || lookup.pieces.size() > predicted_pieces_max || budget_ <= 0) return false;
+  if (std::exchange(has_predicted_, true) || lookup.pieces.size() > predicted_pieces_max) return false;
+  Lookahead* const ahead = lookahead(lookup);
+  if (budget_ <= 0) return false;
   const size_t affordable = std::min(static_cast<size_t>(budget_), batched_rows_max) / rows_per_span_;
   const size_t wanted = std::min(guesses_max_, affordable);
   if (wanted == 0) return false;
@@ -137,7 +158,7 @@ bool LookupBatcher::add_guesses(const Lookup& lookup, env::BatchRequest& request
   std::unordered_set<Bytes> starts{request.spans.front().start};
   size_t added = 0;
   size_t bytes = 0;
-  const size_t examined = predictor_.predict(lookup.pieces, std::move(outer), [&](env::KeySpan span) {
+  const size_t examined = predictor_.predict(lookup.pieces, std::move(outer), ahead, [&](env::KeySpan span) {
     if (cache_.holds(span, rows_max_) || !starts.insert(span.start).second) return true;
     bytes += span.start.size();
     request.spans.push_back(std::move(span));

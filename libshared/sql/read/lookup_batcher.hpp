@@ -26,6 +26,8 @@ class LookupBatcher {
     const Bytes& select;               // of an ordinary read
     bool locks_row = false;            // an ordinary read of a single row would lock it
     std::function<std::vector<OuterRows>()> outer;
+    std::function<KeyQueries::List()> key_queries;
+    uint64_t work = 0;  // as in CacheResources
   };
 
   /// Both must outlive it.
@@ -49,6 +51,7 @@ class LookupBatcher {
  private:
   uint32_t page_rows(const Lookup& lookup) const;
   void add_list(const Lookup& lookup, env::BatchRequest& request);
+  Lookahead* lookahead(const Lookup& lookup);
   bool add_guesses(const Lookup& lookup, env::BatchRequest& request);
   bool read_on(const Lookup& lookup, env::BatchRequest& request);
   void add_selection(const Lookup& lookup, env::BatchRequest& request);
@@ -58,6 +61,7 @@ class LookupBatcher {
   const Index* const index_;  // null: the path is that of the rows
   bool follows_;              // R8
   KeyPredictor predictor_;
+  std::optional<Lookahead> lookahead_;  // once the predictor alone has done badly
   SpanCache cache_;
   bool is_filtered_ = false;  // the cache lacks rows that fail the conditions of the current look-up
   size_t fetched_ = 0;
@@ -68,11 +72,14 @@ class LookupBatcher {
   bool stops_early_ = false;    // it has left some, as for EXISTS or LIMIT
   uint32_t rows_max_ = 0;       // for each span
 
-  int64_t budget_;            // in rows
-  size_t guesses_max_;        // of the next batch
-  size_t listed_max_;         // pieces of an IN list in the next batch
-  size_t rows_per_span_ = 1;  // in the last batch, plus one
-  size_t hits_ = 0;           // since the last batch
+  int64_t budget_;               // in rows
+  size_t guesses_max_;           // of the next batch
+  size_t listed_max_;            // pieces of an IN list in the next batch
+  size_t rows_per_span_ = 1;     // in the last batch, plus one
+  size_t hits_ = 0;              // since the last batch
+  size_t guessed_ = 0;           // spans of the last batch
+  uint64_t last_predicted_ = 0;  // the number of that look-up
+  uint64_t unpredicted_ = 0;     // look-ups that have missed right after another one
   Bytes last_miss_;
   uint32_t rising_ = 0;        // misses in a row with rising keys
   uint32_t read_on_rows_ = 0;  // of the last batch, if it has read on

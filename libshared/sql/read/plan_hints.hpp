@@ -31,6 +31,7 @@ struct TableHints {
 struct PlanHints {
   std::map<uint64_t, TableHints> tables;  // by id
   std::optional<double> stage_rows;       // of UPDATE ... FROM, when it joins the stage: the rows to be changed
+  bool adds_up = false;                   // the ranges will add up rows, but not index entries
 };
 
 /// Selectivities without statistics, as SQLite guesses them.
@@ -45,8 +46,9 @@ constexpr double two_bounds = 1.0 / 64;
 /// Costs, in rows of a scan.
 namespace costs {
 constexpr double request = 10;
-constexpr double seek = 4;    // a look-up that shares its request with others
-constexpr double lookup = 3;  // a row through an index, beside its entry
+constexpr double seek = 4;         // a look-up that shares its request with others
+constexpr double lookup = 3;       // a row through an index, beside its entry
+constexpr double added_up = 0.25;  // a row that stays in its range
 }  // namespace costs
 
 }  // namespace ddb::sql

@@ -214,9 +214,11 @@ class Taker {
     ConditionParser condition{names, clauses_.where};
     if (!clauses_.where.empty() && !condition.run()) return std::nullopt;
     if (!take_groups(names)) return std::nullopt;
+    const bool is_distinct = take_distinct(names);
     number_parameters(s_, edits_);
     if (!take_totals(names, clauses_.list) || !take_totals(names, clauses_.rest)) return std::nullopt;
-    if (totals_.totals.empty() && clauses_.group_by.empty()) return std::nullopt;
+    if (totals_.totals.empty() && clauses_.group_by.empty() && !is_distinct) return std::nullopt;
+    if (is_distinct && !totals_.totals.empty()) return std::nullopt;
     if (totals_.totals.empty()) (void)total(SelectTotal::rows, 0);
     totals_.condition.steps = std::move(condition.steps);
     write(condition.constants);
@@ -339,6 +341,23 @@ class Taker {
       if (at == last) return true;
       if (!s_.symbol(at++, ",")) return false;
     }
+  }
+
+  /// SELECT DISTINCT of columns is a GROUP BY. Only if all rows have to be read, and no index would be expected to order the answer.
+  bool take_distinct(const Names& names) {
+    if (!s_.is(1, "DISTINCT") || !clauses_.group_by.empty() || find_word(s_, clauses_.rest, "LIMIT") < clauses_.rest.last) return false;
+    std::vector<uint32_t> columns;
+    for (size_t at = 2; at < clauses_.list.last; ++at) {
+      const auto column = names.take_column(at, clauses_.list.last);
+      if (s_.is(at, "AS")) at += 2;
+      if (!column || !groups_well(*column) || (at < clauses_.list.last && !s_.symbol(at, ","))) return false;
+      const auto has_it = [&](const Index& index) { return std::ranges::count(index.columns, *column, &KeyColumn::column) > 0; };
+      if (clauses_.rest.empty() && std::ranges::any_of(totals_.table->indexes, has_it)) return false;
+      if (*column == totals_.table->key_columns().back().column) return false;  // hardly any row would be dropped
+      columns.push_back(*column);
+    }
+    totals_.group_by = std::move(columns);
+    return true;
   }
 
   /// Every total in the span gives way to one over the ranges' answers; what else there is must be of groups.

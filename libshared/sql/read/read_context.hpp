@@ -83,7 +83,9 @@ struct ReadContext {
   std::vector<ReadCursor*> cursors;  // open ones, in order of opening
   bool reopens = false;              // the statement has closed some, and goes on: a recursive one does at every step
   std::map<const Table*, TableCache> caches;            // by table, which the other side of a migration has once more
+  std::map<const ReadPlan*, TableCache> subsets;        // of tables that a few outer rows search without an index
   CacheResources cache_resources;
+  KeyQueries key_queries;
   std::multimap<const ReadPlan*, std::shared_ptr<JoinLoop>> loops;
   Lookups lookups;
   bool older_nodes = false;          // some take no selection of columns for keys
@@ -117,7 +119,9 @@ struct ReadContext {
   void forget() {
     reopens = false;
     caches.clear();
-    cache_resources.bytes = 0;
+    subsets.clear();
+    key_queries.forget();
+    cache_resources.bytes = cache_resources.work = 0;
     lookups.forget();
     forget_joins();
   }

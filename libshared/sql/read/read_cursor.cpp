@@ -40,6 +40,13 @@ bool is_limited(const ReadPlan& plan, sqlite3_value** arguments) {
   return plan.limit >= 0 ? sqlite3_value_int64(arguments[plan.limit]) > 0 : plan.rows_wanted > 0;
 }
 
+size_t end_of_long_offset(const ReadPlan& plan, sqlite3_value** arguments) {
+  if (plan.limit < 0 || plan.offset < 0) return 0;
+  const int64_t limit = sqlite3_value_int(arguments[plan.limit]);
+  const int64_t offset = sqlite3_value_int(arguments[plan.offset]);
+  return limit > 0 && offset > first_entries ? static_cast<size_t>(limit + offset) : 0;
+}
+
 /// Tells apart what parts of keys do not: 1 and 1.0.
 void append_argument(Bytes& to, sqlite3_value* argument) {
   const int type = sqlite3_value_type(argument);
@@ -161,10 +168,10 @@ Result<void> ReadContext::check_readable(const Table& table) const {
 
 Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> arguments) {
   if (auto readable = context_.check_readable(table()); !readable) return readable;
+  ++filters_;
   remember();
   if (plan_ != &plan) loop_.reset();
   plan_ = &plan;
-  ++filters_;
   if (loop_) loop_->batcher.begin_lookup();
   const bool by_index = plan.path.kind == KeyPath::Kind::index;
   lacks_entries_ = by_index && context_.as_of && context_.as_of < table().readable_since(plan.path.index);
@@ -172,6 +179,7 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
   leave_rest();
   pieces_.clear();
   spilled_.reset();
+  tokens_.reset();
   selects_first_ = false;
   page_rows_ = first_rows;
   ahead_ = 0;
@@ -182,6 +190,7 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
   position_ = begin_ = 0;
   end_ = SIZE_MAX;
   passed_ = 0;
+  offset_end_ = filters_ == 1 && !context_.reopens ? end_of_long_offset(plan, arguments.data()) : 0;
   adds_up_ = false;
   lookup_.clear();
   is_remembered_ = false;
@@ -214,7 +223,7 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
   limited_ = is_limited(plan, arguments);
   if (!limited_ && loop_)
     page_rows_ = static_cast<uint32_t>(std::clamp<size_t>(loop_->rows + loop_->rows / 4, page_rows_, rows_max));
-  const bool spans = index_ == nullptr && !sorts_ && std::ranges::any_of(pieces_, [](const KeyPiece& piece) { return !piece.point(); });
+  const bool spans = index_ == nullptr && !sorts_ && !tokens_ && std::ranges::any_of(pieces_, [](const KeyPiece& piece) { return !piece.point(); });
   select_ = spans ? selection_of(table(), plan, arguments, context_.columns_meet()) : Bytes{};
   selects_columns_ = spans && plan.columns;
   if (!select_.empty() && !plan.filter.empty() && !limited_) ahead_ = pages_ahead;  // few rows a page, if any
@@ -235,6 +244,7 @@ void ReadCursor::select_first(codec::Selection selection) {
 }
 
 void ReadCursor::spent_since(uint64_t requests, size_t rows) {
+  context_.cache_resources.work += rows;
   if (TableCache* const cache = this->cache()) cache->spent(reader().requests() - requests, rows);
 }
 
@@ -242,9 +252,11 @@ void ReadCursor::spent_since(uint64_t requests, size_t rows) {
 Result<bool> ReadCursor::filter_at_hand() {
   TableCache* const cache = this->cache();
   const bool computes = plan_->path.kind == KeyPath::Kind::index && std::ranges::any_of(plan_->path.parts, [](const KeyColumn& part) { return !part.expression.empty(); });
-  if (cache == nullptr || computes) return false;
+  if (cache == nullptr || computes || tokens_) return false;
   cache->want(*plan_);
+  if (auto current = cache->catch_up(reader()); !current) return std::unexpected(current.error());
   if (!cache->loaded(reader())) {
+    if (const auto served = filter_by_subset(); !served || *served) return served;
     if (const auto served = filter_by_window(); !served || *served) return served;
     if (auto slice = pieces_.size() == 1 && may_batch() ? loop().batcher.take(reader(), pieces_.front()) : std::nullopt; slice && !slice->rest) {
       show(*std::move(slice));
@@ -281,10 +293,10 @@ Result<void> ReadCursor::filter_by_cache(TableCache& cache) {
 
 Result<void> ReadCursor::read_spilled() {
   if (!rest_) {
-    rest_ = TableCache::span_in_file(plan_->path, pieces_.back());
+    rest_ = spilled_->span_of(pieces_.back());
     pieces_.pop_back();
   }
-  auto page = TableCache::read_file(*spilled_, plan_->path, {.span = *std::exchange(rest_, {}), .reverse = plan_->reverse, .rows_max = page_rows_});
+  auto page = spilled_->scan({.span = *std::exchange(rest_, {}), .reverse = plan_->reverse, .rows_max = page_rows_});
   if (!page) return std::unexpected(page.error());
   page_->picks.resize(page->rows.size());
   std::iota(page_->picks.begin(), page_->picks.end(), 0);
@@ -316,7 +328,13 @@ Result<void> ReadCursor::next_page() {
 }
 
 Result<void> ReadCursor::read_piece() {
-  if (const auto batched = rest_ ? false : read_batched(); !batched || *batched) return batched ? Result<void>{} : std::unexpected(batched.error());
+  if (tokens_ && !pieces_.back().point()) {
+    std::ranges::reverse(pieces_);
+    auto found = find_matches();
+    std::ranges::reverse(pieces_);
+    return found;
+  }
+  if (const auto batched = rest_ ? false : locks_page() ? read_list_to_lock() : read_batched(); !batched || *batched) return batched ? Result<void>{} : std::unexpected(batched.error());
   const uint64_t before = reader().requests();
   auto done = !rest_ && pieces_.back().point() ? read_points() : read_span();
   spent_since(before, size());
@@ -409,9 +427,11 @@ Result<void> ReadCursor::read_span() {
     rest_ = env::KeySpan{std::move(pieces_.back().start), std::move(pieces_.back().end)};
     pieces_.pop_back();
   }
+  if (passed_ < offset_end_ && index_ != nullptr) page_rows_ = static_cast<uint32_t>(std::min<size_t>(page_rows_, offset_end_ - passed_));
   auto page = reader().scan({.span = std::move(*rest_), .reverse = plan_->reverse, .rows_max = page_rows_, .ahead = ahead_, .select = select_});
   rest_.reset();
   if (!page) return std::unexpected(page.error());
+  if (page->rest && page->rows.size() < page_rows_) context_.cache_resources.work += rows_max;  // the range has dropped many
   page_->read = std::move(page->rows);
   page_->some_columns = selects_columns_;
   rest_ = std::move(page->rest);

@@ -17,6 +17,7 @@
 #include "sql/read/read_page.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/text/text_query.hpp"
 
 namespace ddb::sql {
 
@@ -59,6 +60,7 @@ class ReadCursor : public sqlite3_vtab_cursor {
   // Reading.
   Result<void> find(const ReadPlan& plan, sqlite3_value** arguments);
   Result<void> narrow(sqlite3_value* condition);
+  Result<void> find_matches();
   bool remembers(std::span<sqlite3_value*> arguments);
   void remember();
   ReadPage& new_page();
@@ -109,6 +111,9 @@ class ReadCursor : public sqlite3_vtab_cursor {
   JoinLoop& loop();
   void end_lookup();
   OuterRows rows_in_memory();
+  std::vector<OuterRows> outer_rows();
+  Result<bool> filter_by_subset();
+  Result<bool> read_list_to_lock();
   bool may_batch() const;
   Result<bool> read_batched();
   void show(SpanCache::Slice slice);
@@ -123,9 +128,12 @@ class ReadCursor : public sqlite3_vtab_cursor {
 
   std::vector<KeyPiece> pieces_;  // still to be read, the next one last
   std::optional<env::KeySpan> rest_;  // of the span being read
-  std::shared_ptr<SortedFile> spilled_;  // of a TableCache: the pieces are read from there
+  std::shared_ptr<SpilledRows> spilled_;  // of a TableCache: the pieces are read from there
+  std::optional<TextQuery> tokens_;       // that rows must have; the pieces that are no points have yet to be searched for them
+  size_t matches_max_ = 0;                // of the next search
   uint32_t page_rows_ = 0;
   size_t passed_ = 0;     // rows, in pages before
+  size_t offset_end_ = 0;  // LIMIT plus a long OFFSET, whose rows SQLite skips without looking at them; zero: there is none
   uint32_t ahead_ = 0;    // pages
   bool limited_ = false;  // by LIMIT
   bool adds_up_ = false;  // see TotalsRead

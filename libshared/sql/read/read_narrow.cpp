@@ -1,4 +1,5 @@
 // A read cursor asks a token index which rows may fulfil a condition, and reads only those.
+#include <algorithm>
 #include <utility>
 
 #include "sql/catalog/token_conditions.hpp"
@@ -10,6 +11,10 @@
 namespace ddb::sql {
 
 namespace {
+
+constexpr size_t first_matches = 64;
+constexpr size_t matches_growth = 8;
+constexpr size_t matches_at_once_max = 32768;
 
 Result<std::optional<TextQuery>> candidates_of_condition(std::string_view condition, std::unique_ptr<Tokenizer>& trigrams) {
   const auto kind = static_cast<TokenCondition>(condition.front());
@@ -36,17 +41,25 @@ Result<std::optional<TextQuery>> candidates_of_condition(std::string_view condit
   return kind == TokenCondition::like ? candidates_of_like(condition, *trigrams) : candidates_of_glob(condition, *trigrams);
 }
 
-/// The keys of the matches that lie in the pieces.
+/// The keys of the matches that lie in the pieces. After `keys_max` of them, the rest of the pieces follows unsearched.
 Result<std::vector<KeyPiece>> matches_within(const TokenIndex& index, const TextQuery& query, const Bytes& rows,
-                                             const std::vector<KeyPiece>& pieces) {
+                                             const std::vector<KeyPiece>& pieces, size_t keys_max) {
   SearchMemory memory;
   Matcher matcher{index, query, memory};
   std::vector<KeyPiece> keys;
   for (const KeyPiece& piece : pieces) {
+    if (keys.size() >= keys_max && !piece.point()) {
+      keys.push_back(piece);
+      continue;
+    }
     auto found = matcher.seek(BytesView{piece.start}.substr(rows.size()));
     for (; found && *found; found = matcher.next()) {
       Bytes key = rows + matcher.row();
       if (piece.point() ? key != piece.start : key >= piece.end) break;
+      if (keys.size() >= keys_max) {
+        keys.push_back({std::move(key), piece.end});
+        break;
+      }
       if (auto fits = memory.take(2 * sizeof(KeyPiece) + key.size()); !fits) return std::unexpected(fits.error());
       keys.push_back({std::move(key), {}});
     }
@@ -64,10 +77,20 @@ Result<void> ReadCursor::narrow(sqlite3_value* condition) {
   const auto* const text = std::get_if<std::string_view>(&value);
   const Index& index = *table().index(plan_->narrowing->index);
   if (text == nullptr || (context_.as_of && context_.as_of < table().readable_since(index.id))) return {};
-  const auto query = candidates_of_condition(*text, table_.trigrams);
+  auto query = candidates_of_condition(*text, table_.trigrams);
   if (!query || !*query) return query ? Result<void>{} : std::unexpected(query.error());
   context_.one_query = false;
-  auto keys = matches_within({reader(), index_prefix(table(), index)}, **query, row_prefix(table()), pieces_);
+  tokens_ = *std::move(query);
+  matches_max_ = plan_->reverse ? SIZE_MAX : first_matches;  // a Matcher only goes up
+  return find_matches();
+}
+
+/// Replaces the beginning of the pieces, which ascend, by its matches. A LIMIT may make the rest needless.
+Result<void> ReadCursor::find_matches() {
+  const Index& index = *table().index(plan_->narrowing->index);
+  auto keys = matches_within({reader(), index_prefix(table(), index)}, *tokens_, row_prefix(table()), pieces_, matches_max_);
+  matches_max_ = std::min(matches_max_, matches_at_once_max / matches_growth) * matches_growth;
+  if (!keys || std::ranges::all_of(*keys, &KeyPiece::point)) tokens_.reset();
   if (!keys) return keys.error().code == Code::too_long ? Result<void>{} : std::unexpected(keys.error());
   pieces_ = *std::move(keys);
   return {};

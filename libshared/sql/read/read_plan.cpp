@@ -43,6 +43,7 @@ class PathPlanner {
   PathPlanner(const ReadQuestion& question, const Selectivity& selectivity, const KeyPath& path)
       : table_{question.table}, sort_keys_{question.sort_keys}, selectivity_{selectivity}, info_{question.info}, outer_joins_{question.outer_joins} {
     plan_.path = path;
+    if (question.hints != nullptr && question.hints->adds_up && selectivity.has_statistics()) per_row_ = costs::added_up;
   }
 
   /// `relied`: constraints that have to hold for the path to have all rows.
@@ -362,7 +363,7 @@ class PathPlanner {
       cost_ = selectivity_.table_rows();  // until the statement comes back
       return;
     }
-    per_row_ = plan_.narrowing ? 1 + costs::lookup : 1;
+    if (plan_.narrowing) per_row_ = 1 + costs::lookup;
     if (plan_.path.kind == KeyPath::Kind::index) per_row_ = covers() ? cost_of_entry : 1 + costs::lookup;
     if (!seeks() && scatters_lookups()) per_row_ += cost_of_scatter;
     cost_ = (knows && seeks() ? costs::seek * spans : costs::request) + rows_ * per_row_;

@@ -3,7 +3,6 @@
 #include <sqlite3.h>
 
 #include <set>
-#include <unordered_map>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -186,7 +185,7 @@ size_t ReadTable::intern(ReadPlan plan) {
 
 struct ReadTables::Impl {
   ReadContext context;
-  std::map<std::string, std::shared_ptr<const ReadTable>> tables;  // registered, by name
+  SharedMap<Table> tables;                   // registered
   std::map<std::string, std::string> views;  // created: name, SQL as text_of() has it
   std::vector<std::string> beyond;           // names of tables as the other side of a migration has them (SC10)
 
@@ -220,18 +219,13 @@ struct ReadTables::Impl {
     return {};
   }
   void remove_tables(const Schema& schema) {
-    std::unordered_map<std::string_view, const Table*> named;  // find_table() looks at each
-    for (const auto& [id, table] : schema.tables) named.emplace(table.name, &table);
-    for (auto at = tables.begin(); at != tables.end();) {
-      const auto table = named.find(at->first);
-      if (table != named.end() && *table->second == at->second->copy) {
-        ++at;
-        continue;
-      }
-      sqlite3_create_module_v2(context.db, at->first.c_str(), nullptr, nullptr, nullptr);
-      sqlite3_create_module_v2(context.db, unindexed(at->first).c_str(), nullptr, nullptr, nullptr);
-      at = tables.erase(at);
-    }
+    tables.erase_if([&](const auto& entry) {
+      const auto& [id, table] = entry;
+      if (const auto now = schema.tables.find(id); now != schema.tables.end() && shared_or_equal(now->second, table)) return false;
+      sqlite3_create_module_v2(context.db, table.name.c_str(), nullptr, nullptr, nullptr);
+      sqlite3_create_module_v2(context.db, unindexed(table.name).c_str(), nullptr, nullptr, nullptr);
+      return true;
+    });
   }
   Result<void> add(const std::string& name, std::shared_ptr<ReadTable> read) {
     auto registration = std::make_unique<Registration>(&context, std::move(read));
@@ -241,9 +235,11 @@ struct ReadTables::Impl {
   }
   Result<void> add_tables(const Schema& schema) {
     for (const auto& [id, table] : schema.tables) {
-      if (tables.contains(table.name)) continue;
+      const auto known = tables.find(id);
+      const bool is_new = known == tables.end();
+      if (is_new || &known->second != &table) tables.share(schema.tables, id);
+      if (!is_new) continue;
       const auto read = std::make_shared<ReadTable>(table, true);
-      tables[table.name] = read;
       if (auto added = table.text ? register_text_table(context, table) : add(table.name, read); !added) return added;
       if (table.indexes.empty()) continue;
       if (auto added = add(unindexed(table.name), std::make_shared<ReadTable>(table, false)); !added) return added;
@@ -329,6 +325,8 @@ void ReadTables::yield_by(std::function<Result<void>()> yield) { impl_->context.
 void ReadTables::use_hints(std::shared_ptr<const PlanHints> hints) { impl_->context.hints = std::move(hints); }
 
 Mechanisms& ReadTables::mechanisms() { return impl_->context.mechanisms; }
+
+KeyQueries& ReadTables::key_queries() { return impl_->context.key_queries; }
 
 void ReadTables::end_statement() {
   impl_->context.forget();

@@ -24,6 +24,7 @@ struct sqlite3;
 
 namespace ddb::sql {
 
+class KeyQueries;
 struct PlanHints;
 struct RouteLog;
 struct FirstRead;
@@ -73,6 +74,7 @@ class ReadTables {
   void use_hints(std::shared_ptr<const PlanHints> hints);
   /// Those that are on. Changed between statements only.
   Mechanisms& mechanisms();
+  KeyQueries& key_queries();
 
   /// The user's statement is over: what was learned for it goes.
   void end_statement();

@@ -1,9 +1,9 @@
 #include "sql/read/table_cache.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 
+#include "codec/archive.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
@@ -17,7 +17,10 @@ constexpr uint32_t page_rows = 8192;
 constexpr int restarts_max = 3;
 constexpr uint32_t first_cached_rows = 256;
 constexpr uint64_t requests_before_load = 16;
-constexpr uint64_t scans_before_spill = 4;       // a sort on disk costs as much as several scans that nodes filter
+constexpr uint64_t scans_before_spill = 4;      // a sort on disk costs as much as several scans that nodes filter
+constexpr uint64_t scans_before_tracking = 16;  // of a table that the statement keeps writing
+constexpr uint64_t poor_requests_min = 64;
+constexpr uint64_t poor_request_rows = 64;
 constexpr size_t cached_bytes_max = 96 << 20;    // of all tables of a statement
 constexpr size_t never_spilled_bytes = 4 << 20;  // of one table
 constexpr size_t cached_row_overhead = 128;      // including its place in one sorted path
@@ -49,9 +52,12 @@ void TableCache::spent(uint64_t requests, uint64_t rows) {
 
 /// In rows of a scan. A request takes the processor time of 100 rows, and over a network the latency of thousands. A statement that
 /// has made many is likely to make many more, so their price rises. Rows count little, because a loaded table has to be searched too.
+/// If many requests get few rows, the table may also cost as much as the rest of the statement has.
 uint64_t TableCache::credit() const {
   if (requests_spent_ < requests_before_load) return 0;
-  return requests_spent_ * std::clamp<uint64_t>(2 * requests_spent_, 100, 2048) + rows_spent_ / 4;
+  const uint64_t shared =
+      requests_spent_ >= poor_requests_min && rows_spent_ < requests_spent_ * poor_request_rows ? resources_.work : 0;
+  return shared + requests_spent_ * std::clamp<uint64_t>(2 * requests_spent_, 100, 2048) + rows_spent_ / 4;
 }
 
 void TableCache::want(const ReadPlan& plan) {
@@ -72,10 +78,28 @@ void TableCache::want(const ReadPlan& plan) {
   for (const auto& part : plan.path.parts) add(part.column);
 }
 
+void TableCache::restrict_to(const KeyPath& path, std::set<Bytes> keys) {
+  subset_ = std::move(keys);
+  subset_column_ = path.parts.front().column;
+  ++restrictions_;
+  widened_ = true;
+}
+
+Bytes TableCache::selection() const {
+  if (subset_.empty()) return columns_ ? selection_of_columns(table_, *columns_) : Bytes{};
+  RowSelection rows{table_};
+  codec::SelectStep step{.op = codec::SelectOp::in, .column = rows.column(subset_column_)};
+  for (const Bytes& key : subset_) step.parts.push_back(key.substr(span_.start.size()));
+  rows.add(std::move(step));
+  if (columns_) rows.keep(*columns_);
+  return codec::encode(rows.selection());
+}
+
 void TableCache::start_anew(uint64_t generation) {
   rows_ = std::make_shared<Rows>();  // cursors may still walk the old ones
   paths_.clear();
   files_.clear();
+  written_.clear();
   spilled_.reset();
   noted_era_.reset();
   rest_ = span_;
@@ -83,21 +107,27 @@ void TableCache::start_anew(uint64_t generation) {
   if (std::exchange(started_, true) && generation_ != generation) given_up_ = ++restarts_ > restarts_max;
   generation_ = generation;
   widened_ = false;
-  select_ = columns_ ? selection_of_columns(table_, *columns_) : Bytes{};
+  select_ = selection();
   rows_loaded_ = 0;
   resources_.bytes -= std::exchange(bytes_, 0);
 }
 
 Result<bool> TableCache::load(Reader& reader, const ReadPlan& plan, bool scans_all) {
-  if (given_up_ || loaded(reader)) return !given_up_;
-  const uint64_t scans = scans_all ? ++scans_[&plan] : 0;
-  if (scans < 2 && credit() <= plan.table_rows) return false;
-  if (!is_current(reader)) start_anew(reader.own().generation(span_.start));
-  const bool must_sort = plan.path.kind == KeyPath::Kind::column && scans >= scans_before_spill;
+  if (loaded(reader)) return true;
+  const bool has_no_index = plan.path.kind == KeyPath::Kind::column;
+  const uint64_t scans = !subset_.empty() ? scans_before_spill : scans_all ? ++scans_[&plan] : 0;
+  const bool tracks_writes = restarts_ > restarts_max && has_no_index && scans >= scans_before_tracking;
+  if (!tracks_writes && (given_up_ || (scans < 2 && credit() <= plan.table_rows))) return false;
+  if (tracks_writes || !is_current(reader)) start_anew(reader.own().generation(span_.start));
+  if (tracks_writes) {
+    given_up_ = false;
+    scans_.clear();
+  }
+  const bool must_sort = has_no_index && scans >= scans_before_spill;
   while (rest_ && !given_up_) {
     const auto rows =
         scans > 1 ? page_rows : static_cast<uint32_t>(std::clamp<uint64_t>(4 * rows_loaded_, first_cached_rows, page_rows));
-    const bool spills = is_spilled() || is_over_memory();
+    const bool spills = tracks_writes || is_spilled() || is_over_memory();
     if (!must_sort && (scans < 2 || spills) && credit() < rows_loaded_ + rows) break;
     auto done = load_page(reader, rows);
     if (done && (spills || !resources_.in_memory)) done = spill();
@@ -106,6 +136,31 @@ Result<bool> TableCache::load(Reader& reader, const ReadPlan& plan, bool scans_a
     if (!done) return std::unexpected(done.error());
   }
   return loaded(reader);
+}
+
+Result<void> TableCache::catch_up(Reader& reader) {
+  if (!is_spilled() || rest_) return {};
+  const auto keys = reader.own().written_since(span_.start, generation_);
+  if (!keys) return {};
+  for (const Bytes& key : *keys) {
+    written_.insert(key);
+    for (const auto& rows : files_)
+      if (auto applied = apply_write(reader, key, *rows); !applied) return applied;
+  }
+  generation_ += keys->size();
+  return {};
+}
+
+Result<void> TableCache::apply_write(Reader& reader, const Bytes& key, SpilledRows& rows) {
+  auto value = reader.get(key);
+  if (!value) return std::unexpected(value.error());
+  rows.erase(key);
+  if (!*value) return {};
+  env::KeyValue row{key, **std::move(value)};
+  const auto place = rows.path().kind == KeyPath::Kind::rows ? key : path_key(rows.path(), path_prefix(table_, rows.path()), row);
+  if (!place) return std::unexpected(place.error());
+  rows.add(*place, std::move(row));
+  return {};
 }
 
 bool TableCache::is_over_memory() const { return resources_.bytes > cached_bytes_max && bytes_ > never_spilled_bytes; }
@@ -129,6 +184,7 @@ Result<void> TableCache::load_page(Reader& reader, uint32_t rows) {
   resources_.bytes += bytes;
   std::ranges::move(page->rows, std::back_inserter(*rows_));
   rest_ = page->rest;
+  if (!rest_) resources_.work += rows_loaded_;
   return {};
 }
 
@@ -149,17 +205,18 @@ Result<void> TableCache::spill() {
   return {};
 }
 
-Result<std::shared_ptr<SortedFile>> TableCache::file(Reader& reader, const KeyPath& path) {
+Result<std::shared_ptr<SpilledRows>> TableCache::file(Reader& reader, const KeyPath& path) {
   note_table(reader);
-  if (path.kind == KeyPath::Kind::rows) return spilled_;
-  for (const auto& [known, file] : files_)
-    if (known == path) return file;
-  auto sorted = sort_file(path);
-  if (sorted) files_.emplace_back(path, *sorted);
-  return sorted;
+  for (const auto& rows : files_)
+    if (rows->path() == path) return rows;
+  const auto sorted = path.kind == KeyPath::Kind::rows ? spilled_ : sort_file(path);
+  if (!sorted) return std::unexpected(sorted.error());
+  auto rows = std::make_shared<SpilledRows>(path, *sorted);
+  for (const Bytes& key : written_)
+    if (auto applied = apply_write(reader, key, *rows); !applied) return std::unexpected(applied.error());
+  return files_.emplace_back(std::move(rows));
 }
 
-/// Each key in the file ends with the row's key, and each value with the size of that.
 Result<std::shared_ptr<SortedFile>> TableCache::sort_file(const KeyPath& path) {
   Sorter sorter{{.runs_max = 256}};  // it cannot yield while it merges a full level
   const Bytes prefix = path_prefix(table_, path);
@@ -169,9 +226,7 @@ Result<std::shared_ptr<SortedFile>> TableCache::sort_file(const KeyPath& path) {
     for (env::KeyValue& row : page->rows) {
       const auto key = path_key(path, prefix, row);
       if (!key) return std::unexpected(key.error());
-      const auto size = static_cast<uint32_t>(row.key.size());
-      row.value.append(reinterpret_cast<const char*>(&size), sizeof size);
-      if (auto added = sorter.add(*key, row.value); !added) return std::unexpected(added.error());
+      if (auto added = sorter.add(*key, SpilledRows::file_value(std::move(row))); !added) return std::unexpected(added.error());
     }
     if (auto may = resources_.yield(); !may) return std::unexpected(may.error());
     rest = std::move(page->rest);
@@ -186,22 +241,6 @@ Result<std::shared_ptr<SortedFile>> TableCache::sort_file(const KeyPath& path) {
     if (!done) return std::unexpected(done.error());
   }
   return file;
-}
-
-env::KeySpan TableCache::span_in_file(const KeyPath& path, const KeyPiece& piece) {
-  return piece.point() && path.kind != KeyPath::Kind::rows ? env::KeySpan{piece.start, prefix_end(piece.start)} : piece.span();
-}
-
-Result<env::ScanPage> TableCache::read_file(SortedFile& file, const KeyPath& path, const env::ScanRequest& request) {
-  auto page = file.scan(request);
-  if (!page || path.kind == KeyPath::Kind::rows) return page;
-  for (auto& [key, value] : page->rows) {
-    uint32_t size = 0;
-    std::memcpy(&size, value.data() + value.size() - sizeof size, sizeof size);
-    value.resize(value.size() - sizeof size);
-    key.erase(0, key.size() - size);
-  }
-  return page;
 }
 
 /// As an index would have it.

@@ -2,7 +2,8 @@
 //
 // SQLite asks for the inner table of a join once for every outer row, and builds no index for a virtual table.
 // Loading is ski rental: it never costs more than the statement has spent on the table before. A table that does not fit in memory
-// is sorted in temporary files. The rows are read speculatively (R7): the whole table joins the read set only if it is searched without
+// is sorted in temporary files, and so is one that the statement keeps writing.
+// The rows are read speculatively (R7): the whole table joins the read set only if it is searched without
 // an index, or for many rows.
 #pragma once
 
@@ -10,14 +11,15 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/key_ranges.hpp"
+#include "sql/read/spilled_rows.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/row_decoder.hpp"
-#include "sql/row/sorted_file.hpp"
 #include "sql/row/stored_columns.hpp"
 
 namespace ddb::sql {
@@ -25,6 +27,7 @@ namespace ddb::sql {
 /// What the table caches of one statement share.
 struct CacheResources {
   size_t bytes = 0;       // of rows in memory
+  uint64_t work = 0;      // what the statement has read of all tables, in rows of a scan
   bool in_memory = true;  // false: every table spills
   /// Lets other sessions run. An error ends the statement.
   std::function<Result<void>()> yield = [] { return Result<void>{}; };
@@ -40,6 +43,12 @@ class TableCache {
   void spent(uint64_t requests, uint64_t rows);
   /// What the plan uses of the rows will be there once loaded() says so.
   void want(const ReadPlan& plan);
+  /// From now on it only holds the rows with these keys, on the path of one stored column with binary collation.
+  void restrict_to(const KeyPath& path, std::set<Bytes> keys);
+  bool is_restricted_to(const Bytes& key) const { return subset_.contains(key); }
+  int restrictions() const { return restrictions_; }
+  /// Applies the latest own writes to a spilled table, so that it stays loaded.
+  Result<void> catch_up(Reader& reader);
   /// All rows are here, own writes included, as of now.
   bool loaded(const Reader& reader) const;
   /// Loads as much as has been earned; as loaded(). `scans_all`: the plan is about to read the whole table; the second time loads it.
@@ -47,15 +56,12 @@ class TableCache {
 
   /// Then file() has the rows, instead of rows() and find().
   bool is_spilled() const { return spilled_ != nullptr; }
-  /// The rows in the order of a path, for read_file(). Only when loaded().
-  Result<std::shared_ptr<SortedFile>> file(Reader& reader, const KeyPath& path);
-  /// One page of rows. The request's span is the rest of the previous page, or span_in_file().
-  static Result<env::ScanPage> read_file(SortedFile& file, const KeyPath& path, const env::ScanRequest& request);
-  static env::KeySpan span_in_file(const KeyPath& path, const KeyPiece& piece);
+  /// The rows in the order of a path. Only when loaded().
+  Result<std::shared_ptr<SpilledRows>> file(Reader& reader, const KeyPath& path);
 
   std::shared_ptr<const Rows> rows() const { return rows_; }
   /// They lack columns that no plan had wanted.
-  bool some_columns() const { return !select_.empty(); }
+  bool some_columns() const { return columns_.has_value(); }
   /// Numbers of the rows in these pieces of a path, ascending in its order. Only when loaded().
   Result<std::vector<uint32_t>> find(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces);
 
@@ -68,6 +74,8 @@ class TableCache {
   void start_anew(uint64_t generation);
   Result<void> load_page(Reader& reader, uint32_t rows);
   Result<void> spill();
+  Result<void> apply_write(Reader& reader, const Bytes& key, SpilledRows& rows);
+  Bytes selection() const;
   Result<std::shared_ptr<SortedFile>> sort_file(const KeyPath& path);
   void note_table(Reader& reader);
   void note_found(Reader& reader, const KeyPath& path, const std::vector<KeyPiece>& pieces, const std::vector<uint32_t>& found);
@@ -101,7 +109,11 @@ class TableCache {
   size_t noted_ = 0;                     // spans that were added to the read set one by one
   std::optional<uint64_t> noted_era_;    // of the reader, when the whole table was added
   std::shared_ptr<SortedFile> spilled_;  // by key
-  std::vector<std::pair<KeyPath, std::shared_ptr<SortedFile>>> files_;
+  std::vector<std::shared_ptr<SpilledRows>> files_;
+  std::set<Bytes> written_;  // keys of rows that are outdated in spilled_
+  std::set<Bytes> subset_;   // empty: all rows are wanted
+  uint32_t subset_column_ = 0;
+  int restrictions_ = 0;
   std::vector<std::pair<KeyPath, Sorted>> paths_;
 };
 

@@ -11,6 +11,7 @@ namespace {
 
 constexpr WriteBuffer::Mark empty_buffer = 0;  // other marks: the length of the log, and one
 constexpr size_t needless_log_max = 1 << 14;   // changes that are logged though only the empty buffer is marked: for their order
+constexpr size_t watched_keys_max = 4096;
 
 }  // namespace
 
@@ -64,13 +65,28 @@ void WriteBuffer::set(Map::iterator at, Entry entry) {
 
 uint64_t WriteBuffer::generation(BytesView prefix) const {
   auto watched = watched_.find(prefix);
-  if (watched == watched_.end()) watched = watched_.emplace(prefix, 0).first;
-  return watched->second + undos_;
+  if (watched == watched_.end()) watched = watched_.emplace(prefix, Watched{}).first;
+  return watched->second.changes;
+}
+
+std::optional<std::vector<Bytes>> WriteBuffer::written_since(BytesView prefix, uint64_t generation) const {
+  const uint64_t count = this->generation(prefix) - generation;
+  const std::deque<Bytes>& latest = watched_.find(prefix)->second.latest;
+  if (count > latest.size()) return std::nullopt;
+  return std::vector<Bytes>{latest.end() - static_cast<ptrdiff_t>(count), latest.end()};
 }
 
 void WriteBuffer::count_change(BytesView key) {
   const auto next = watched_.upper_bound(key);
-  if (next != watched_.begin() && key.starts_with(std::prev(next)->first)) ++std::prev(next)->second;
+  if (next == watched_.begin() || !key.starts_with(std::prev(next)->first)) return;
+  auto& [changes, latest] = std::prev(next)->second;
+  ++changes;
+  latest.emplace_back(key);
+  if (latest.size() > watched_keys_max) latest.pop_front();
+}
+
+void WriteBuffer::invalidate_watched() {
+  for (auto& [prefix, watched] : watched_) ++watched.changes, watched.latest.clear();
 }
 
 void WriteBuffer::log(Map::iterator at, std::optional<Entry> before) {
@@ -102,6 +118,7 @@ bool WriteBuffer::changes_stored(BytesView prefix) const {
 
 void WriteBuffer::undo_to(Mark mark) {
   ++undos_;
+  invalidate_watched();
   if (mark == empty_buffer) return clear();
   DDB_ASSERT(mark <= undo_.size() + 1);
   clash_.reset();
@@ -174,6 +191,7 @@ std::vector<env::Write> WriteBuffer::take(const std::function<bool(BytesView key
     taken.push_back({entry.mapped().kind, std::move(entry.key()), std::move(entry.mapped().value), entry.mapped().since});
   }
   if (!taken.empty()) ++generation_;
+  for (auto& [prefix, watched] : watched_) watched.latest.clear();
   unlogged_ = unlogged_ && !entries_.empty();
   return taken;
 }
@@ -183,7 +201,7 @@ void WriteBuffer::clear() {
   forget_marks();
   clash_.reset();
   bytes_ = 0;
-  for (auto& [prefix, changes] : watched_) ++changes;
+  invalidate_watched();
   ++generation_;
 }
 

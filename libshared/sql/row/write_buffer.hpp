@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -48,6 +49,8 @@ class WriteBuffer {
   uint64_t generation() const { return generation_; }
   /// The same, but writes only count if their key has this prefix. No prefix that is asked for may begin with another.
   uint64_t generation(BytesView prefix) const;
+  /// The keys that were written since generation(prefix) returned `generation`. Nullopt: they are too many, or some have left the buffer.
+  std::optional<std::vector<Bytes>> written_since(BytesView prefix, uint64_t generation) const;
 
   /// The first key that was inserted although the buffer held it; forgets it.
   std::optional<Bytes> take_clash() { return std::exchange(clash_, std::nullopt); }
@@ -85,6 +88,11 @@ class WriteBuffer {
     Map::iterator at;
     std::optional<Entry> before;  // nullopt: there was no entry
   };
+  struct Watched {
+    uint64_t changes = 0;
+    std::deque<Bytes> latest;  // the keys of the last changes
+  };
+  void invalidate_watched();
   Map::iterator place_of(BytesView key);              // its lower_bound
   bool holds(Map::iterator at, BytesView key) const;  // `at`: lower_bound of the key
   void put(Map::iterator at, BytesView key, Bytes value);
@@ -101,7 +109,7 @@ class WriteBuffer {
   size_t bytes_ = 0;
   uint64_t generation_ = 0;
   uint64_t undos_ = 0;
-  mutable std::map<Bytes, uint64_t, std::less<>> watched_;  // writes by prefix, since generation() was first asked for it
+  mutable std::map<Bytes, Watched, std::less<>> watched_;  // writes by prefix, since generation() was first asked for it
   const env::KvTxn* read_by_ = nullptr;
 };
 

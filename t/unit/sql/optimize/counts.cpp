@@ -60,6 +60,11 @@ void check_served_by_indexes(LendingLibrary& library) {
   library.served("SELECT * FROM loan WHERE lent < ? OR (lent = ? AND id < ?) ORDER BY lent DESC, id DESC LIMIT 20",
                  {300, 300, 901});
 
+  library.served("SELECT * FROM loan ORDER BY lent LIMIT 20 OFFSET 400");
+  library.served("SELECT * FROM (SELECT * FROM loan ORDER BY fee DESC LIMIT 20) l LEFT JOIN member m ON m.id = l.member");
+  library.served("SELECT * FROM loan WHERE (member, note) IN ((8, 'n'), (?, 'x'))", {15});
+  library.check("UPDATE loan SET note = mail FROM member m WHERE m.id = member AND fee < 60", {}, 1000, 20);
+
   library.served("SELECT coalesce(max(id), 0) + 1 FROM loan");
   library.served("SELECT min(returned), max(returned), max(fee) - min(lent) FROM loan");
   library.served("SELECT min(returned), max(returned) FROM loan WHERE member = ?", {1});
@@ -111,6 +116,20 @@ TEST_CASE("optimizer: pages, look-ups and extremes read few rows, also of ten ti
     check_served_by_indexes(library);
     check_chosen_by_statistics(library);
   }
+}
+
+TEST_CASE("optimizer: scans send few rows for DISTINCT and for a short join without an index, and EXISTS runs after the joins") {
+  LendingLibrary library{12000};
+  sql::Session& client = *library.client;
+  CHECK(Analyzed{client, "SELECT DISTINCT state FROM loan ORDER BY state"}.figure("rows") < 10);
+  CHECK(Analyzed{client, "SELECT count(*) FROM loan WHERE state = 'closed'"}.figure("rows") < 10);
+  const std::string join = "SELECT count(mail) FROM loan l LEFT JOIN member m ON town = l.id + 45 WHERE l.id <= 300";
+  CHECK(run(client, join) == "320\n");
+  CHECK(Analyzed{client, join}.figure("rows") < 1000);
+  const Analyzed late{client,
+                      "SELECT l.note FROM loan l CROSS JOIN member m ON m.id = l.member WHERE town = 9 AND "
+                      "NOT EXISTS (SELECT 1 FROM loan o WHERE o.lent = l.lent AND o.id > l.id)"};
+  CHECK(late.figure("loops", "loan.by_lent") == 240);
 }
 
 TEST_CASE("optimizer: each mechanism can be switched off") {

@@ -74,26 +74,30 @@ class QueryGrammar {
     return pick({"# %P %V", "# %P %V", "%V %P #", "# IS NULL", "# IS NOT NULL", "# IN (%V, %V, %N)", "# BETWEEN %V AND %V",
                  "(?1 IS NULL OR # %P ?1)", "(# = ?2 OR ?2 > 2 AND %F)", "# = coalesce(?1, #)",
                  "CASE WHEN ?1 THEN %F WHEN ?2 = 1 THEN 1 END", "CASE WHEN ?2 IS NULL THEN %F ELSE %F END",
-                 "(# < ?1 OR # = ?2 AND %F)", "(# > 1 AND %F OR # > 1 AND %F)"});
+                 "(# < ?1 OR # = ?2 AND %F)", "(@.%K, @.%K) IN (VALUES (%V, %N), (%N, %A), (%S, %S))",
+                 "(# > 1 AND %F OR # > 1 AND %F)"});
   }
 
   std::string_view query() {
-    return pick({"SELECT * FROM %T x WHERE %W ORDER BY %O %L", "SELECT * FROM %T x ORDER BY %O %L",
-                 "SELECT %M AS b FROM %T x WHERE %W ORDER BY b%D %L", "SELECT DISTINCT x.%M FROM %T x WHERE %W ORDER BY 1%D %L",
-                 "SELECT x.id FROM %T x WHERE %W AND %W ORDER BY 1",
-                 "WITH x AS (SELECT * FROM %T y WHERE %2) SELECT x.* FROM x WHERE %W ORDER BY %O %L",
-                 "SELECT x.*, y.id FROM %T x %J %T y ON y.%K = %C AND %2 WHERE %W ORDER BY %O, y.id %L",
-                 "SELECT x.id, y.id FROM %T y %J %T x ON %C = y.%K AND %W WHERE %2 ORDER BY %O, y.id %L",
-                 "SELECT x.id, y.id FROM p x, q y WHERE x.a = y.n AND %W AND %2 OR x.a = y.n AND %W ORDER BY 1, 2",
-                 "SELECT id, x.a FROM p x %J q y USING (id) WHERE %2 ORDER BY %O %L", "SELECT %X, %X FROM %T x WHERE %W",
-                 "SELECT %X FROM %T x WHERE x.%K = %V",
-                 "SELECT id, (SELECT %X FROM %T x WHERE x.%K = y.%K) FROM q y WHERE %2 ORDER BY 1",
-                 // Without the plus, stock SQLite does not sort '3' and '3.0' if both equal the outer 3.
-                 "SELECT id, (SELECT x.id FROM p x WHERE x.%K = +y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
-                 "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
-                 "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
-                 "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",
-                 "SELECT id FROM %T x WHERE %W AND %C IN (SELECT %K FROM %T y WHERE %2) ORDER BY 1"});
+    return pick(
+        {"SELECT * FROM %T x WHERE %W ORDER BY %O %L", "SELECT * FROM %T x ORDER BY %O %L",
+         "SELECT %M AS b FROM %T x WHERE %W ORDER BY b%D %L", "SELECT DISTINCT x.%M FROM %T x WHERE %W ORDER BY 1%D %L",
+         "SELECT x.id FROM %T x WHERE %W AND %W ORDER BY 1",
+         "WITH x AS (SELECT * FROM %T y WHERE %2) SELECT x.* FROM x WHERE %W ORDER BY %O %L",
+         "SELECT x.*, y.id FROM %T x %J %T y ON y.%K = %C AND %2 WHERE %W ORDER BY %O, y.id %L",
+         "SELECT x.id, y.id FROM %T y %J %T x ON %C = y.%K AND %W WHERE %2 ORDER BY %O, y.id %L",
+         "SELECT x.id, y.id FROM p x, q y WHERE x.a = y.n AND %W AND %2 OR x.a = y.n AND %W ORDER BY 1, 2",
+         "SELECT id, x.a FROM p x %J q y USING (id) WHERE %2 ORDER BY %O %L", "SELECT %X, %X FROM %T x WHERE %W",
+         // Without the plus, stock SQLite does not sort '3' and '3.0' if both equal the outer 3.
+         "SELECT id, (SELECT %X FROM %T x WHERE x.%K = +y.%K) FROM q y WHERE %2 ORDER BY 1",
+         "SELECT id, (SELECT x.id FROM p x WHERE x.%K = +y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
+         "SELECT DISTINCT x.%M, x.%M FROM %T x WHERE %W ORDER BY 1%D, 2",
+         "SELECT x.id, y.id FROM (SELECT * FROM p x ORDER BY %O LIMIT 15) x %J q y ON y.%K = %C WHERE %W ORDER BY 1, 2",
+         "SELECT x.id, y.id FROM p x %J q y ON y.%K = x.a WHERE %2 AND NOT EXISTS (SELECT 1 FROM q WHERE b = x.%K) ORDER BY 1, 2",
+         "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
+         "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
+         "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",
+         "SELECT id FROM %T x WHERE %W AND %C IN (SELECT %K FROM %T y WHERE %2) ORDER BY 1"});
   }
 
   Random random_;

@@ -153,17 +153,90 @@ TEST_CASE_FIXTURE(Authors, "joins, subqueries, lists and cascades are batched") 
   cost("SELECT count(*) FROM book", "250\n");
 }
 
+TEST_CASE_FIXTURE(Authors,
+                  "computed keys are batched, and so are those from lists, subqueries, temporary tables and changed rows") {
+  std::string list = "0";
+  std::string rows = "(0)";
+  for (int i = 1; i < 100; ++i) list += fmt::format(",{}", i * 77 % 200), rows += fmt::format(",({})", i * 77 % 200);
+  run(*session, "CREATE TEMP TABLE picked AS SELECT friend AS value FROM author WHERE id < 100");
+  const std::string books = " CROSS JOIN book b ON b.author = ";
+  for (const std::string& source : {
+           "author a" + books + "a.id * 77 % 200 WHERE a.id < 100",
+           "json_each('[" + list + "]')" + books + "value",
+           "(VALUES " + rows + ") v" + books + "v.column1",
+           "generate_series(1, 100) g" + books + "CAST(g.value * 77 % 200 AS TEXT)",
+           "author a, json_each(json_array(a.friend, 199 - a.friend)) j" + books + "j.value WHERE a.id < 50",
+           "(SELECT friend FROM author ORDER BY name || '' LIMIT 100) s" + books + "s.friend",
+           "picked" + books + "value",
+       }) {
+    CAPTURE(source);
+    CHECK(cost("SELECT count(pages) FROM " + source, "500\n").reads() < 10);
+  }
+  CHECK(cost("WITH v(k) AS (VALUES " + rows + ") SELECT count(pages) FROM v" + books + "k", "500\n").reads() < 10);
+  CHECK(cost("UPDATE author SET n = (SELECT count(pages) FROM book WHERE author = friend)", "").reads() < 10);
+  database.kv.reset_counters();
+  const std::vector<sql::Parameter> values{{"", "[" + list + "]"}, {"", -1}};
+  CHECK(run(*session, "SELECT count(pages) FROM json_each(?)" + books + "(value-?) % 200", values) == "500\n");
+  CHECK(database.kv.counters().reads() < 10);
+}
+
+TEST_CASE_FIXTURE(Authors,
+                  "key queries skip outer rows that will be dropped, and neither fail a statement nor keep it from ending") {
+  const auto filtered = cost("SELECT count(stars) FROM book b CROSS JOIN review ON book = b.id WHERE pages LIKE '%7'", "200\n");
+  CHECK(filtered.rows < 1600);
+  cost("SELECT count(*) FROM (SELECT 1 FROM author a CROSS JOIN book ON author = json(iif(a.id < 12, friend, '{')) LIMIT 50)",
+       "50\n");
+  cost(
+      "WITH RECURSIVE g(n) AS (VALUES(1) UNION ALL SELECT n + 1 FROM g) "
+      "SELECT 1 FROM g CROSS JOIN book ON id = n * 77 WHERE n < 12 LIMIT 1 OFFSET 9",
+      "1\n");
+}
+
+TEST_CASE_FIXTURE(Authors, "the rows of a list are locked together") {
+  script(*session,
+         "BEGIN; DELETE FROM book WHERE id = 0; INSERT INTO book VALUES (1000, 2, 0, 1), (1001, 3, 0, 1), (1002, 4, 0, 1);");
+  session->lock_reads(env::LockMode::update);
+  CHECK(
+      cost("SELECT count(pages + 0) FROM book WHERE author IN (SELECT value * 2 FROM generate_series(0, 49))", "251\n").reads() <
+      10);
+}
+
+TEST_CASE("a statement that writes the table that it searches without an index reads it a constant number of times") {
+  Database database;
+  const auto session = database.session();
+  Stock stock;
+  const std::string fill = R"(
+    CREATE TABLE t(id INTEGER PRIMARY KEY, k INT, n INT);
+    CREATE TABLE event(k INT);
+    CREATE TRIGGER apply AFTER INSERT ON event BEGIN
+      INSERT INTO t VALUES (2000 + new.k, new.k % 3, (SELECT sum(id) FROM t WHERE k = new.k % 5));
+      UPDATE t SET k = k * 7 % 300, n = (SELECT id FROM t WHERE id < 9000 ORDER BY id DESC LIMIT 1 OFFSET 40) WHERE k = new.k + 5;
+      DELETE FROM t WHERE k = new.k * 11 + 5;
+    END;
+    WITH RECURSIVE g(n) AS (VALUES(1) UNION ALL SELECT n + 1 FROM g WHERE n < 600) INSERT INTO t SELECT n, n * 77 % 300, 0 FROM g;)";
+  REQUIRE(script(*session, fill) == "");
+  REQUIRE(stock.script(fill + "PRAGMA automatic_index = OFF;") == "");
+  for (const char* const change : {"UPDATE t SET k = (k + 9) % 300, n = (SELECT sum(id) FROM t o WHERE o.k = t.k)",
+                                   "INSERT INTO event SELECT id FROM t WHERE id <= 300"}) {
+    CAPTURE(change);
+    database.kv.reset_counters();
+    CHECK(run(*session, change) == stock.run(change));
+    CHECK(database.kv.counters().reads() < 150);
+    CHECK(run(*session, "SELECT * FROM t") == stock.run("SELECT * FROM t"));
+  }
+}
+
 TEST_CASE_FIXTURE(Authors, "look-ups stay batched after own writes, and a few of them do not load the table") {
-  const auto few =
-      cost("SELECT sum((SELECT sum(stars) FROM review WHERE book = value * 377 % 1000)) FROM generate_series(1, 12)", "24\n");
+  const auto few = cost(
+      "SELECT sum((SELECT sum(stars) FROM review WHERE book = (SELECT value * 377 % 1000))) FROM generate_series(1, 12)", "24\n");
   CHECK(few.rows == 24);
   script(*session, "BEGIN; UPDATE book SET pages = 1, year = year + id % 2;");
   CHECK(cost("SELECT sum(pages) FROM author a CROSS JOIN book b ON b.author = a.friend", "1000\n").reads() <= 5);
 }
 
 TEST_CASE_FIXTURE(Authors, "R7: rows that were only guessed cause no conflict, and those that were used do") {
-  // Each reads the books of even authors: by prediction, by reading on, and from the loaded table.
-  for (const std::string key : {"a.id", "a.id * 2 % 200", "a.id * 77 % 200"}) {
+  // Each reads the books of even authors: by prediction, by a key query, by reading on, and from the loaded table.
+  for (const std::string key : {"a.id", "a.id * 77 % 200", "(SELECT a.id * 2 % 200)", "(SELECT a.id * 77 % 200)"}) {
     CAPTURE(key);
     const std::string query = "SELECT sum(pages) FROM author a CROSS JOIN book b ON b.author = " + key + " WHERE a.id % 2 = 0";
     CHECK_FALSE(conflicts(query, "UPDATE book SET pages = pages + 1 WHERE author % 2 = 1"));
