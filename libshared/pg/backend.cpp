@@ -24,6 +24,18 @@ namespace ddb::pg {
 
 namespace {
 
+/// Where EXECUTE begins in EXPLAIN [options] EXECUTE; zero: it is another statement.
+size_t explained_execute(std::string_view text) {
+  sql::Lexer lexer{text};
+  sql::Token token = lexer.next();
+  const auto is = [&](std::string_view word) { return sql::equal_nocase(text.substr(token.offset, token.size), word); };
+  if (!is("EXPLAIN")) return 0;
+  if (token = lexer.next(); is("("))
+    while (token.kind != sql::TokenKind::end && !is(")") && !is("SELECT")) token = lexer.next();
+  while (is(")") || is("ANALYZE") || is("ANALYSE") || is("VERBOSE") || is("ROUTE")) token = lexer.next();
+  return is("EXECUTE") ? token.offset : 0;
+}
+
 /// Characters of UTF-8: bytes that continue none.
 size_t count_characters(std::string_view text) {
   return static_cast<size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; }));
@@ -159,6 +171,20 @@ SqlResult<std::shared_ptr<Statement>> Backend::make_statement(std::string_view t
   if (session_ && !failed_)
     if (auto known = session_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
   if (nests_too_deeply(text)) return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
+  if (const size_t at = explained_execute(text); at > 0) {
+    auto execute = make_statement(text.substr(at));
+    if (!execute && execute.error().position) execute.error().position->offset += at;
+    const auto* const command = execute ? std::get_if<ExecuteCommand>(&(*execute)->command) : nullptr;
+    if (command == nullptr) return execute;
+    const auto prepared = find_statement(command->name);
+    if (!prepared) return std::unexpected(prepared.error());
+    if (!(*prepared)->is_sql()) return refuse("0A000", "EXPLAIN is not supported for this prepared statement");
+    auto shown = planned(std::string{text.substr(0, at)} + (*prepared)->text, (*prepared)->parameter_types);
+    if (!shown) return shown.error().position.reset(), shown;
+    auto statement = Statement::of_command(text, *command);
+    statement->shown = *std::move(shown);
+    return statement;
+  }
   if (!session_ && !failed_ && sql::find_as_of(sql::parse_statement(text))) (void)ready_session();  // which knows dropped tables
   auto schema = with_temporaries();
   if (auto past = session_ && !failed_ ? session_->past_schema(text) : nullptr) schema = joined(shown(std::move(past)));

@@ -333,7 +333,16 @@ Backend::Tag Backend::dispatch(Statement& statement, std::span<const sql::Parame
             if (!kept) return std::unexpected(kept.error());
             return "PREPARE";
           },
-          [&](const ExecuteCommand& command) { return run_prepared(command, rows, alone); },
+          [&](const ExecuteCommand& command) -> Tag {
+            if (!statement.shown) return run_prepared(command, rows, alone);
+            // EXPLAIN EXECUTE: the explanation stands in for the prepared statement, which may be another one by now.
+            const auto current = make_statement(statement.text);
+            if (!current) return std::unexpected(current.error());
+            auto prepared = std::exchange(statements_.at(command.name), (*current)->shown);
+            auto tag = run_prepared(command, rows, alone);
+            statements_[command.name] = std::move(prepared);
+            return tag;
+          },
           [&](const LockCommand& command) { return lock_tables(command, alone); },
           [&](const BeginCommand& command) { return begin(command); },
           // Cursors go first: nobody will ask for the rows that they have yet to compute.

@@ -2,7 +2,6 @@
 
 import csv
 import io
-import re
 import sqlite3
 import threading
 import time
@@ -119,15 +118,14 @@ class PgEngine(Engine):
         self.cursor.copy_expert(f"COPY {table} FROM STDIN (FORMAT csv)", text)
 
     def execute(self, statement: Statement, prefix: str = "") -> None:
-        if prefix or not statement.parameters:  # ddb has no EXPLAIN EXECUTE
-            values: list[str] = [self.cursor.mogrify("%s", [value]).decode() for value in statement.parameters]
-            self.cursor.execute(prefix + re.sub(r"\$(\d)", lambda mark: values[int(mark[1]) - 1], statement.sql))
+        if not statement.parameters:
+            self.cursor.execute(prefix + statement.sql)
             return
         # The driver would put the values into the text, where a planner sees them.
         if statement.name not in self.prepared:
             self.cursor.execute(f"PREPARE {statement.name} AS {statement.sql}")
             self.prepared.add(statement.name)
-        self.cursor.execute(f"EXECUTE {statement.name} %s", [statement.parameters])
+        self.cursor.execute(f"{prefix}EXECUTE {statement.name} %s", [statement.parameters])
 
     def cancel(self) -> None:
         self.connection.cancel()

@@ -78,6 +78,16 @@ TEST_CASE("gin: conditions on jsonb and arrays read few rows") {
   CHECK(rows(talk, R"(EXECUTE find('{"k9": 1}'))") == "9");
   CHECK(talk.ask(parse("", "EXPLAIN SELECT id FROM t WHERE doc @> $1") + bound("", "", {"{}"}) + execute("") + sync_point())
             .contains("t_doc_idx"));
+  CHECK(rows(talk, "EXPLAIN (COSTS OFF) EXECUTE find('[1]')").contains("t_doc_idx"));
+  CHECK(
+      talk.ask(parse("", "EXPLAIN EXECUTE find('[1]')") + bound("", "", {}) + execute("") + sync_point()).contains("t_doc_idx"));
+  CHECK(rows_read_by(talk, R"(EXECUTE find('{"k9": 1}'))") == 2);
+  CHECK(rows(talk, "EXPLAIN EXECUTE lost").contains("26000"));
+  CHECK(rows(talk, "EXPLAIN EXECUTE find(1, 2)").contains("42601"));
+  CHECK(rows(talk, "SELECT sum(id) FROM t WHERE doc ? 'all'") == "80200");
+  CHECK(rows(talk, "SELECT id FROM t WHERE doc ? 'all' ORDER BY id LIMIT 3 OFFSET 63") == "64 65 66");
+  CHECK(rows(talk, "SELECT id FROM t WHERE doc ? 'all' ORDER BY id DESC LIMIT 2") == "400 399");
+  CHECK(rows_read_by(talk, "SELECT id FROM t WHERE doc ? 'all' LIMIT 5") < 400);
   CHECK(rows(talk, "EXECUTE find(NULL)").empty());
   CHECK(rows_read_by(talk, "DELETE FROM t WHERE ids @> '{9}'") < 10);
   CHECK(does(talk, "INSERT INTO t (id, doc) VALUES (0, jsonb_build_object('long', repeat('x', 100000)))"));

@@ -2,6 +2,7 @@
 #include "pg/type/small_decimal.hpp"
 
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <cmath>
 #include <string>
@@ -64,4 +65,24 @@ TEST_CASE("small decimals: sums go on beyond 64 bits, and windows drop the scale
         "900000000000000000.25");
   CHECK(rows(talk, "SELECT sum(x::numeric) OVER (ORDER BY x ROWS 1 PRECEDING) FROM unnest('{1.125,2.5,3,4,NaN}'::text[]) x") ==
         "1.125 3.625 5.5 7 NaN");
+}
+
+TEST_CASE("small decimals: sums of packed formulas equal those of single operations") {
+  Talk talk;
+  Random random{2};
+  REQUIRE(does(talk, "CREATE TABLE t (k int, a numeric(15, 2), b numeric, i bigint)"));
+  REQUIRE(does(talk, "INSERT INTO t VALUES (0, NULL, 1, 1), (1, 1, 'NaN', 1), (2, 1, 'Infinity', 1), (3, 1, 1e30, NULL)"));
+  REQUIRE(does(talk, "INSERT INTO t SELECT 4, 9999999999999.99, 200, 200000000000000000 FROM generate_series(1, 99)"));
+  for (int row = 0; row < 60; ++row) {
+    const std::string number = std::to_string(random.below(uint64_t{1} << random.below(40)));
+    const std::string other = random_decimal_text(random);
+    REQUIRE(does(talk, fmt::format("INSERT INTO t VALUES ({0}, -{1}.5, {2}, {1})", row / 2, number, other)));
+  }
+  const std::string query =
+      "SELECT sum(a), avg(a * b), sum(a * (1 - b) * (1.10 + a)), sum(i - a), sum(i), sum(DISTINCT a + 1), sum(sum(a)) OVER (), "
+      "(SELECT max(s) FROM (SELECT sum(a * 2) OVER (ORDER BY a ROWS 1 PRECEDING) s FROM t) w) FROM t GROUP BY k ORDER BY k";
+  const std::string packed = rows(talk, query);
+  REQUIRE_MESSAGE(!packed.starts_with("E "), packed);
+  REQUIRE(does(talk, "PRAGMA disabled_mechanisms = 'numeric_sums'"));
+  CHECK(rows(talk, query) == packed);
 }
