@@ -88,6 +88,7 @@ class QueryGrammar {
          "SELECT x.id, y.id FROM %T y %J %T x ON %C = y.%K AND %W WHERE %2 ORDER BY %O, y.id %L",
          "SELECT x.id, y.id FROM p x, q y WHERE x.a = y.n AND %W AND %2 OR x.a = y.n AND %W ORDER BY 1, 2",
          "SELECT id, x.a FROM p x %J q y USING (id) WHERE %2 ORDER BY %O %L", "SELECT %X, %X FROM %T x WHERE %W",
+         "SELECT %X FROM %T x WHERE x.%K = %V",
          // Without the plus, stock SQLite does not sort '3' and '3.0' if both equal the outer 3.
          "SELECT id, (SELECT %X FROM %T x WHERE x.%K = +y.%K) FROM q y WHERE %2 ORDER BY 1",
          "SELECT id, (SELECT x.id FROM p x WHERE x.%K = +y.%K ORDER BY %O LIMIT 1) FROM q y WHERE %2 ORDER BY 1",
