@@ -79,7 +79,7 @@ TEST_CASE("small decimals: sums of packed formulas equal those of single operati
     REQUIRE(does(talk, fmt::format("INSERT INTO t VALUES ({0}, -{1}.5, {2}, {1})", row / 2, number, other)));
   }
   const std::string query =
-      "SELECT sum(a), avg(a * b), sum(a * (1 - b) * (1.10 + a)), sum(i - a), sum(i), sum(DISTINCT a + 1), sum(sum(a)) OVER (), "
+      "SELECT sum(a), avg(a * b), sum(a * (1 - b) * (1.10 + a)), sum(i - a), avg(i), sum(DISTINCT a + 1), sum(sum(a)) OVER (), "
       "(SELECT max(s) FROM (SELECT sum(a * 2) OVER (ORDER BY a ROWS 1 PRECEDING) s FROM t) w) FROM t GROUP BY k ORDER BY k";
   const std::string packed = rows(talk, query);
   REQUIRE_MESSAGE(!packed.starts_with("E "), packed);
