@@ -46,7 +46,7 @@ class BatchEvaluation {
       if (done && request_.follow) done = follow_new_entries();
       if (!done) return std::unexpected(done.error());
     }
-    if (hull_) context_.floor->raise(*hull_, request_.read_ts);
+    if (hull_ && DDB_KEEPS("R7.floor")) context_.floor->raise(*hull_, request_.read_ts);
     if (request_.newest) reply_.read_ts = request_.read_ts;  // X2
     return std::move(reply_);
   }
@@ -125,7 +125,7 @@ class BatchEvaluation {
       key.assign(request_.follow->row_prefix).append(parts);
       if (codec::is_logical(key)) key = codec::stored_key(key);
       if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !env::contains(context_.range, key)) continue;
-      if (context_.latches != nullptr && context_.latches->is_held(key)) continue;
+      if (context_.latches != nullptr && context_.latches->is_held(key) && DDB_KEEPS("R8")) continue;
       if (auto read = read_key(key, row_selector_, row); !read) return std::unexpected(read.error());
     }
     return {};

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "env/span.hpp"
 
 namespace ddb::txn {
@@ -175,8 +176,9 @@ void get_together(const ReadRunner& runner, std::vector<env::KeyGroup> groups,
       const Bytes& key = group.keys[range.second.front()];
       proto::ReadRequest request;
       for (const size_t i : range.second) request.keys.push_back(group.keys[i]);
-      const uint64_t id = group.lock.mode == env::LockMode::none ? coordinator.read(key, std::move(request))
-                                                                 : coordinator.lock(std::move(request.keys), group.lock, false);
+      const uint64_t id = group.lock.mode == env::LockMode::none
+                              ? coordinator.read(key, std::move(request))
+                              : coordinator.lock(std::move(request.keys), group.lock, !DDB_KEEPS("K18"));
       ++read->pending;
       runner.await(id, key, [read, &group, places = std::move(range.second)](Result<proto::ReadReply> reply) {
         read->take(group, places, std::move(reply));
