@@ -117,7 +117,13 @@ TEST_CASE("R1: within the slack nobody asks; above it somebody does") {
   CHECK(group.answered(near));
   CHECK(group.host().wanted.empty());
   group.machine().tick();
-  CHECK(group.host().wanted.size() == 1);  // what was heard must not get old
+  CHECK(group.host().wanted.empty());
+  group.now += 2 * slack;
+  group.machine().look_ahead(Timestamp{group.now}, true);  // the timestamps for closing keep what was heard fresh
+  CHECK(group.answered(group.send(DataGroup::get(Timestamp{group.now + slack}, {"k"}))));
+  CHECK(group.answered(group.send(DataGroup::get({}, {"k"}))));
+  group.machine().tick();
+  CHECK(group.host().wanted.size() == 1);  // R3: to settle the floor of a read as of now
   group.give();
   group.machine().tick();
   CHECK(group.host().wanted.empty());  // nobody needs it
