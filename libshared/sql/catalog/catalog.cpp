@@ -75,6 +75,7 @@ struct Catalog::Impl {
   std::atomic<bool> used = true;  // since the last rest()
   std::function<void()> wake;     // while it rests
   Instant swept{};                // tick() alone
+  int64_t ticks = 0;              // the same
 };
 
 SchemaPin::SchemaPin(SchemaPin&& other) noexcept
@@ -274,6 +275,9 @@ Result<void> Catalog::tick() {
   if (impl_->ticking.exchange(true)) return {};
   auto done = impl_->gateway.tick();
   if (done) done = impl_->clients.tell(impl_->gateway.name(), impl_->gateway.lease());
+  // While transactions are open it does not rely on the watch, and looks for a question as often as for a new schema.
+  const auto ticks_per_look = std::max<int64_t>(impl_->options.refresh_interval / CatalogOptions{}.refresh_interval, 1);
+  if (++impl_->ticks % ticks_per_look == 0 && impl_->gateway.has_pins()) impl_->open_writers.look_soon();
   if (done) done = impl_->open_writers.tick();
   impl_->is_migrating = !impl_->gateway.schema()->open.empty();
   if (done && impl_->is_migrating) done = impl_->use.tell(impl_->gateway.name(), impl_->gateway.lease(), impl_->options.now());

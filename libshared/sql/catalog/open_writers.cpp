@@ -75,8 +75,7 @@ Result<void> OpenWriters::tick() {
   const LeaseId lease = gateway_.lease();
   const bool is_enlisted = enlisted_ == lease.value;
   if (has_news) answered_ = {};  // so that a failed answer is repeated
-  // With open writers it does not rely on the watch.
-  if (!has_writers && !has_news && !(is_enlisted && is_asked_)) return {};
+  if (!has_news && !(is_enlisted ? is_asked_.load() : has_writers)) return {};
   is_asked_ = false;
   const auto failed = [&](const Error& error) {
     is_asked_ = true;
