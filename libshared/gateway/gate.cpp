@@ -13,6 +13,9 @@ sql::SqlResult<void> Gate::Pass::enter(const Account& account, std::string_view 
   stake_ = holds_locks ? Stake::work : in_transaction ? of_transaction : Stake::none;
   statement_ = {.id = account.session, .arrived = arrived, .timeout = timeout, .refusable = stake_ == Stake::none};
   interrupted_ = false;
+  // It has spent its time behind others: in its client's pipeline, or waiting for this thread.
+  if (timeout > Duration{} && net::Loop::now() >= arrived + timeout && classify(account, text))
+    gate_->admission_.end(statement_, AdmissionOutcome::missed, net::Loop::now());
   if (!gate_->admission_.is_idle() && classify(account, text))
     if (auto admitted = await_turn(); !admitted) return admitted;
   *state_ = {.deadline = timeout > Duration{} ? arrived + timeout : Instant::max()};

@@ -286,7 +286,8 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   void answer_question(std::optional<uint32_t> asked, const AskCall& ask) {
     const uint32_t id = asked.value_or(0);
-    const auto ready = open_session();
+    auto ready = open_account();
+    if (ready) ready = open_session();
     const auto reply = [&]() -> sql::SqlResult<Bytes> {
       if (!ready) return std::unexpected(ready.error());
       if (ask.what == AskCall::What::describe) {
@@ -305,39 +306,59 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     answer(asked, [&](uint32_t) { return reply ? *reply : encode_error(id, reply.error()); });
   }
 
+  sql::SqlResult<void> open_account() {
+    if (session_) return {};
+    const auto as = role();
+    if (!as) return std::unexpected(sql_error(as.error()));
+    account_.emplace(id_, Protocol::rpc, *as, cli::valid_utf8(newcomer_.role), rpc_database, [this] { return session_ && session_->waits_for_lock(); });
+    return {};
+  }
+
+  /// After open_account().
   sql::SqlResult<void> open_session() {
     if (!session_) {
-      const auto as = role();
-      if (!as) return std::unexpected(sql_error(as.error()));
       sql::SessionOptions with;
-      with.role = *as;
+      with.role = account_->role;
       if (server_.options.log_ins != nullptr) with.audit = server_.options.log_ins->audit_of(newcomer_);
       auto session = server_.options.open_session(std::move(with));
       if (!session) return std::unexpected(sql_error(session.error()));
       session_ = *std::move(session);
       session_->identify(id_);
-      account_.emplace(id_, Protocol::rpc, *as, cli::valid_utf8(newcomer_.role), rpc_database, [this] { return session_->waits_for_lock(); });
     }
     return {};
   }
 
+  /// A session costs more than a short statement. It is opened after admission, or clients that time out and connect again would keep the gateway busy.
+  sql::SqlResult<sql::StatementResult> admit_and_execute(const ExecuteCall& call, sql::RowSink& rows) {
+    if (!session_ && timeout_ > Duration{}) {
+      server_.options.sleep(std::chrono::milliseconds{1});  // so that a close behind the request is seen
+      if (closed_) arrived_ -= timeout_;                    // its time has passed in the listener's backlog
+    }
+    if (auto admitted = pass_.enter(*account_, call.sql, arrived_, timeout_, in_transaction()); !admitted) return std::unexpected(admitted.error());
+    auto ready = open_session();
+    if (closed_) ready = std::unexpected(sql_error(interrupted));
+    auto result = ready ? session_->execute(call.sql, call.parameters, rows) : std::unexpected(ready.error());
+    pass_.leave(*account_, call.sql, result.has_value());
+    return result;
+  }
+
+  uint64_t rows_examined() const { return session_ ? session_->rows_examined() : 0; }
+
   sql::SqlResult<sql::StatementResult> execute(const ExecuteCall& call, sql::RowSink& rows) {
-    if (auto opened = open_session(); !opened) return std::unexpected(opened.error());
+    if (auto opened = open_account(); !opened) return std::unexpected(opened.error());
     if (closed_) return std::unexpected(sql_error(interrupted));
     statement_ = shown_part(std::string_view{call.sql}.substr(std::min(call.sql.find_first_not_of(" \t\r\n"), call.sql.size())));
     statement_at_ = unix_microseconds();
-    if (!session_->in_transaction()) transaction_at_ = statement_at_;
+    if (!in_transaction()) transaction_at_ = statement_at_;
     Statements::Run measured{server_.options.statements, *account_};
-    const uint64_t before = session_->rows_examined();
+    const uint64_t before = rows_examined();
     executing_ = true;
     watch_deadline();
-    const auto admitted = pass_.enter(*account_, call.sql, arrived_, timeout_, session_->in_transaction());
-    auto result = admitted ? session_->execute(call.sql, call.parameters, rows) : std::unexpected(admitted.error());
-    if (admitted) pass_.leave(*account_, call.sql, result.has_value());
+    auto result = admit_and_execute(call, rows);
     if (!result && is_late() && result.error().error.message == interrupted.message)
       result.error() = {{Code::failed, "the statement has timed out", "allow more time, or try again later", {}}, "57014", {}};
     executing_ = false;
-    const uint64_t examined = session_->rows_examined() - before;
+    const uint64_t examined = rows_examined() - before;
     if (result) {
       measured.end({.text = call.sql, .rows = std::max<uint64_t>(result->rows, result->changes), .examined = examined});
     } else {
@@ -369,7 +390,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   LoginAttempt newcomer_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come
   std::optional<uint64_t> role_;
-  std::optional<Account> account_;  // with the session
+  std::optional<Account> account_;  // from the first statement on
   std::string statement_;           // the last one
   const int64_t connected_at_ = unix_microseconds();
   int64_t transaction_at_ = 0;

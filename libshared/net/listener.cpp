@@ -119,12 +119,25 @@ struct Listener::Impl : std::enable_shared_from_this<Impl> {
     });
   }
 
+  /// One connection for each turn of a busy loop would leave the others in the backlog until their clients have given up.
+  void take_backlog(Stream::socket socket) {
+    constexpr int batch_max = 64;
+    boost::system::error_code none_left;
+    acceptor.non_blocking(true, none_left);
+    for (int taken = 1;; ++taken) {
+      if (options.shared) options.shared->deal(socket.release());
+      else take(std::move(socket));
+      if (closed || none_left || taken == batch_max) return;
+      socket = acceptor.accept(none_left);
+      if (none_left) return;
+    }
+  }
+
   void accept() {
     acceptor.async_accept([self = shared_from_this()](const boost::system::error_code& error, Stream::socket socket) {
       if (self->closed) return;
       if (!error) {
-        if (self->options.shared) self->options.shared->deal(socket.release());
-        else self->take(std::move(socket));
+        self->take_backlog(std::move(socket));
         if (!self->closed) self->accept();
       } else {
         self->retry.after(accept_retry, [impl = self.get()] { impl->accept(); });

@@ -8,21 +8,22 @@ namespace {
 
 constexpr size_t lanes_max = 1024;
 constexpr int misses_to_act = 4;
+constexpr int misses_to_lift = 10;  // the first ones still wait behind the work from before the limit
 constexpr double first_limit = 2;
 constexpr double limit_step = 0.5;
-constexpr int slack_parts = 6;  // running beside others may use one such part of the time that a statement has to spare
+constexpr int slack_parts = 4;  // running beside others may use one such part of the time that a statement has to spare
 constexpr Duration giving_up_min = std::chrono::milliseconds{100};  // a client that leaves sooner has other reasons
 constexpr Duration retry_after_max = std::chrono::minutes{1};
 // In timeouts of the lane:
 constexpr int wait_timeouts = 2;
-constexpr int retry_timeouts = 4;
+constexpr int retry_timeouts = 8;
 constexpr int calm_timeouts = 10;
 
 }  // namespace
 
 Instant Admission::Lane::latest_start(const Statement& statement) const {
   const Duration time = statement.timeout > Duration{} ? statement.timeout : timeout;
-  return statement.arrived + std::clamp(time - 3 * usual, time / 8, time * 2 / 3);
+  return statement.arrived + std::clamp(time - usual * 5 / 2, time / 8, time * 2 / 3);
 }
 
 /// OV1.
@@ -37,7 +38,9 @@ void Admission::Lane::adjust(Duration ran, bool missed, Instant now) {
   if (!missed) fastest = std::min(fastest, ran);
   usual += (ran - usual) / 8;
   const Duration alone = fastest < timeout ? fastest : Duration{};
-  if (ran <= alone + (timeout - alone) / slack_parts) {
+  const bool is_fast = ran <= alone + (timeout - alone) / slack_parts;
+  if (is_fast && missed) return;  // its client had nearly given up before it began
+  if (is_fast) {
     misses = 0;
     if (static_cast<double>(running.size() + 2) > limit) limit += growth;
     // It speeds up again, unless a single statement more could make all of them late.
@@ -48,7 +51,7 @@ void Admission::Lane::adjust(Duration ran, bool missed, Instant now) {
   growth = limit_step / 8;
   misses = missed && limit < 2 ? misses + 1 : 0;
   limit = std::max(limit - (missed ? 1 : limit_step / 2), 1.0);
-  if (misses < misses_to_act) return;
+  if (misses < misses_to_lift) return;
   limit = 0;
   exempt_until = now + calm_timeouts * timeout;
 }
@@ -58,7 +61,8 @@ void Admission::arrive(const Statement& statement, Instant now) {
   if (found == lanes_.end() || found->second.limit == 0 || statement.timeout > wait_timeouts * found->second.timeout)
     return decisions_.push_back({statement.id});
   Lane& lane = found->second;
-  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size());
+  // With a margin, because a refusal now is better than one after the wait.
+  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size()) * 5 / 4;
   if (lane.is_full && start > lane.latest_start(statement)) turn_down(lane, statement, now);
   else lane.waiting.push_back(statement);
   advance(lane, now);
@@ -136,7 +140,7 @@ void Admission::turn_down(Lane& lane, const Statement& statement, Instant now) {
   lane.troubled = now;
   const Instant earliest = now + lane.timeout / 4;
   lane.next_retry = std::max(lane.next_retry + lane.interval(), earliest);
-  if (lane.next_retry > now + retry_timeouts * lane.timeout) lane.next_retry = earliest;
+  if (lane.next_retry > now + retry_timeouts * lane.timeout) lane.next_retry -= retry_timeouts / 2 * lane.timeout;
   decisions_.push_back({statement.id, std::min(lane.next_retry - now, retry_after_max)});
 }
 

@@ -184,6 +184,23 @@ TEST_CASE("ping is answered while a statement runs; cancel ends it, or takes it 
   CHECK(has(client.ask(request(8, "execute", {"SELECT 8"})), "\"rows\":[[8]]"));
 }
 
+TEST_CASE("a statement ends at the session's timeout") {
+  Served served;
+  Client client{served};
+  CHECK(has(client.ask(request(0, "timeout", {"soon"})), "timeout takes milliseconds"));
+  CHECK(client.ask(request(1, "timeout", {}, {20})) == "[1,1,null,true]");
+  CHECK(client.ask(request(2, "timeout", {}, {0})) == "[1,2,null,true]");
+  client.ask(request(3, "execute", {"CREATE TABLE t (a INTEGER PRIMARY KEY)"}));
+  client.ask(request(4, "execute", {"INSERT INTO t VALUES (1), (2), (3)"}));
+  client.ask(request(5, "timeout", {}, {20}));
+  served.hold = true;
+  client.write(request(6, "execute", {"SELECT * FROM t"}));
+  client.ask(request(7, "ping"));
+  net::Timer release{served.loop};
+  release.after(std::chrono::milliseconds{100}, [&] { served.hold = false; });
+  CHECK(has(client.next(), "the statement has timed out"));
+}
+
 TEST_CASE("a client that reads nothing for five minutes is disconnected, and its transaction rolled back") {
   Served served;
   Client watcher{served};

@@ -104,7 +104,9 @@ TEST_CASE("OV2: at five times the capacity, most of it is answered in time") {
       Group group{.clients = static_cast<int>(5s / cost), .cost = cost, .declares = variant != 1, .refusable = variant != 2};
       Load load;
       load.add(group);
-      load.run(20s);
+      load.run(5s);
+      group.refused = group.refused_at_once = 0;  // the first ones waited, because the rate was not known yet
+      load.run(15s);
       CHECK(group.answered >= 20s / cost * (cost < 500ms ? 80 : 50) / 100);
       CHECK((group.refused > 0) == (variant == 0));
       if (cost < 100ms) CHECK(group.refused_at_once >= group.refused / 2);
@@ -143,10 +145,20 @@ TEST_CASE_FIXTURE(Load, "OV2: after a stall the limit goes away, also far from t
   CHECK(admission.is_idle());
 }
 
+TEST_CASE_FIXTURE(Load, "OV2: the limit stays while the server works off what came before it") {
+  Group writes{250, 20ms};
+  add(writes);
+  is_stalled = true;
+  run(7s);
+  is_stalled = false;
+  run(5s);
+  CHECK(writes.answered >= 200);
+}
+
 TEST_CASE_FIXTURE(Load, "OV2: a limit that does not help is lifted") {
   Group hopeless{.clients = 20, .cost = 1ms, .distance = 2s};
   add(hopeless);
-  run(9s);
+  run(15s);
   hopeless.refused = 0;
   run(5s);
   CHECK(hopeless.refused == 0);
