@@ -67,6 +67,7 @@ Error to_error(const msgpack::object& map) {
     if (name == "message") error.message = value.as<std::string>();
     if (name == "hint") error.hint = value.as<std::string>();
   }
+  if (error.message == "the statement has timed out") error.code = Code::unavailable;  // as if this side had noticed first
   return error;
 }
 
