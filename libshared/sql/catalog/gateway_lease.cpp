@@ -141,6 +141,9 @@ Result<void> GatewayLease::all_know(uint32_t level) {
     const auto knows = at == known->entries.end() ? Result<uint32_t>{0} : codec::decode<uint32_t>(at->value);
     if (!knows) return fail(Code::bad_data, "metadata key " + at->key + " does not hold what it should");
     if (*knows >= level) continue;
+    const auto again = meta_.range(entry.key, {});
+    if (!again) return std::unexpected(again.error());
+    if (again->entries.empty()) continue;  // it has left between the two lists
     const auto address = meta_.range(Bytes{proto::gateway_address_prefix} + gateway, {});
     const std::string where = address && !address->entries.empty() ? " at " + address->entries.front().value : "";
     return fail(Code::refused, "gateway " + gateway + where + " runs a program that is too old for this",

@@ -230,6 +230,20 @@ TEST_CASE("SC11: no migration begins while a gateway lives whose program knows n
   CHECK(world.other->open_migration(order));
 }
 
+TEST_CASE("SC11: a gateway that leaves while the level is raised is not taken for an old one") {
+  for (int last = 1, requests = 1; last <= requests; ++last) {
+    TwoGateways world;
+    auto& meta = world.database.meta;
+    const LeaseId lease = meta.grant(60'000).value();
+    REQUIRE(meta.txn({}, {{.key = "gateway/brief", .value = codec::encode(UINT64_MAX), .end = {}, .lease = lease},
+                          {.key = "knows/brief", .value = codec::encode(UINT32_MAX), .end = {}, .lease = lease}}));
+    requests = 0;
+    meta.on_request = [&](const char*) { return ++requests == last ? meta.revoke(lease) : Result<void>{}; };
+    CHECK(run(*world.one, "CREATE ROLE ada").empty());
+    meta.on_request = nullptr;
+  }
+}
+
 TEST_CASE("SC11: rights do not commit with rows while a gateway lives that would lose them, should it settle the outcome") {
   TwoGateways world;
   auto& meta = world.database.meta;
