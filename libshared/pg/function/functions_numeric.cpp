@@ -70,8 +70,14 @@ std::optional<double> infinite_numeric(const Call& call, int i) {
   return call.type(i) == SQLITE_TEXT ? infinity_named(std::get<std::string_view>(call.view(i))) : std::nullopt;
 }
 
-/// Runs `finite`, unless an operand is infinite. Then `limit` gives the result, which depends only on the sign of a finite operand.
-/// So doubles do, and the result is NaN, an infinity, 0, 1 or -1.
+/// A small double that acts as `number` does beside an infinity: it has its sign, its side of 1, and is odd, even or a fraction alike.
+double representative(const Decimal& number) {
+  if (number.is_negative()) return -representative(number.negated());
+  if (number <= Decimal{1}) return number.is_zero() ? 0 : number == Decimal{1} ? 1 : 0.5;
+  return number.cut(0) != number ? 1.5 : number.remainder(Decimal{2}).is_zero() ? 2 : 3;
+}
+
+/// Runs `finite`, unless an operand is infinite. Then `limit` gives the result, which is NaN, an infinity, 0, 1 or -1.
 template <void (*finite)(const Call&), Result<double> (*limit)(double, double)>
 void extended(const Call& call) {
   if (!infinite_numeric(call, 0) && (call.count() < 2 || !infinite_numeric(call, 1))) return finite(call);
@@ -80,7 +86,7 @@ void extended(const Call& call) {
     const auto infinite = infinite_numeric(call, i);
     const auto number = infinite ? std::nullopt : decimal(call, i);
     if (!infinite && !number) return;
-    operands.at(i) = infinite ? *infinite : number->is_zero() ? 0 : number->is_negative() ? -1 : 1;
+    operands.at(i) = infinite ? *infinite : representative(*number);
   }
   const auto result = limit(operands[0], operands[1]);
   if (!result) return call.fail(result.error().message);
@@ -102,6 +108,20 @@ Result<double> limit_of_exp(double a, double) { return std::exp(a); }
 Result<double> limit_of_root(double a, double) {
   return a < 0 ? fail(Code::failed, "cannot take square root of a negative number") : Result<double>{a};
 }
+Result<double> limit_of_remainder(double, double b) { return limit_of_quotient(NAN, b); }
+Result<double> limit_of_divisors(double, double) { return NAN; }
+Result<double> limit_of_power(double a, double b) {
+  if (a == 0 && b < 0) return fail(Code::failed, "zero raised to a negative power is undefined");
+  if (a < 0 && std::trunc(b) != b)
+    return fail(Code::failed, "a negative number raised to a non-integer power yields a complex result");
+  return std::pow(a, b);
+}
+Result<double> limit_of_logarithm(double base, double a) {
+  if (base < 0 || a < 0) return fail(Code::failed, "cannot take logarithm of a negative number");
+  if (base == 0 || a == 0) return fail(Code::failed, "cannot take logarithm of zero");
+  return a / base;
+}
+Result<double> limit_of_ln(double a, double) { return limit_of_logarithm(1, a); }
 
 template <Decimal (*compute)(const Decimal&, const Decimal&)>
 void of_two(const Call& call) {
@@ -139,6 +159,11 @@ Decimal floor(const Decimal& number, int) {
 Decimal ceiling(const Decimal& number, int) { return floor(number.negated(), 0).negated(); }
 Decimal size(const Decimal& number, int) { return number.is_negative() ? number.negated() : number; }
 Decimal sign(const Decimal& number, int) { return Decimal{number.is_zero() ? 0 : number.is_negative() ? -1 : 1}; }
+
+void numeric_modulo(const Call& call) {
+  if (infinite_numeric(call, 0) || !infinite_numeric(call, 1)) return extended<by_divisor<remainder>, limit_of_remainder>(call);
+  if (const auto number = decimal(call, 0)) give(call, *number);
+}
 
 void square_root(const Call& call) {
   const auto number = decimal(call, 0);
@@ -193,6 +218,10 @@ void numeric_logarithm(const Call& call) {
       call.count() > 1 ? std::log(near(decimal(call, 1).value_or(Decimal{}))) / std::log(near(*number)) : function(near(*number));
   const int weight = value == 0 ? 0 : static_cast<int>(std::log10(std::abs(value)));
   give_digits(call, value, std::max(16 - weight, number->scale()));
+}
+void numeric_log(const Call& call) {
+  if (call.count() == 1) return extended<numeric_logarithm<std::log10>, limit_of_ln>(call);
+  if (!call.null(1)) extended<numeric_logarithm<std::log10>, limit_of_logarithm>(call);
 }
 
 /// pg_numeric(x), with a scale to which it is rounded, and a precision that it has to fit.
@@ -571,7 +600,7 @@ constexpr std::array of_numbers{
     Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>},
     Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
     Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>},
-    Function{"pg_numeric_modulo", entry<by_divisor<remainder>>},
+    Function{"pg_numeric_modulo", entry<numeric_modulo>},
     Function{"pg_numeric_round", entry<extended<to_places<round>, limit_of_rounding>>},
     Function{"pg_numeric_trunc", entry<extended<to_places<truncate>, limit_of_rounding>>},
     Function{"pg_numeric_floor", entry<extended<to_places<floor>, limit_of_rounding>>},
@@ -579,23 +608,23 @@ constexpr std::array of_numbers{
     Function{"pg_numeric_abs", entry<extended<to_places<size>, limit_of_size>>},
     Function{"pg_numeric_sign", entry<extended<to_places<sign>, limit_of_sign>>},
     Function{"pg_numeric_sqrt", entry<extended<square_root, limit_of_root>>},
-    Function{"pg_numeric_power", entry<numeric_power>},
+    Function{"pg_numeric_power", entry<extended<numeric_power, limit_of_power>>},
     Function{"pg_numeric_exp", entry<extended<numeric_exp, limit_of_exp>>},
-    Function{"pg_numeric_ln", entry<numeric_logarithm<std::log>>},
-    Function{"pg_numeric_log", entry<numeric_logarithm<std::log10>>},
+    Function{"pg_numeric_ln", entry<extended<numeric_logarithm<std::log>, limit_of_ln>>},
+    Function{"pg_numeric_log", entry<numeric_log>},
     Function{"pg_divide", entry<quotient>},
-    Function{"div", strict<whole_quotient>},
+    Function{"div", strict<extended<whole_quotient, limit_of_quotient>>},
     Function{"gcd", strict<common_divisor>},
     Function{"lcm", strict<common_multiple>},
     Function{"pg_xor", entry<exclusive_or>},
-    Function{"pg_numeric_gcd", entry<numeric_common<false>>},
-    Function{"pg_numeric_lcm", entry<numeric_common<true>>},
+    Function{"pg_numeric_gcd", entry<extended<numeric_common<false>, limit_of_divisors>>},
+    Function{"pg_numeric_lcm", entry<extended<numeric_common<true>, limit_of_divisors>>},
     Function{"pg_shift_left", 3, strict<shift<true>>},
     Function{"pg_shift_right", 3, strict<shift<false>>},
     Function{"factorial", strict<factorial>},
     Function{"scale", strict<scale>},
     Function{"min_scale", strict<least_scale>},
-    Function{"trim_scale", strict<trim_scale>},
+    Function{"trim_scale", strict<extended<trim_scale, limit_of_rounding>>},
     Function{"width_bucket", 4, strict<width_bucket>},
     Function{"pg_modulo", entry<modulo>},
     Function{"pg_int2", 1, entry<to_integer<oid::int2>>}.steadily(),
