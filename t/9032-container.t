@@ -5,7 +5,8 @@
 #   DDB_TEST_ARCHIVE=$PWD/build/ddb-...tar.gz DDB_TEST_ROOT=/a/debootstrap/root prove t/9032-container.t
 test_seconds=900
 if [ -z "${DDB_TEST_APART-}" ] && unshare --mount --net true 2>/dev/null; then
-	DDB_TEST_APART=1 exec unshare --mount --net /bin/sh "$0" "$@"
+	# A container that has changed its user outlives its parent, but not this namespace of processes.
+	DDB_TEST_APART=1 exec unshare --mount --net --pid --kill-child --mount-proc /bin/sh "$0" "$@"
 fi
 . t/lib/tap.sh
 . "$top/t/lib/pg.sh"
@@ -49,7 +50,9 @@ start() {
 stop() {
 	for host; do
 		for file in "$host"/*.pid; do
-			pid=$(cat "$file") && kill "$(pgrep -P "$pid")" && wait "$pid" && rm "$file" || return
+			pid=$(cat "$file") && kill "$(pgrep -P "$pid")" && wait "$pid" && rm "$file" && continue
+			tail -v "${file%.pid}.err"
+			return 1
 		done
 	done
 }
