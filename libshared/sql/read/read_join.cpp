@@ -24,6 +24,11 @@ constexpr size_t subset_keys_max = 1000;
 constexpr size_t subset_bytes_max = 64 << 10;
 constexpr int subsets_max = 2;
 
+bool has_columns_of(const ReadPlan& wider, const ReadPlan& plan) {
+  const auto is_read = [&](uint32_t column) { return std::ranges::count(*wider.columns, column) > 0; };
+  return !wider.columns || (plan.columns && std::ranges::all_of(*plan.columns, is_read));
+}
+
 }  // namespace
 
 /// A subquery closes its cursor before the next one is used, which then gets the same loop.
@@ -190,6 +195,11 @@ Result<bool> ReadCursor::filter_by_window() {
   const KeyPiece& piece = pieces_.front();
   JoinLoop& join = loop();
   if (take_from(join.window, piece)) return true;
+  // A subquery about the siblings of an outer row asks for what the outer loop has just read.
+  for (ReadCursor* other : context_.cursors) {
+    const bool shares = index_ == nullptr && other != this && other->loop_ && &other->table_ == &table_;
+    if (shares && has_columns_of(*other->plan_, *plan_) && take_from(other->loop_->window, piece)) return true;
+  }
   if (!join.window.should_read(reader(), piece, join.batcher.expects_rows() ? instead_of_batches_with_rows : instead_of_batches))
     return false;
   Bytes select = index_ == nullptr && plan_->columns ? selection_of_columns(table(), *plan_->columns) : Bytes{};

@@ -288,3 +288,14 @@ TEST_CASE_FIXTURE(Authors,
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, 6)").contains("UNIQUE"));
   CHECK(script(*session, "DELETE FROM book WHERE id = 99; INSERT INTO prize(a, b) VALUES (5, 99);").contains("FOREIGN KEY"));
 }
+
+TEST_CASE_FIXTURE(Authors, "a subquery takes the rows that its outer loop has read of the same table") {
+  REQUIRE(script(*session, R"(
+    INSERT INTO book SELECT value, 0, 0, value FROM generate_series(1000, 4999);
+    INSERT INTO review SELECT value / 2, value % 2, 1 + value % 2 FROM generate_series(2000, 9999);)") == "");
+  const std::string better =
+      " FROM book b CROSS JOIN review r ON r.book = b.id WHERE pages >= 0 AND EXISTS (SELECT 1 FROM review s "
+      "WHERE s.book = r.book AND s.number <> r.number AND s.stars > ";
+  CHECK(cost("SELECT count(*), sum(r.stars), sum(r.number)" + better + "r.stars)", "4000|4000|0\n").rows < 22'000);
+  cost("SELECT count(*), sum(r.number)" + better + "1)", "4000|0\n");  // the outer loop lacks a column
+}
