@@ -144,8 +144,8 @@ class Gateway {
     const uint64_t drawn = world_.random().below(100);
     const std::string id = std::to_string(world_.random().below(40)), value = std::to_string(world_.random().below(6));
     const std::string column = "c" + std::to_string(world_.random().below(columns_max));
+    if (!ended_ && regroups_ && drawn % 5 == 0) return regroup(session);
     if (ended_ || drawn < 30) return compare(session);
-    if (drawn < 33 && regroups_) return regroup(session);
     if (drawn < 50) return run(session, "INSERT INTO t (id, a) VALUES (" + id + "," + value + ")");
     if (drawn < 70) return run(session, "UPDATE t SET a = " + value + " WHERE id = " + id);
     if (drawn < 77) return run(session, "DELETE FROM t WHERE id = " + id);
@@ -166,6 +166,7 @@ class Gateway {
                                  "group_tables = 'g(team.id, member.team)'",
                                  "spread_tables = member",
                                  "ungroup_tables = 'team, member'"};
+    run(session, "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, a INTEGER)");
     if (does(session, std::string{"PRAGMA "} + pragmas[world_.random().below(pragmas.size())])) tell("has regrouped");
   }
 
