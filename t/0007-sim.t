@@ -12,6 +12,10 @@ test_expect_success 'nor with a disk that loses rows: they come from the others'
 	"$test_build/sim" --bad-disk --seeds "${DDB_SIM_SEEDS:-30}"
 '
 
+test_expect_success 'GR3: faults hit a split for load while its parts move' '
+	"$test_build/sim" --busy --restful --seconds 5 --seeds "${DDB_SIM_SEEDS:-12}"
+'
+
 test_expect_success 'at steady load the upkeep of ranges comes to rest' '
 	"$test_build/sim" --restful --seeds "${DDB_SIM_SEEDS:-60}"
 '

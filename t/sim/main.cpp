@@ -63,6 +63,7 @@ int main(int argc, char** argv) {
   app.add_flag("--feeds", one.feeds, "feeds read while large commits take their time");
   app.add_flag("--ruled", one.ruled, "nodes stand in regions, and rules for where ranges are come and go");
   app.add_flag("--alone", one.alone, "the oracle loses most of its members now and then, and the last one goes on alone");
+  app.add_flag("--busy", one.busy, "rows are read so often that upkeep splits for load, and moves the parts");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");
   app.add_flag("--trace", one.trace, "tell each fault on stderr");
   CLI11_PARSE(app, argc, argv);

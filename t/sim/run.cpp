@@ -49,6 +49,7 @@ class Run {
     RunResult result;
     try {
       build();
+      if (options_.busy) await_load_split();
       misfortune_->begin();
       if (world_.chance(0.6)) splitter_->begin();
       if (world_.chance(0.6)) changer_->begin();
@@ -56,7 +57,7 @@ class Run {
       if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
       if (has_prices()) splitter_->keep_split(Prices::key);
       for (auto& one : merges_) one->begin();
-      for (auto& one : caretakers_) one->begin();
+      for (size_t i = 0; !options_.busy && i < caretakers_.size(); ++i) caretakers_[i]->begin();
       if (guest_) guest_->begin();
       if (oracle_loss_) oracle_loss_->begin();
       world_.run_until(world_.now() + std::chrono::seconds{options_.seconds});
@@ -122,6 +123,12 @@ class Run {
       oracle_loss_ = std::make_unique<OracleLoss>(world_, network_, directory_, processes_, oracle_observer_, [this] { begin_anew(); }, options_.trace);
     }
     if (make_guest) guest_ = make_guest({world_, [this] { return make_client(); }, options_.trace, options_.alone});
+  }
+
+  /// Under faults hardly any load lasts long enough for a split, so these begin when one is decided, and hit its moves.
+  void await_load_split() {
+    for (auto& one : caretakers_) one->begin();
+    if (within(10s, [&] { return care_.what.starts_with("load"); })) world_.run_until(world_.now() + world_.between(0ms, 1s));
   }
 
   void add_caretakers() {
@@ -271,6 +278,7 @@ class Run {
     for (int i = 0; i < 3; ++i) timestamps_.push_back(make_timestamp_client(make_client(), greedy, history_));
     for (int i = 0; i < 2; ++i) writers_.push_back(make_meta_writer(make_client(), {}, meta_));
     if (world_.chance(0.25)) writers_.push_back(make_hot_reader(make_client(), "r" + std::to_string(world_.random().below(5))));
+    for (int i = 0; options_.busy && i < 15; ++i) writers_.push_back(make_hot_reader(make_client(), "alr"[i % 3] + std::to_string(i % 5)));
     if (!steady_ && world_.chance(0.3)) writers_.push_back(make_drainer(make_client(), directory_));
     start_clients();
   }
@@ -646,8 +654,8 @@ class Run {
   const Duration patience_ = world_.between(500ms, 4s);
   const Duration calm_ = options_.ahead ? world_.between(0ms, 10ms) : 0ms;
   const bool quiet_ = options_.ahead && world_.chance(0.3);
-  const bool steady_ = world_.chance(0.1);
-  const uint64_t caretaker_count_ = world_.chance(0.5) && !options_.ruled ? 0 : 1 + world_.random().below(2);
+  const bool steady_ = world_.chance(0.1) && !options_.busy;
+  const uint64_t caretaker_count_ = world_.chance(0.5) && !options_.ruled && !options_.busy ? 0 : 1 + world_.random().below(2);
   // So low that something comes of them within a run.
   const std::map<const char*, uint64_t> thresholds_ = {{"config/split_bytes", steady_ ? 1 << 30 : 10'000 + world_.random().below(30'000)},
                                                        {"config/split_requests", 1 + world_.random().below(3)},

@@ -16,6 +16,7 @@ struct RunOptions {
   bool feeds = false;  // feeds read while large commits take their time (J3)
   bool ruled = false;  // nodes stand in regions, and rules for ranges come and go
   bool alone = false;  // the oracle loses most of its members now and then, and the last one goes on alone
+  bool busy = false;  // several rows are read so often that upkeep splits for load, and moves the parts (GR3)
   bool trace = false; // tells faults on stderr
 };
 
