@@ -139,8 +139,11 @@ class Cluster:
         counters: Counters = {}
         for name, address in self.metrics.items():
             with contextlib.closing(http.client.HTTPConnection(address, timeout=30)) as connection:
-                connection.request("GET", "/metrics")
-                text = connection.getresponse().read().decode()
+                try:
+                    connection.request("GET", "/metrics")
+                    text = connection.getresponse().read().decode()
+                except TimeoutError:
+                    raise Failure(f"{name} does not serve its metrics within 30 s")
             counters[name] = {key: sum(map(float, re.findall(rf"\n{start}.* (\S+)", text))) for key, start in METRICS.items()}
             counters[name]["us"] = processor_us(self.processes[name].pid)
         return counters

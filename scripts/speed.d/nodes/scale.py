@@ -73,7 +73,8 @@ class Run:
         """Counters and transactions per second, once the clients have connected and prepared their statements."""
         before = self.total("gateway", "commits")
         self.start_clients()
-        self.cluster.wait_until("nothing commits", lambda: self.total("gateway", "commits") > before + 10 * self.options.scale)
+        warm: float = before + 10 * self.options.scale
+        self.cluster.wait_until("nothing commits", lambda: self.total("gateway", "commits") > warm)
         counters = self.cluster.count_for(self.options.seconds)
         # Gateways count only transactions that write.
         transactions_per_commit = self.stop_clients() / (self.total("gateway", "commits") - before)
@@ -107,12 +108,14 @@ class Run:
             with cpu_limit(pids, self.options.cpu_limit):
                 row["limited"] = f"{self.at_full_speed()[1]:.0f}"
             row["expected"] = f"{1e4 * self.options.cpu_limit / max(nodes):.0f}"
-        if self.arguments[0] == "tpcc":
-            self.cluster.run("ddb-bench", "tpcc", "check", self.arguments[-1])
         row["errors"] = str(self.errors)
         row["each_node_us"] = ",".join(f"{us:.0f}" for us in nodes)
         row["each_gateway_us"] = ",".join(f"{us:.0f}" for us in gateways)
         return row
+
+    def verify(self) -> None:
+        if self.arguments[0] == "tpcc":
+            self.cluster.run("ddb-bench", "tpcc", "check", self.arguments[-1])
 
 
 def print_rows(rows: list[dict[str, str]], tsv: bool) -> None:
@@ -141,11 +144,18 @@ def benchmark(options: argparse.Namespace, loads: list[Load]) -> None:
             run.start_settling()
         # Upkeep mostly waits for its timers, so all clusters settle at once. They are measured one at a time.
         list(pool.map(Run.settle, runs))
-        rows = []
+        rows, failures = [], []
         for run in runs:
-            rows.append(run.measure())
+            try:
+                rows.append(run.measure())
+                run.verify()
+            except Failure as error:
+                failures.append(f"{run.load.name} on {run.cluster.nodes} nodes: {error}")
             run.cluster.close()
-        print_rows(rows, options.tsv)
+        if rows:
+            print_rows(rows, options.tsv)
+        if failures:
+            raise Failure("; ".join(failures))
 
 
 def main() -> int:
