@@ -89,7 +89,7 @@ test_expect_success 'advice follows foreign keys and names, and lists what stays
 	key of users, users_mail|PRAGMA group_tables = by_companies(companies.id, users.companyId, project.owner, task.o);
 	|PRAGMA group_tables = by_device(reading.device, alarm.device);
 	END
-	test_cmp expected groups
+	test_cmp expected groups && ask other "$(cut -f 6 advice)" && ddb-split advise --database other 2>&1 | grep "no tables outside groups"
 '
 
 test_done
