@@ -32,12 +32,17 @@ test_expect_success 'of two possible groups, advise prefers the one that commits
 '
 
 test_expect_success 'the benchmark runs, and leaves nothing' '
-	mkdir tmp && TMPDIR=$trash/tmp "$top/scripts/speed" --nodes 6 --only databases --scale 6 --rate 6 --settle 110 --seconds 2 >table &&
+	mkdir tmp && TMPDIR=$trash/tmp "$top/scripts/speed" --nodes 6 --only "tpcc|databases" --scale 6 --rate 6 --settle 110 --seconds 2 >table &&
 	cat table && test -z "$(ls tmp)"
 '
 
 test_expect_success 'with a database for each tenant, no commit has two phases, and no node has half of the requests' '
 	holds databases "is[\"prepares\"] == 0 && is[\"ranges\"] >= 4 && is[\"requests_%\"] < 50"
+'
+
+# Nine in ten are expected, but a busy machine commits few in two seconds. Split by table, one in ten would be left.
+test_expect_success 'in a group, most commits stay in one range' '
+	holds tpcc "is[\"one_range_%\"] >= 70 && is[\"ranges\"] >= 6 && is[\"requests_%\"] < 50"
 '
 
 test_done
