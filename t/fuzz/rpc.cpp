@@ -18,7 +18,7 @@ std::vector<Bytes> requests(BytesView stream, size_t piece) {
       const auto request = reader.next();
       if (!request) return out.emplace_back(to_string(request.error())), out;
       if (!*request) break;
-      const auto& [id, call] = **request;
+      const auto& [id, call, arrived] = **request;
       out.push_back(std::to_string(id.value_or(0)) + " " + (call ? std::to_string(call->index()) : to_string(call.error())));
       const auto* execute = call ? std::get_if<gateway::ExecuteCall>(&*call) : nullptr;
       if (execute != nullptr) out.back() += " " + execute->sql + " " + std::to_string(execute->parameters.size());
