@@ -1,5 +1,6 @@
 #include "sql/write/stage.hpp"
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -132,7 +133,7 @@ bool take_holders(std::span<const Bytes> keys, const std::vector<std::optional<B
 
 /// For a NULL that a column does not take, OR REPLACE puts the default.
 std::string claimed_value(const Table& table, const Column& column) {
-  const std::string value = "NEW." + quote_name(column.name);
+  std::string value = "NEW." + quote_name(column.name);
   if (!column.not_null || column.default_sql.empty()) return value;
   const std::string fallback = runnable_default(table, column);
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
@@ -455,8 +456,9 @@ Result<void> Stages::create_actions(const Table& table, std::vector<std::string>
     std::string columns;
     for (const size_t column : key->child_columns)
       columns += (columns.empty() ? "" : ", ") + quote_name(key->child->columns[column].name);
-    const std::string index = "CREATE INDEX IF NOT EXISTS " + quote_name("$" + key->child->name + "(" + columns + ")") + " ON ";
-    if (auto made = run_once(index + quote_name((*child)->name) + "(" + columns + ")"); !made) return made;
+    const std::string index = quote_name(fmt::format("${}({})", key->child->name, columns));
+    const std::string sql = fmt::format("CREATE INDEX IF NOT EXISTS {} ON {}({})", index, quote_name((*child)->name), columns);
+    if (auto made = run_once(sql); !made) return made;
   }
   for (const char* event : {"UPDATE", "DELETE"}) {
     const std::string name = quote_name("$" + table.name + "$acts$" + event);
@@ -479,8 +481,9 @@ Result<void> Stages::create_claims(Stage& stage) {
   const std::string guard = " ON " + quote_name(stage.name) + " WHEN " + std::string{internal::live_function} + "() BEGIN ";
   for (const char* event : {"INSERT", "UPDATE"}) {
     const std::string is_new = *event == 'I' ? ", 1" : ", NEW." + quote_name(rowid) + " <> OLD." + quote_name(rowid);
-    const std::string sql = "CREATE TRIGGER " + quote_name("$" + table.name + "$" + event) + " BEFORE " + event + guard +
-                            "SELECT RAISE(IGNORE) WHERE " + call + (claims_rowid ? is_new : "") + "); END";
+    const std::string sql =
+        fmt::format("CREATE TRIGGER {} BEFORE {}{}SELECT RAISE(IGNORE) WHERE {}{}); END",
+                    quote_name("$" + table.name + "$" + event), event, guard, call, claims_rowid ? is_new : "");
     if (auto made = run_once(sql); !made) return made;
   }
   stage.claims = true;
