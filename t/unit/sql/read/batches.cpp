@@ -162,8 +162,8 @@ TEST_CASE_FIXTURE(Authors,
   const std::string books = " CROSS JOIN book b ON b.author = ";
   for (const std::string& source : {
            "author a" + books + "a.id * 77 % 200 WHERE a.id < 100",
-           "json_each('[" + list + "]')" + books + "value",
-           "(VALUES " + rows + ") v" + books + "v.column1",
+           fmt::format("json_each('[{}]'){}value", list, books),
+           fmt::format("(VALUES {}) v{}v.column1", rows, books),
            "generate_series(1, 100) g" + books + "CAST(g.value * 77 % 200 AS TEXT)",
            "author a, json_each(json_array(a.friend, 199 - a.friend)) j" + books + "j.value WHERE a.id < 50",
            "(SELECT friend FROM author ORDER BY name || '' LIMIT 100) s" + books + "s.friend",
