@@ -180,7 +180,7 @@ test_expect_success 'the dashboard names no data source of its own, and each pan
 	has_one_source && has_places
 '
 
-if command -v prometheus >/dev/null; then
+if command -v prometheus >/dev/null && command -v promtool >/dev/null; then
 	test_expect_success 'promtool accepts the metrics, and each rule fires when it should, and not before' '
 		for name in node-1 oracle-1 route-1; do get $name /metrics | promtool check metrics || return; done &&
 		grep -o "^Ddb[A-Za-z]*" "$top/t/monitoring/alerts.txt" | sort | test_cmp alerts - &&
@@ -207,7 +207,7 @@ if command -v prometheus >/dev/null; then
 		test_within 60 fires DdbOracleWithoutLeader && test_within 60 fires DdbServerNotReady && test_stop prometheus
 	'
 else
-	test_skip 'Prometheus scrapes, and alerts fire' 'no prometheus: install prometheus'
+	test_skip 'Prometheus scrapes, and alerts fire' 'no prometheus or promtool: install prometheus'
 	cluster_kill oracle-1 && cluster_kill oracle-2
 fi
 
