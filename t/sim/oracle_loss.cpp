@@ -45,7 +45,9 @@ void OracleLoss::strike() {
 }
 
 void OracleLoss::lose_others() {
-  if (ended_ || !survivor_->may_go_alone()) {
+  // N5: the survivor assigns no id before a store of the old cluster has reported, so there must be one.
+  const bool has_node = std::ranges::any_of(processes_, [](const auto& process) { return process->is_registered_node(); });
+  if (ended_ || !has_node || !survivor_->may_go_alone()) {
     survivor_ = nullptr;
     return;
   }
