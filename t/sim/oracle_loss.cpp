@@ -46,7 +46,8 @@ void OracleLoss::strike() {
 
 void OracleLoss::lose_others() {
   // N5: the survivor assigns no id before a store of the old cluster has reported, so there must be one.
-  const bool has_node = std::ranges::any_of(processes_, [](const auto& process) { return process->is_registered_node(); });
+  const bool has_node =
+      std::ranges::any_of(processes_, [](const auto& process) { return !process->is_oracle() && process->node(); });
   if (ended_ || !has_node || !survivor_->may_go_alone()) {
     survivor_ = nullptr;
     return;

@@ -81,7 +81,6 @@ class Process final : private ddb::env::SnapshotFiles {
   uint64_t wall_millis() const;
 
   bool is_oracle() const { return options_.oracle; }
-  bool is_registered_node() const { return !is_oracle() && disk_.node; }
   /// An oracle whose directory is empty, or nearly: it has to be added.
   bool joins() const { return running_ && options_.oracle && !founding_ && !is_member(); }
   /// An oracle that has heard so, and ended.
