@@ -47,6 +47,26 @@ test_expect_success 'an include of a folder below is noticed' '
 	grep "libshared/base/x.hpp includes \"sql/session.hpp\"" misplaced
 '
 
+test_expect_success 'of the PostgreSQL layer, only the protocol sees wire messages' '
+	(cd "$top/libshared/pg" && grep -rl "^#include \"pg/wire/" .) | grep -vE "^[.]/(wire|protocol)/" >found
+	test_cmp /dev/null found
+'
+
+# A module is a header with its source file.
+test_expect_success 'the modules of a PostgreSQL session include each other in no circle' '
+	(cd "$top/libshared" && grep "^#include \"pg/" pg/*pp pg/session/* pg/execute/* pg/definer/* pg/protocol/*) |
+		sed "s/[.].pp:#include \"/ /; s/[.]hpp\".*//" >edges &&
+	test -s edges && tsort edges >/dev/null
+'
+
+test_expect_success 'each class of a PostgreSQL session has one header and one source file' '
+	for source in "$top"/libshared/pg/*.cpp "$top"/libshared/pg/session/*.cpp "$top"/libshared/pg/execute/*.cpp \
+		"$top"/libshared/pg/definer/*.cpp "$top"/libshared/pg/protocol/*.cpp; do
+		test -f "${source%.cpp}.hpp" || echo "$source"
+	done >found &&
+	test_cmp /dev/null found
+'
+
 # What the linker would have to find for a clock, a thread, a socket, a file or chance.
 outside='^(mdb_|pthread_create|socket|bind|listen|connect|accept|send|recv|poll|epoll|select$|open|creat$|read$|write$|pread|pwrite|fsync|fdatasync|rename|unlink|mmap|fopen|fread|fwrite$|getenv|getrandom|rand|srand|time$|gettimeofday|clock|nanosleep|usleep|sleep|getpid|system$|fork|exec|std::chrono::|std::thread|std::random_device|std::condition_variable|std::mutex|std::basic_[io]*fstream|std::filesystem)'
 archive=$test_build/libddbcore.a

@@ -8,6 +8,7 @@
 #include "gateway/unread.hpp"
 #include "net/log_pairs.hpp"
 #include "pg/backend.hpp"
+#include "pg/protocol/conversation.hpp"
 
 namespace ddb::pg {
 
@@ -51,7 +52,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .schema = server.options.schema,
                   .unix_microseconds = gateway::unix_microseconds,
                   .send = [this](Bytes bytes) { return send(std::move(bytes)); },
-                  .cancel = [this](const CancelRequest& request) { server_.cancel(request); },
+                  .cancel = [this](uint32_t of, uint32_t proof) { server_.cancel({of, proof}); },
                   .alarm = [this](int64_t milliseconds) { alarm(milliseconds); },
                   .process = process,
                   .secret = secret,

@@ -9,7 +9,7 @@
 #include "gateway/log_ins.hpp"
 #include "net/connection.hpp"
 #include "net/shared_port.hpp"
-#include "pg/databases.hpp"
+#include "pg/session/databases.hpp"
 
 namespace ddb::pg {
 

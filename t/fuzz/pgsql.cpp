@@ -1,7 +1,7 @@
 // SQL of PostgreSQL's clients: split, translated, told apart; and rows of COPY.
 #include "fuzz/fuzz.hpp"
-#include "pg/copy.hpp"
-#include "pg/dispatch.hpp"
+#include "pg/protocol/copy.hpp"
+#include "pg/execute/read_statement.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/statement.hpp"
 #include "pg/parse/scan.hpp"

@@ -11,7 +11,7 @@
 #include "migrate/trace.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/dispatch.hpp"
+#include "pg/execute/read_statement.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"

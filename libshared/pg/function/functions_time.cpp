@@ -9,13 +9,13 @@
 #include "pg/function/call.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/field.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/time_pattern.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
 #include "pg/type/zone.hpp"
-#include "pg/wire/message.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

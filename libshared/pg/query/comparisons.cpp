@@ -56,7 +56,7 @@ bool Conversions::has_index_without_case(const Value& value) const {
   return value.type() == oid::citext && is_indexed(value) && column_of(value)->collation == sql::Collation::nocase;
 }
 
-/// The first release stored arrays and addresses as they were written. Those in indexes have been converted (backend_forms.cpp).
+/// The first release stored arrays and addresses as they were written. Those in indexes have been converted (key_forms.hpp).
 Value Conversions::in_one_form(Value value) const {
   const uint32_t type = value.type();
   if (column_of(value) == nullptr || !has_canonical_text(type) || type == oid::interval || type == oid::jsonb) return value;

@@ -9,7 +9,7 @@
 
 #include "pg/query/query.hpp"
 #include "pg/translate/command.hpp"
-#include "pg/wire/reply.hpp"
+#include "pg/type/field.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::pg {

@@ -5,7 +5,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/values.hpp"
-#include "pg/wire/message.hpp"
+#include "pg/type/field.hpp"
 
 namespace ddb::pg {
 

@@ -7,7 +7,7 @@
 #include "pg/type/error.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/zone.hpp"
-#include "pg/wire/message.hpp"
+#include "pg/type/field.hpp"
 
 namespace ddb::pg {
 

@@ -10,6 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "pg/type/field.hpp"
 
 namespace ddb::pg {
 
@@ -36,7 +37,6 @@ struct Parse {
   std::string sql;
   std::vector<uint32_t> types;  // by parameter; zero: not specified
 };
-enum class Format : uint16_t { text = 0, binary = 1 };
 struct Bind {
   std::string portal;
   std::string statement;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "pg/session/notices.hpp"
 #include "pg/wire/message.hpp"
 
 namespace ddb::pg {
@@ -29,33 +30,6 @@ class MessageWriter {
  private:
   Bytes& out_;
   size_t begin_;  // of the length
-};
-
-/// What Describe tells of a column of rows.
-struct Field {
-  std::string name;
-  uint32_t type = 0;
-  int16_t type_size = -1;  // of varying length: -1
-  int32_t modifier = -1;
-  Format format = Format::text;
-  uint32_t relation = 0;  // whose column it is; zero: of none
-  int16_t place = 0;      // there, from 1
-};
-
-enum class Severity : uint8_t { debug, notice, warning, error, fatal };
-struct Report {
-  Severity severity = Severity::error;
-  std::string sqlstate;
-  std::string message;
-  std::string hint;
-  size_t position = 0;  // characters from 1; zero: none
-  std::string_view routine = {};  // of PostgreSQL's source, where drivers go by it
-  std::string detail = {};
-  // Of what has refused a change.
-  std::string schema = {};
-  std::string table = {};
-  std::string column = {};
-  std::string constraint = {};
 };
 
 enum class Status : char { idle = 'I', transaction = 'T', failed = 'E' };

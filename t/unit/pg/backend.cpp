@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/protocol/copy.hpp"
 #include "pg/type/json.hpp"
 #include "unit/pg/talk.hpp"
 

@@ -1,8 +1,8 @@
-#include "pg/copy.hpp"
+#include "pg/protocol/copy.hpp"
 
 #include <doctest/doctest.h>
 
-#include "pg/dispatch.hpp"
+#include "pg/execute/read_statement.hpp"
 #include "unit/pg/wire.hpp"
 
 using namespace ddb;

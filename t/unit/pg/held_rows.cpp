@@ -1,4 +1,4 @@
-#include "pg/held_rows.hpp"
+#include "pg/protocol/held_rows.hpp"
 
 #include <doctest/doctest.h>
 

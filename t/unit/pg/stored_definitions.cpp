@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "pg/dispatch.hpp"
+#include "pg/execute/read_statement.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;

@@ -28,7 +28,7 @@ struct Talk {
               said += bytes;
               return true;
             },
-        .cancel = [this](const CancelRequest& request) { cancelled = request; },
+        .cancel = [this](uint32_t of, uint32_t secret) { cancelled = CancelRequest{of, secret}; },
         .alarm = [this](int64_t milliseconds) { alarm = milliseconds; },
         .process = process,
         .secret = 9,

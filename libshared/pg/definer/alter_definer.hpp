@@ -1,0 +1,31 @@
+// ALTER TABLE, one change after the other.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "pg/definer/partition_definer.hpp"
+#include "pg/definer/relation_definer.hpp"
+#include "pg/definer/routine_definer.hpp"
+
+namespace ddb::pg {
+
+class AlterDefiner : public Definer {
+ public:
+  AlterDefiner(const Definer& base, RelationDefiner& relations, PartitionDefiner& partitions, RoutineDefiner& routines)
+      : Definer{base}, relations_{relations}, partitions_{partitions}, routines_{routines} {}
+
+  Tag alter(const AlterCommand& command, bool alone);
+
+ private:
+  std::vector<std::string> what_goes_with(const sql::Table& table, const std::string& column);
+  SqlResult<void> may_alter(const AlterCommand& command);
+  SqlResult<bool> add_key(const std::string& sql, bool alone);
+  SqlResult<bool> drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint);
+
+  RelationDefiner& relations_;
+  PartitionDefiner& partitions_;
+  RoutineDefiner& routines_;
+};
+
+}  // namespace ddb::pg

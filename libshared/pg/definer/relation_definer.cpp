@@ -1,0 +1,347 @@
+#include "pg/definer/relation_definer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/catalog/constraints.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/definer/names.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/deferred_unique.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Constraints of other tables that refer to one of these.
+std::vector<ConstraintView> references_to(const std::vector<std::string>& tables, const sql::Schema& schema) {
+  std::vector<ConstraintView> out;
+  for (ConstraintView& one : constraints_around(schema, tables))
+    if (one.parent != nullptr && is_named(tables, one.parent->name) && !is_named(tables, one.table->name))
+      out.push_back(std::move(one));
+  return out;
+}
+
+/// Those that refer to others go first, so that no row is left without its parent.
+std::vector<std::string> children_first(std::vector<std::string> tables, const sql::Schema& schema) {
+  const auto constraints = constraints_around(schema, tables);
+  std::vector<std::string> out;
+  while (!tables.empty()) {
+    const auto free = std::ranges::find_if(tables, [&](const std::string& table) {
+      return std::ranges::none_of(constraints, [&](const ConstraintView& one) {
+        return one.parent != nullptr && sql::same_name(one.parent->name, table) && !sql::same_name(one.table->name, table) &&
+               is_named(tables, one.table->name);
+      });
+    });
+    const auto next = free == tables.end() ? tables.begin() : free;  // a circle
+    out.push_back(*next);
+    tables.erase(next);
+  }
+  return out;
+}
+
+/// Those that draw from a sequence among these relations.
+std::vector<std::string> drops_of_defaults(const sql::Schema& schema, const std::vector<std::string>& names) {
+  std::vector<std::string> out;
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const std::string name = sql::identity_of(column) == sql::Identity::none ? sql::drawn_by(column) : "";
+      const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
+      if (found && sql::Sequence::of(*found->table) && is_named(names, found->table->name))
+        out.push_back(fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", sql::quote_name(table.name),
+                                  sql::quote_name(column.name)));
+    }
+  }
+  return out;
+}
+
+/// Whether the parent has a key or a unique index on just these columns.
+bool is_unique_in(const sql::Table& parent, const std::vector<std::string>& columns) {
+  return std::ranges::any_of(indexes_of(parent), [&](const IndexView& one) {
+    const auto same = [&](const sql::KeyColumn& key, const std::string& name) {
+      return parent.column(key.column) == parent.find_column(name);
+    };
+    return one.unique && one.where.empty() && std::ranges::equal(one.columns, columns, same);
+  });
+}
+
+}  // namespace
+
+Tag RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
+  const bool comments = schemas().has_partitions() && command.tag == "COMMENT";
+  if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
+  if (auto done = run_together(command.statements, alone); !done) return std::unexpected(done.error());
+  return command.tag;
+}
+
+Tag RelationDefiner::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+  const sql::Head head = sql::parse_statement(command.sql).head;
+  const bool there = !head.temporary && !head.object.empty() && schema()->find_table(head.object.back()) != nullptr;
+  const bool several = !there && (!command.before.empty() || !command.after.empty()), own = is_own(alone);
+  if (auto done = several ? run_together(command.before, false) : SqlResult<void>{}; !done) return std::unexpected(done.error());
+  auto tag = run_create(*Statement::of_sql(command.sql), parameters, alone);
+  if (!tag) return tag.error().position.reset(), tag;
+  auto done = several ? run_together(command.after, false) : SqlResult<void>{};
+  if (done && several && own) done = transaction().end_implicit();
+  if (done) done = note_at_commit(command.at_commit);
+  if (!done) return std::unexpected(done.error());
+  for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
+  return tag;
+}
+
+Tag RelationDefiner::run_create(const Statement& statement, std::span<const sql::Parameter> parameters, bool alone) {
+  if (schemas().has_partitions()) {
+    if (auto begun = alone ? SqlResult<void>{} : transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
+    const auto indexed = index_partition(statement.sql());
+    if (!indexed || *indexed) return indexed ? Tag{"CREATE INDEX"} : std::unexpected(indexed.error());
+  }
+  NoRows none;
+  return executor().run_sql(statement, parameters, none, alone);
+}
+
+SqlResult<bool> RelationDefiner::index_partition(const std::string& create) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+  const auto schema = this->schema();
+  const auto partition = s.head.tag == "CREATE INDEX" ? Partition::find(*schema, s.name(on + 1)) : std::nullopt;
+  if (!partition) return false;
+  std::vector<std::string> columns;
+  for (const sql::TokenSpan part : sql::split_row(s, {on + 3, s.tokens.size() - 1})) columns.push_back(sql::unquote(s.cut(part)));
+  const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
+  if (implied && (create.contains(constraint_mark) || partition->bound().is_default())) return true;
+  const auto index = index_on_parent(create, *partition);
+  const auto done = index ? execute_own(*index) : std::unexpected(index.error());
+  return done ? SqlResult<bool>{true} : std::unexpected(done.error());
+}
+
+SqlResult<void> RelationDefiner::note_at_commit(const std::string& sql) {
+  if (sql.empty()) return {};
+  if (sql.starts_with("DELETE")) session().empty_at_commit();
+  else if (transaction().is_open()) transaction().before_commit(sql);
+  else return execute_own(sql);
+  return {};
+}
+
+Tag RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+  const bool own = is_own(alone);
+  if (command.conditional && with_temporaries()->find_table(command.table) != nullptr) {
+    notice(Severity::notice, "42P07", "relation \"" + command.table + "\" already exists, skipping");
+    return "CREATE TABLE AS";
+  }
+  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
+  Tag tag = create({.sql = command.definition, .at_commit = command.at_commit},
+                   command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
+  if (tag && !command.insertion.empty()) {
+    const auto insertion = planner().read(command.insertion);
+    NoRows none;
+    session().fill_new_table(!transaction().in_block());
+    const auto filled = insertion ? executor().execute_sql(**insertion, parameters, none) : std::unexpected(insertion.error());
+    session().fill_new_table(false);
+    tag = filled ? Tag{fmt::format("SELECT {}", filled->changes)} : std::unexpected(filled.error());
+  }
+  if (!tag) return tag.error().position.reset(), tag;
+  if (auto ended = own ? transaction().end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
+  return command.fills ? tag : "CREATE TABLE AS";
+}
+
+/// Here and not in the session, so that pg_blocking_pids() knows of the wait.
+SqlResult<void> RelationDefiner::await_writers(const std::vector<std::string>& tables) {
+  if (state().surroundings.gateways == nullptr) return {};
+  const auto schema = with_temporaries();
+  std::set<uint64_t> ids;
+  for (const std::string& name : tables)
+    if (const sql::Table* const table = schema->find_table(name); table != nullptr && table->id < temporary_ids)
+      ids.insert(table->id);
+  const auto blockers = session().open_writers(ids);
+  const auto waited =
+      blockers ? state().locks.wait_out(*blockers, state().settings.lock_timeout()) : std::unexpected(blockers.error());
+  return waited ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(waited.error()));
+}
+
+Tag RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
+  const auto schema = this->schema();
+  std::vector<std::string> tables = command.tables;
+  for (auto others = references_to(tables, *schema); !others.empty(); others = references_to(tables, *schema)) {
+    if (!command.cascades) {
+      return refuse("0A000", "cannot truncate a table referenced in a foreign key constraint",
+                    "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
+    }
+    tables.push_back(others[0].table->name);
+  }
+  if (auto waited = await_writers(tables); !waited) return std::unexpected(waited.error());
+  std::vector<std::string> statements;
+  for (const auto& table : children_first(tables, *schema)) statements.push_back("TRUNCATE " + sql::quote_name(table));
+  for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {
+    const sql::Table* const table = schema->find_table(name);
+    for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
+      const bool key = column.id == table->rowid_alias;
+      const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
+      const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
+      if (found && (key || found->sequence.owned))
+        statements.push_back("SELECT setval(" + sql::quote_text(sequence) + ", " + std::to_string(found->sequence.start) +
+                             ", 0)");
+    }
+  }
+  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  return "TRUNCATE TABLE";
+}
+
+Tag RelationDefiner::drop(const DropCommand& command, bool alone) {
+  const auto schema = this->schema();
+  const std::string kind = command.kind == "SEQUENCE" ? "TABLE" : command.kind;
+  std::vector<std::string> statements;
+  if (command.kind == "TABLE") {
+    for (const auto& name : command.names)
+      if (find_query(*schema, name) != nullptr)
+        return refuse("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
+    for (const auto& one : references_to(command.names, *schema)) {
+      if (!command.cascades) {
+        return refuse(
+            "2BP01", "cannot drop table " + one.parent->name + " because other objects depend on it",
+            "constraint " + one.name + " of table " + one.table->name + " does: drop it first, or use DROP ... CASCADE");
+      }
+      statements.push_back("ALTER TABLE " + sql::quote_name(one.table->name) + " DROP CONSTRAINT " + sql::quote_name(one.name));
+    }
+  }
+  if (command.cascades) std::ranges::move(drops_of_defaults(*schema, command.names), std::back_inserter(statements));
+  for (const auto& name : command.if_exists ? std::vector<std::string>{} : command.names) {
+    const bool there = command.kind == "TABLE" ? with_temporaries()->find_table(name) != nullptr
+                       : command.kind == "VIEW"
+                           ? schema->find_view(name) != nullptr || session().describe("SELECT * FROM " + sql::quote_name(name))
+                           : true;
+    if (!there) return refuse("42P01", sql::to_lower(command.kind) + " \"" + name + "\" does not exist");
+  }
+  for (const auto& name : kind == "TABLE" ? children_first(command.names, *schema) : command.names) {
+    if (command.kind == "SEQUENCE" && numbers_a_column(name)) {
+      if (!command.cascades)
+        return refuse("2BP01", "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
+      dropped_sequences_.insert(name);
+      continue;
+    }
+    if (command.if_exists && kind == "TABLE" && with_temporaries()->find_table(name) == nullptr) {
+      notice(Severity::notice, "00000", sql::to_lower(command.kind) + " \"" + name + "\" does not exist, skipping");
+      continue;
+    }
+    statements.push_back("DROP " + kind + (command.if_exists ? " IF EXISTS " : " ") + sql::quote_name(name));
+  }
+  const std::vector<std::string> readers = kind == "INDEX" ? std::vector<std::string>{} : views_of(command.names);
+  const bool views = command.cascades ? kind != "INDEX" && !schema->views.empty() : !readers.empty();
+  if (auto done = run_together(statements, alone && !views); !done) return std::unexpected(done.error());
+  for (const auto& view : command.cascades ? std::vector<std::string>{} : readers) {
+    if (session().describe("SELECT * FROM " + sql::quote_name(view))) continue;
+    return refuse(
+        "2BP01",
+        "cannot drop " + sql::to_lower(command.kind) + " " + command.names.front() + " because other objects depend on it",
+        "view " + view + " does: drop it first, or use DROP ... CASCADE");
+  }
+  for (const auto& name : views&& command.cascades ? command.names : std::vector<std::string>{}) {
+    if (auto done = drop_views_of(name); !done) return std::unexpected(done.error());
+  }
+  if (views && alone) {
+    if (auto ended = transaction().end_implicit(); !ended) return std::unexpected(ended.error());
+  }
+  return "DROP " + command.kind;
+}
+
+std::vector<std::string> RelationDefiner::views_of(const std::vector<std::string>& names) {
+  std::vector<std::string> out;
+  for (const auto& [id, view] : schema()->views) {
+    const bool reads = (is_relation(view) || !materialized_by(view.name).empty()) && !is_named(names, view.name) &&
+                       std::ranges::any_of(names, [&](const std::string& name) { return speaks_of(view.sql, name); });
+    if (reads && session().describe("SELECT * FROM " + sql::quote_name(view.name))) out.push_back(view.name);
+  }
+  return out;
+}
+
+/// Those that cannot be read any more, and those that read them.
+SqlResult<void> RelationDefiner::drop_views_of(const std::string& gone) {
+  const auto schema = this->schema();
+  for (const auto& [id, view] : schema->views) {
+    const std::string name = sql::quote_name(view.name);
+    if (!speaks_of(view.sql, gone) || session().describe("SELECT * FROM " + name)) continue;
+    if (auto done = execute_own("DROP VIEW IF EXISTS " + name); !done) return done;
+    if (const std::string table{materialized_by(view.name)}; schema->find_table(table) != nullptr) {
+      if (auto done = execute_own("DROP TABLE IF EXISTS " + sql::quote_name(table)); !done) return done;
+      if (auto done = drop_views_of(table); !done) return done;
+    }
+    if (auto done = drop_views_of(view.name); !done) return done;
+  }
+  return {};
+}
+
+/// An INTEGER PRIMARY KEY has a sequence for the eye, as t_id_seq: it comes and goes with the column.
+bool RelationDefiner::numbers_a_column(std::string_view sequence) {
+  const auto schema = this->schema();
+  const auto found = sql::find_sequence(*schema, sql::quote_name(sequence));
+  return found && !sql::same_name(found->table->name, sequence);
+}
+
+/// When Django gives such a column another type, it makes the sequence anew, to the same end.
+Tag RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
+  const std::string& name = command.sequence;
+  if (!numbers_a_column(name)) {
+    const auto schema = this->schema();
+    if (!command.creates && command.conditional && schema->find_table(name) == nullptr) {
+      notice(Severity::notice, "00000", "relation \"" + name + "\" does not exist, skipping");
+      return command.script.tag;
+    }
+    // It is called as its table is: when that was renamed, it was.
+    const std::string rename = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO ";
+    const bool followed = command.script.statements.size() == 1 && command.script.statements[0].starts_with(rename) &&
+                          schema->find_table(name) == nullptr &&
+                          numbers_a_column(sql::unquote(command.script.statements[0].substr(rename.size())));
+    return followed ? command.script.tag : run_script(command.script, alone);
+  }
+  if (!command.creates) return run_script(command.script, alone);
+  if (dropped_sequences_.erase(name) > 0) return command.script.tag;
+  if (!command.conditional) return refuse("42P07", "relation \"" + name + "\" already exists");
+  notice(Severity::notice, "42P07", "relation \"" + name + "\" already exists, skipping");
+  return command.script.tag;
+}
+
+/// By making it anew. One that its table gives its name has that already, as when the table was renamed.
+Tag RelationDefiner::rename_index(const RenameIndexCommand& command) {
+  const auto schema = this->schema();
+  const sql::Table* table = schema->find_table_of_index(command.index);
+  if (table == nullptr) {
+    if (relation_number(*schema, command.name) || command.if_exists) return "ALTER INDEX";
+    return refuse("42704", "index \"" + command.index + "\" does not exist, or belongs to a constraint");
+  }
+  const auto index =
+      std::ranges::find_if(table->indexes, [&](const sql::Index& one) { return sql::same_name(one.name, command.index); });
+  if (index == table->indexes.end() || index->sql.empty())
+    return refuse("0A000", "an index that belongs to a constraint keeps its name");
+  const auto s = sql::parse_statement(index->sql);
+  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+  for (const std::string& statement : {(index->unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") +
+                                           sql::quote_name(command.name) + " " + std::string{s.cut({on, s.tokens.size()})},
+                                       "DROP INDEX " + sql::quote_name(command.index)}) {
+    if (auto done = execute_own(statement); !done) return std::unexpected(done.error());
+  }
+  return "ALTER INDEX";
+}
+
+/// Converts all columns of the table, or of all tables, and repairs the indexes.
+Tag RelationDefiner::reindex(const ReindexCommand& command) {
+  if (transaction().is_open())
+    return notice(Severity::warning, "25001", "REINDEX does nothing inside a transaction block"), "REINDEX";
+  const auto schema = state().surroundings.schema();
+  const sql::Table* one = schema->find_table(command.table);
+  for (const auto& [id, table] : schema->tables)
+    if (std::ranges::any_of(indexes_of(table), [&](const IndexView& index) { return sql::same_name(index.name, command.index); }))
+      one = &table;
+  const std::string& name = command.index.empty() ? command.table : command.index;
+  if (one == nullptr && !name.empty()) return refuse("42P01", "relation \"" + name + "\" does not exist");
+  // This checks the client's rights.
+  if (auto done = session().execute(one == nullptr ? "REINDEX" : "REINDEX " + sql::quote_name(one->name)); !done)
+    return std::unexpected(done.error());
+  if (auto formed = forms_.form_columns(*schema, one); !formed) return std::unexpected(formed.error());
+  return "REINDEX";
+}
+
+}  // namespace ddb::pg

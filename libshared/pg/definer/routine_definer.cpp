@@ -1,0 +1,336 @@
+#include "pg/definer/routine_definer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "pg/define/partition.hpp"
+#include "pg/define/read_definition.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/translate/command.hpp"
+#include "pg/translate/plpgsql.hpp"
+#include "pg/translate/query_reader.hpp"
+#include "pg/type/namespaces.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr std::string_view temporary_prefix = "pg_temp.";
+
+/// Those that call a function, each once.
+std::vector<TriggerCommand> triggers_calling(const sql::Schema& schema, std::string_view function) {
+  std::vector<TriggerCommand> out;
+  for (const auto& [id, trigger] : schema.triggers) {
+    auto command = trigger_command(trigger);
+    if (!command || !sql::same_name(command->function, function)) continue;
+    command->table = trigger.table;  // which may have another name by now
+    const auto same = [&](const TriggerCommand& one) {
+      return one.name == command->name && sql::same_name(one.table, command->table);
+    };
+    if (std::ranges::none_of(out, same)) out.push_back(*std::move(command));
+  }
+  return out;
+}
+
+std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
+  std::vector<std::string> out;
+  for (const auto& [id, trigger] : schema.triggers) {
+    const bool plain = sql::same_name(trigger.name, name);  // as SQLite's clients make them
+    const auto command = plain ? std::nullopt : trigger_command(trigger);
+    if (sql::same_name(trigger.table, table) && (plain || (command && sql::same_name(command->name, name))))
+      out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
+  }
+  return out;
+}
+
+/// In a trigger of SQLite's, the table that a statement changes can have no alias, and is no partition.
+bool fits_trigger(std::string_view create, const sql::Schema& schema) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  for (size_t i = sql::find_word(s, {0, s.tokens.size()}, "BEGIN") + 1; i < s.tokens.size(); ++i) {
+    const bool updates = s.is(i, "UPDATE") && !s.is(i - 1, "DO") && !s.is(i - 1, "FOR"),
+               deletes = s.is(i, "FROM") && s.is(i - 1, "DELETE");
+    if (!updates && !deletes && !s.is(i, "INTO")) continue;
+    const size_t name = s.symbol(i + 2, ".") ? i + 3 : i + 1;
+    const bool alias = updates   ? !s.is(name + 1, "SET")
+                       : deletes ? s.is_name(name + 1) && !s.is(name + 1, "WHERE") && !s.is(name + 1, "USING")
+                                 : s.is(name + 1, "AS");
+    if (alias || Partition::find(schema, s.name(name))) return false;
+  }
+  return true;
+}
+
+/// nullptr: none has its name and the types of its arguments, however these are spelled.
+const sql::View* stored_as(const Routine& routine, const sql::Schema& schema) {
+  for (const auto& [id, view] : schema.views) {
+    const auto other = sql::same_name(view.name.substr(0, view.name.find('(')), routine.name) ? Routine::of(view) : std::nullopt;
+    if (other && other->signature() == routine.signature()) return &view;
+  }
+  return nullptr;
+}
+
+bool gives_rows(std::string_view statement) {
+  const sql::ParsedStatement s = sql::parse_statement(statement);
+  if (s.head.kind == sql::StatementKind::select) return true;
+  const bool changes = s.head.kind >= sql::StatementKind::insert && s.head.kind <= sql::StatementKind::erase;
+  return changes && sql::find_word(s, {0, s.tokens.size()}, "RETURNING") < s.tokens.size();
+}
+
+/// 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
+/// its calls to find out.
+SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) {
+  if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return {};
+  const uint32_t declared = type_of_cast(routine.returns), sole = declared == oid::record ? oid::unknown : declared;
+  const auto wrong = [&](std::string detail) {
+    auto error = refuse("42P13", "return type mismatch in function declared to return " +
+                                     (!routine.columns.empty() && sole == oid::unknown ? std::string{"record"}
+                                      : sole == oid::unknown                           ? routine.returns
+                                                                                       : std::string{type_of(sole).words}));
+    error.error().error.detail = std::move(detail);
+    return error;
+  };
+  const std::vector<std::string_view> statements = split(routine.body);
+  if (statements.empty() || !gives_rows(statements.back()))
+    return wrong("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+  const auto last = read_query({.text = statements.back(), .schema = schema});
+  if (!last || last->columns.empty()) return {};
+  const std::vector<NamedKind>& given = last->columns;
+  const bool counted = !statements.back().contains('*'), typed = !has_numbered_parameter(statements.back());
+  if (sole != oid::unknown) {
+    if (counted && given.size() != 1) return wrong("Final statement must return exactly one column.");
+    const uint32_t type = given.front().kind.type;
+    return !typed || is_assignable(type, sole) ? SqlResult<void>{}
+                                               : wrong("Actual return type is " + std::string{type_of(type).words} + ".");
+  }
+  if (!counted || given.size() == 1 || routine.columns.empty()) return {};  // one may be a row itself
+  if (given.size() != routine.columns.size())
+    return wrong(given.size() < routine.columns.size() ? "Final statement returns too few columns."
+                                                       : "Final statement returns too many columns.");
+  for (size_t i = 0; typed && i < given.size(); ++i) {
+    const uint32_t wanted = type_of_cast(routine.columns[i].type);
+    if (wanted == oid::unknown || is_assignable(given[i].kind.type, wanted)) continue;
+    return wrong(fmt::format("Final statement returns {} instead of {} at column {}.", type_of(given[i].kind.type).words,
+                             type_of(wanted).words, i + 1));
+  }
+  return {};
+}
+
+std::string stored_rule(std::string_view name, std::string_view table) {
+  return "rule " + std::string{name} + " on " + std::string{table};
+}
+
+}  // namespace
+
+SqlResult<std::vector<TriggerCommand>> RoutineDefiner::take_triggers(const AlterCommand& command) {
+  std::vector<TriggerCommand> out;
+  const bool other_columns = std::ranges::any_of(
+      command.actions, [](const AlterCommand::Action& one) { return !one.dropped.empty() || one.sql.contains(" ADD COLUMN "); });
+  if (!other_columns) return out;
+  const auto schema = this->schema();
+  for (const auto& [id, trigger] : schema->triggers) {
+    if (!sql::same_name(trigger.table, command.table) || !trigger.sql.contains("pg_fire('")) continue;
+    auto known = trigger_command(trigger);
+    if (!known || std::ranges::count(out, known->name, &TriggerCommand::name) > 0) continue;
+    known->table = trigger.table;
+    out.push_back(*std::move(known));
+  }
+  if (out.empty()) return out;
+  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
+  for (const TriggerCommand& one : out)
+    for (const std::string& drop : drops_of(*schema, one.name, one.table))
+      if (auto done = execute_own(drop); !done) return std::unexpected(done.error());
+  return out;
+}
+
+SqlResult<void> RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) {
+  for (const TriggerCommand& one : triggers) {
+    const auto routine = Routine::find(*schema(), one.function, 0);
+    if (!routine) return refuse("42883", "function " + one.function + "() does not exist");
+    const auto made = trigger_statements(one, *routine);
+    if (!made) return std::unexpected(made.error());
+    for (const std::string& text : *made)
+      if (auto done = execute_own(text); !done) return done;
+  }
+  return {};
+}
+
+/// Of this session alone, and never stored.
+Tag RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
+  const std::string name = routine.stored_name();
+  std::vector<sql::View>& routines = schemas().edit_temporary_routines();
+  const auto removed = std::erase_if(routines, [&](const sql::View& one) { return replaces && one.name == name; });
+  if (removed == 0 && std::ranges::count(routines, name, &sql::View::name) > 0)
+    return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
+  routines.push_back({.name = name, .sql = routine.create_text()});
+  return routine.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+}
+
+Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
+  const Routine& routine = command.routine;
+  if (state().settings.is_on("check_function_bodies"))
+    if (auto fits = check_result(routine, *with_temporaries()); !fits) return std::unexpected(fits.error());
+  if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
+  const auto schema = this->schema();
+  const sql::View* const stored = stored_as(routine, *schema);
+  const bool exists = stored != nullptr;
+  if (exists && !command.replaces)
+    return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
+  std::vector<std::string> statements;
+  if (exists) statements.push_back("DROP VIEW " + sql::quote_name(stored->name));
+  statements.push_back(routine.create_text());
+  for (const TriggerCommand& trigger : exists ? triggers_calling(*schema, routine.name) : std::vector<TriggerCommand>{}) {
+    std::ranges::move(drops_of(*schema, trigger.name, trigger.table), std::back_inserter(statements));
+    auto made = trigger_statements(trigger, routine);
+    if (!made) return std::unexpected(made.error());
+    std::ranges::move(*made, std::back_inserter(statements));
+  }
+  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  return routine.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+}
+
+Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
+  const auto schema = this->schema();
+  std::vector<std::string> statements;
+  for (const auto& [name, types] : command.names) {
+    const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
+    if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
+    std::vector<std::string> found;
+    for (const auto& [id, view] : schema->views) {
+      const auto routine = Routine::of(view);
+      if (routine && sql::same_name(routine->name, name) && (!types || routine->signature() == *types))
+        found.push_back(view.name);
+    }
+    if (found.size() > 1)
+      return refuse("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
+    if (found.empty() && !command.if_exists)
+      return refuse("42883", "function " + name + "(" + types.value_or("") + ") does not exist");
+    if (found.empty()) {
+      notice(Severity::notice, "00000", "function " + name + "(" + types.value_or("") + ") does not exist, skipping");
+      continue;
+    }
+    const auto triggers = triggers_calling(*schema, name);
+    if (!triggers.empty() && !command.cascades)
+      return refuse(
+          "2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
+          "trigger " + triggers[0].name + " on table " + triggers[0].table + " does: drop it first, or use DROP ... CASCADE");
+    if (triggers.size() == 1)
+      notice(Severity::notice, "00000", "drop cascades to trigger " + triggers[0].name + " on table " + triggers[0].table);
+    if (triggers.size() > 1) notice(Severity::notice, "00000", fmt::format("drop cascades to {} other objects", triggers.size()));
+    for (const TriggerCommand& one : triggers)
+      std::ranges::move(drops_of(*schema, one.name, one.table), std::back_inserter(statements));
+    statements.push_back("DROP VIEW " + sql::quote_name(found[0]));
+  }
+  if (auto done = statements.empty() ? SqlResult<void>{} : run_together(statements, alone); !done)
+    return std::unexpected(done.error());
+  return command.tag;
+}
+
+/// One for each event, in SQLite's words.
+SqlResult<std::vector<std::string>> RoutineDefiner::trigger_statements(const TriggerCommand& command, const Routine& routine) {
+  const auto schema = with_temporaries();
+  const sql::Table* const table = schema->find_table(command.table);
+  if (table == nullptr && schema->find_view(command.table) != nullptr)
+    return refuse("0A000", "a trigger of a view that calls a function is not supported", "write a rule with DO INSTEAD");
+  if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  if (table->id < temporary_ids && Partition::find(*schema, command.table))
+    return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
+  std::vector<std::string> out;
+  for (const std::string& event : command.events) {
+    const std::string operation = event.substr(0, event.find(' '));
+    const bool temporary = table->id >= temporary_ids;  // whose triggers are this session's, with its functions
+    const TriggerRun run{command, operation, *table, place_of(*schema, table->name)};
+    const auto written = [&](const SqlResult<std::string>& text) {
+      return text ? trigger_in_sqlite({*text, *schema, state().settings.zone(), schemas().search_path(*schema)}) : text;
+    };
+    const auto text = !command.each_row                       ? SqlResult<std::string>{statement_trigger_text(run)}
+                      : temporary || routine.minds_settings() ? refuse("0A000", "")
+                                                              : trigger_text(routine, run);
+    auto sql = written(text);
+    if (text ? !sql || !fits_trigger(*sql, *schema) : text.error().sqlstate == "0A000")
+      sql = written(fired_trigger_text(routine, run));
+    if (!sql) return std::unexpected(sql.error());
+    out.push_back(*std::move(sql));
+  }
+  return out;
+}
+
+Tag RoutineDefiner::define_temporary(const sql::Table& table, const std::vector<std::string>& triggers) {
+  for (std::string text : triggers) {
+    const sql::ParsedStatement s = sql::parse_statement(text);
+    sql::Trigger made{.name = s.name(2), .table = table.name, .sql = text};
+    if (auto done = execute_own(text.insert(text.find("TRIGGER"), "TEMP ")); !done) return std::unexpected(done.error());
+    schemas().edit_temporary_triggers().push_back(std::move(made));
+  }
+  return "CREATE TRIGGER";
+}
+
+Tag RoutineDefiner::define_routine(const TriggerCommand& command, bool alone) {
+  const auto schema = with_temporaries();
+  const auto routine = Routine::find(*schema, command.function, 0);
+  if (!routine) return refuse("42883", "function " + command.function + "() does not exist");
+  if (routine->returns != "trigger") return refuse("42P17", "function " + command.function + " must return type trigger");
+  std::vector<std::string> statements = drops_of(*schema, command.name, command.table);
+  if (!statements.empty() && !command.replaces)
+    return refuse("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
+  auto made = trigger_statements(command, *routine);
+  if (!made) return std::unexpected(made.error());
+  const sql::Table* const table = schema->find_table(command.table);
+  if (table != nullptr && table->id >= temporary_ids) return define_temporary(*table, *made);
+  std::ranges::move(*made, std::back_inserter(statements));
+  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  return "CREATE TRIGGER";
+}
+
+Tag RoutineDefiner::define_routine(const DropTriggerCommand& command, bool alone) {
+  const auto statements = drops_of(*schema(), command.name, command.table);
+  const std::string absent = fmt::format("trigger \"{}\" for {} \"{}\" does not exist", command.name,
+                                         command.if_exists ? "relation" : "table", command.table);
+  if (statements.empty() && !command.if_exists) return refuse("42704", absent);
+  if (statements.empty()) return notice(Severity::notice, "00000", absent + ", skipping"), "DROP TRIGGER";
+  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  return "DROP TRIGGER";
+}
+
+/// Each row that the event is about has the rule's statements run, with what it has as NEW and OLD.
+Tag RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
+  const auto schema = with_temporaries();
+  const sql::Table* const table = schema->find_table(command.table);
+  const bool view = table == nullptr && schema->find_view(command.table) != nullptr;
+  if (table == nullptr && !view) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  if (view && !command.instead) return refuse("0A000", "a rule of a view has to say DO INSTEAD");
+  const std::string name = sql::quote_name(stored_rule(command.name, command.table));
+  const bool temporary = table != nullptr && table->id >= temporary_ids;
+  const char* const timing = view ? "INSTEAD OF " : command.instead ? "BEFORE " : "AFTER ";
+  std::string text = std::string{temporary ? "CREATE TEMP TRIGGER " : "CREATE TRIGGER "} + name + " " + timing + command.event +
+                     " ON " + sql::quote_name(command.table) + (command.condition.empty() ? "" : " WHEN " + command.condition) +
+                     " BEGIN";
+  for (const std::string& one : command.statements) text += " " + one + ";";
+  if (command.instead && !view) text += " SELECT RAISE(IGNORE);";
+  else if (command.statements.empty()) text += " SELECT 1;";
+  const auto trigger = trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)});
+  if (!trigger) return std::unexpected(trigger.error());
+  std::vector<std::string> statements;
+  if (command.replaces) statements.push_back("DROP TRIGGER IF EXISTS " + name);
+  statements.push_back(*trigger);
+  if (auto done = run_together(statements, alone); !done) {
+    if (done.error().error.message.contains("already exists"))
+      return refuse("42710", "rule \"" + command.name + "\" for relation \"" + command.table + "\" already exists");
+    return std::unexpected(done.error());
+  }
+  return "CREATE RULE";
+}
+
+Tag RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
+  const std::string name = sql::quote_name(stored_rule(command.name, command.table));
+  auto done = run_together({"DROP TRIGGER " + name}, alone);
+  if (done) return "DROP RULE";
+  const std::string absent = "rule \"" + command.name + "\" for relation \"" + command.table + "\" does not exist";
+  if (!command.if_exists) return refuse("42704", absent);
+  return notice(Severity::notice, "00000", absent + ", skipping"), "DROP RULE";
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,25 @@
+// CREATE and DROP of schemas and extensions.
+#pragma once
+
+#include <string>
+
+#include "pg/definer/partition_definer.hpp"
+
+namespace ddb::pg {
+
+class SchemaDefiner : public Definer {
+ public:
+  SchemaDefiner(const Definer& base, PartitionDefiner& partitions) : Definer{base}, partitions_{partitions} {}
+
+  Tag create_schema(const SchemaCommand& command, bool alone);
+  Tag drop_schemas(const SchemaCommand& command, bool alone);
+  Tag create_extension(const std::string& name, bool alone);
+  Tag drop_extensions(const ExtensionCommand& command, bool alone);
+
+ private:
+  SqlResult<void> create_elements(const SchemaCommand& command);
+
+  PartitionDefiner& partitions_;
+};
+
+}  // namespace ddb::pg

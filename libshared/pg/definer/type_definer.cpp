@@ -1,0 +1,191 @@
+#include "pg/definer/type_definer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/catalog/constraints.hpp"
+#include "pg/query/portable.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/enumeration.hpp"
+#include "pg/type/range_type.hpp"
+#include "pg/type/types.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Table and column of each that has the type.
+std::vector<std::pair<std::string, std::string>> columns_of_type(const sql::Schema& schema, uint32_t type) {
+  std::vector<std::pair<std::string, std::string>> out;
+  for (const auto& [id, table] : schema.tables)
+    for (const sql::Column& column : table.columns)
+      if (const uint32_t own = declared_type(column.type).oid; own == type || own == array_type_of(type).oid)
+        out.emplace_back(table.name, column.name);
+  return out;
+}
+
+/// SQLite makes numbers of such texts in a column with this word in its type.
+bool loses_labels(const Enumeration& type) {
+  const auto number = [](const std::string& label) {
+    return !label.empty() && label.find_first_not_of("0123456789+-.eE ") == std::string::npos;
+  };
+  return sql::to_lower(type.name).contains("int") && std::ranges::any_of(type.labels, number);
+}
+
+bool lists_labels(const sql::Table& table) {
+  return table.sql.contains(queries::label_order_mark) || std::ranges::any_of(table.indexes, [](const sql::Index& index) {
+           return index.sql.contains(queries::label_order_mark);
+         });
+}
+
+bool stores_type(const sql::Schema& schema, uint32_t type) {
+  const auto is_it = [&](uint32_t one) { return one == type || one == array_type_of(type).oid; };
+  for (const auto& [id, table] : schema.tables)
+    if (std::ranges::any_of(table.columns, [&](const sql::Column& one) { return is_it(declared_type(one.type).oid); }))
+      return true;
+  for (const auto& [id, view] : schema.views) {
+    const auto outer = Composite::of(view);
+    const auto has_it = [&](const Composite::Attribute& one) { return is_it(type_written(schema, one.type).oid); };
+    if (outer && outer->type() != type && std::ranges::any_of(outer->attributes, has_it) && stores_type(schema, outer->type()))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Tag TypeDefiner::define_type(const TypeCommand& command, bool alone) {
+  using Change = TypeCommand::Kind;
+  const auto schema = this->schema();
+  const bool creates = command.kind == Change::create || command.kind == Change::compose || command.kind == Change::range;
+  std::string tag = creates ? "CREATE TYPE" : command.kind == Change::drop ? "DROP TYPE" : "ALTER TYPE";
+  std::vector<std::string> statements;
+  const auto replace = [&](const Enumeration& type) -> SqlResult<void> {
+    if (loses_labels(type))
+      return refuse("0A000", "labels that are numbers are not supported in a type with \"int\" in its name",
+                    "give the type another name");
+    if (command.kind != Change::create) statements.push_back("DROP VIEW " + sql::quote_name(type.name));
+    statements.push_back(type.create_text());
+    return {};
+  };
+  if (creates) {
+    const std::string& name = command.names.front();
+    if (schema->find_view(name) != nullptr || schema->find_table(name) != nullptr)
+      return refuse("42710", "type \"" + name + "\" already exists");
+    for (const Composite::Attribute& one : command.attributes)
+      if (type_written(*schema, one.type).oid == oid::unknown || schema->find_table(one.type) != nullptr)
+        return refuse("42704", "type \"" + one.type + "\" does not exist");
+    if (command.kind == Change::range) statements.push_back(RangeType{name, command.element}.create_text());
+    else if (command.kind == Change::compose) statements.push_back(Composite{name, command.attributes}.create_text());
+    else if (auto made = replace({name, command.labels}); !made) return std::unexpected(made.error());
+  }
+  if (command.kind == Change::drop) {
+    for (const std::string& name : command.names) {
+      const auto type = made_type(*schema, name);
+      if (type && schema->find_table(name) != nullptr)
+        return refuse("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
+                      "You can drop table " + name + " instead.");
+      if (!type && !command.conditional) return refuse("42704", "type \"" + name + "\" does not exist");
+      if (!type) {
+        notice(Severity::notice, "00000", "type \"" + name + "\" does not exist, skipping");
+        continue;
+      }
+      if (const auto used = columns_of_type(*schema, type->type); !used.empty())
+        return refuse("2BP01", "cannot drop type " + name + " because other objects depend on it",
+                      "column " + used[0].second + " of table " + used[0].first + " does: drop it first");
+      statements.push_back("DROP VIEW " + sql::quote_name(name));
+    }
+  }
+  if (command.kind == Change::add || command.kind == Change::rename) {
+    auto type = Enumeration::find(*schema, command.names.front());
+    if (!type) return refuse("42704", "type \"" + command.names.front() + "\" does not exist");
+    const auto place = [&](const std::string& label) { return std::ranges::find(type->labels, label); };
+    const std::string& made = command.labels.back();
+    if (place(made) != type->labels.end()) {
+      if (!command.conditional) return refuse("42710", "enum label \"" + made + "\" already exists");
+      notice(Severity::notice, "42710", "enum label \"" + made + "\" already exists, skipping");
+      return tag;
+    }
+    const std::string& known = command.kind == Change::rename ? command.labels.front() : command.neighbour;
+    auto at = known.empty() ? type->labels.end() : place(known);
+    if (!known.empty() && at == type->labels.end()) return refuse("22023", "\"" + known + "\" is not an existing enum label");
+    const bool appends = command.kind == Change::add && (known.empty() || (!command.before && at + 1 == type->labels.end()));
+    for (const auto& [table, column] :
+         appends ? std::vector<std::pair<std::string, std::string>>{} : columns_of_type(*schema, type->type()))
+      if (lists_labels(*schema->find_table(table)))
+        return refuse("0A000",
+                      "this change of type " + type->name + " is not supported: a CHECK or an index of table " + table +
+                          " depends on the order of its labels",
+                      "drop that first, or add the label at the end");
+    if (command.kind == Change::rename) *at = made;
+    else type->labels.insert(known.empty() || command.before ? at : at + 1, made);
+    if (auto done = replace(*type); !done) return std::unexpected(done.error());
+    for (const auto& [table, column] : command.kind == Change::rename ? columns_of_type(*schema, type->type())
+                                                                      : std::vector<std::pair<std::string, std::string>>{}) {
+      const std::string name = sql::quote_name(column), before = sql::quote_text(known), now = sql::quote_text(made);
+      const bool array = declared_type(schema->find_table(table)->find_column(column)->type).oid != type->type();
+      const std::string value = array ? fmt::format("array_replace({}, {}, {})", name, before, now) : now;
+      const std::string where = array ? "" : fmt::format(" WHERE {} = {}", name, before);
+      statements.push_back(fmt::format("UPDATE {} SET {} = {}{}", sql::quote_name(table), name, value, where));
+    }
+  }
+  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  return tag;
+}
+
+SqlResult<void> TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
+  const auto schema = this->schema();
+  auto composite = schema->find_view(type) == nullptr ? std::nullopt : Composite::find(*schema, type);
+  if (!composite) return refuse("42P01", "relation \"" + type + "\" does not exist");
+  if (stores_type(*schema, composite->type()))
+    return refuse("0A000", "cannot alter type \"" + type + "\" because a column uses it",
+                  "create another type, and convert the column");
+  const auto place = composite->place(change.name);
+  const bool adds = change.kind == ChangeAttribute::Kind::add;
+  if (place.has_value() == adds) {
+    const std::string message =
+        fmt::format("column \"{}\" of relation \"{}\" {}", change.name, type, adds ? "already exists" : "does not exist");
+    if (!change.if_exists) return refuse(adds ? "42701" : "42703", message);
+    return notice(Severity::notice, "00000", message + ", skipping"), SqlResult<void>{};
+  }
+  if (!change.type.empty()) {
+    const uint32_t wanted = type_written(*schema, change.type).oid;
+    if (wanted == oid::unknown) return refuse("42704", "type \"" + change.type + "\" does not exist");
+    if (is_composite(wanted) || is_composite_array(wanted))  // it might contain this one
+      return refuse("0A000", "ALTER TYPE is not supported with an attribute of a composite type", "create the type anew");
+  }
+  if (adds) composite->attributes.push_back({change.name, change.type});
+  else if (change.kind == ChangeAttribute::Kind::retype) composite->attributes[*place].type = change.type;
+  else composite->attributes.erase(composite->attributes.begin() + static_cast<ptrdiff_t>(*place));
+  return execute({"DROP VIEW " + sql::quote_name(type), composite->create_text()});
+}
+
+Tag TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
+  const auto schema = this->schema();
+  std::vector<std::string> statements;
+  for (const Domain& one : command.domains) {
+    const auto known = Domain::find(*schema, one.name);
+    if (command.creates) {
+      if (known || schema->find_view(one.name) != nullptr || schema->find_table(one.name) != nullptr)
+        return refuse("42710", "type \"" + one.name + "\" already exists");
+      statements.push_back(one.create_text());
+      continue;
+    }
+    if (!known && !command.if_exists) return refuse("42704", "type \"" + one.name + "\" does not exist");
+    if (!known) {
+      notice(Severity::notice, "00000", "type \"" + one.name + "\" does not exist, skipping");
+      continue;
+    }
+    for (const ConstraintView& constraint : constraints_of(*schema))
+      if (constraint.name == one.constraint())
+        return refuse("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
+                      "a column of table " + constraint.table->name + " does: drop it first");
+    statements.push_back("DROP VIEW " + sql::quote_name(one.name));
+  }
+  if (auto done = statements.empty() ? SqlResult<void>{} : run_together(statements, alone); !done)
+    return std::unexpected(done.error());
+  return command.creates ? "CREATE DOMAIN" : "DROP DOMAIN";
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,20 @@
+// CREATE, ALTER and DROP of types and domains.
+#pragma once
+
+#include <string>
+
+#include "pg/define/definition.hpp"
+#include "pg/definer/definer.hpp"
+
+namespace ddb::pg {
+
+class TypeDefiner : public Definer {
+ public:
+  explicit TypeDefiner(const Definer& base) : Definer{base} {}
+
+  Tag define_type(const TypeCommand& command, bool alone);
+  SqlResult<void> step(const std::string& type, const ChangeAttribute& change);
+  Tag define_domains(const DomainCommand& command, bool alone);
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,63 @@
+#include "pg/execute/affected_rows.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "codec/value.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::pg {
+
+struct AffectedRows::Function {
+  static AffectedRows& self(sqlite3_context* context) { return *static_cast<AffectedRows*>(sqlite3_user_data(context)); }
+
+  static std::string key_of(std::span<sqlite3_value*> values) {
+    std::string key;
+    for (sqlite3_value* const value : values) {
+      const int type = sqlite3_value_type(value);
+      const double real = type == SQLITE_FLOAT ? sqlite3_value_double(value) : 0;  // whose text is rounded
+      const void* const bytes = type == SQLITE_FLOAT ? &real : sqlite3_value_blob(value);
+      const size_t size = type == SQLITE_FLOAT ? sizeof real : static_cast<size_t>(sqlite3_value_bytes(value));
+      key.append(1, static_cast<char>(type))
+          .append(std::to_string(size))
+          .append(":")
+          .append(std::string_view{static_cast<const char*>(bytes), size});
+    }
+    return key;
+  }
+
+  static void affects(sqlite3_context* context, int count, sqlite3_value** values) {
+    const std::span key{values, static_cast<size_t>(count)};
+    const auto is_null = [](sqlite3_value* value) {
+      return sqlite3_value_type(value) == SQLITE_NULL;
+    };  // it conflicts with nothing
+    if (self(context).looks_ || std::ranges::any_of(key, is_null)) return;
+    if (!self(context).keys_.insert(key_of(key)).second)
+      sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);
+  }
+  static void inserts(sqlite3_context* context, int count, sqlite3_value** values) {
+    if (!self(context).looks_) self(context).keys_.insert(key_of({values, static_cast<size_t>(count)}));
+    sqlite3_result_int(context, 1);
+  }
+  static void inserted(sqlite3_context* context, int count, sqlite3_value** values) {
+    sqlite3_result_int(context, self(context).keys_.contains(key_of({values, static_cast<size_t>(count)})) ? 1 : 0);
+  }
+};
+
+Result<void> AffectedRows::add_to(sqlite3* db) {
+  for (const auto& [name, body] : {std::pair{"pg_affects", &Function::affects}, std::pair{"pg_inserts", &Function::inserts},
+                                   std::pair{"pg_inserted", &Function::inserted}})
+    if (sqlite3_create_function_v2(db, name, -1, SQLITE_UTF8, this, body, nullptr, nullptr, nullptr) != SQLITE_OK)
+      return std::unexpected(sql::sqlite_error(db));
+  return {};
+}
+
+void AffectedRows::begin(sql::TriggerPass pass) {
+  looks_ = pass == sql::TriggerPass::looks;
+  if (pass == sql::TriggerPass::begins) keys_.clear();
+}
+
+}  // namespace ddb::pg

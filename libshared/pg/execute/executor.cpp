@@ -1,0 +1,227 @@
+#include "pg/execute/executor.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "pg/execute/statement_traits.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using sql::StatementKind;
+
+constexpr int transaction_attempts_max = 10;
+
+std::string tag_of(const sql::StatementResult& result) {
+  const auto counted = [](std::string verb, auto rows) {
+    const fmt::format_int digits{rows};
+    verb.append(digits.data(), digits.size());
+    return verb;
+  };
+  switch (result.kind) {
+    case StatementKind::select: return counted("SELECT ", result.rows);
+    case StatementKind::insert: return counted("INSERT 0 ", result.changes);
+    case StatementKind::update: return counted("UPDATE ", result.changes);
+    case StatementKind::erase: return counted("DELETE ", result.changes);
+    case StatementKind::rollback_to: return "ROLLBACK";
+    default: return result.tag;
+  }
+}
+
+/// A plan's steps as lines of one column, each behind an arrow below the one that it belongs to.
+class PlanLines final : public sql::RowSink {
+ public:
+  explicit PlanLines(sql::RowSink& lines) : lines_{lines} {}
+  Result<void> columns(std::span<const sql::ColumnInfo>) override {
+    const sql::ColumnInfo column{"QUERY PLAN", "text"};
+    return lines_.columns({&column, 1});
+  }
+  Result<void> row(std::span<const sql::ValueView> step) override {
+    const auto* const id = std::get_if<int64_t>(&step[0]);
+    const auto* const parent = std::get_if<int64_t>(&step[1]);
+    const auto* const detail = std::get_if<std::string_view>(&step[3]);
+    if (id == nullptr || parent == nullptr || detail == nullptr) return {};
+    const auto above = depths_.find(*parent);
+    const size_t depth = depths_[*id] = above == depths_.end() ? 0 : above->second + 1;
+    const std::string line = (depth == 0 ? "" : std::string(depth * 6 - 4, ' ') + "->  ") + std::string{*detail};
+    const sql::ValueView value = std::string_view{line};
+    return lines_.row({&value, 1});
+  }
+
+ private:
+  sql::RowSink& lines_;
+  std::map<int64_t, size_t> depths_;  // by the step's id
+};
+
+class WithoutLastColumn final : public sql::RowSink {
+ public:
+  explicit WithoutLastColumn(sql::RowSink& to) : to_{to} {}
+  Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
+    return columns.size() > 1 ? to_.columns(columns.first(columns.size() - 1)) : Result<void>{};
+  }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    return values.size() > 1 ? to_.row(values.first(values.size() - 1)) : Result<void>{};
+  }
+
+ private:
+  sql::RowSink& to_;
+};
+
+}  // namespace
+
+Executor::Executor(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
+                   TriggerSwitches& switches, ErrorReports& errors, Notices& notices, Planner& planner)
+    : state_{state},
+      connection_{connection},
+      schemas_{schemas},
+      transaction_{transaction},
+      switches_{switches},
+      errors_{errors},
+      notices_{notices},
+      planner_{planner} {
+  firings_.on_fire = [this] { connection_->note_effect(); };
+  connection_.extend(
+      {[this](sqlite3* db) { return firings_.add_to(db); }, [this](sql::TriggerPass pass) { firings_.begin(pass); }});
+  connection_.extend(
+      {[this](sqlite3* db) { return affected_.add_to(db); }, [this](sql::TriggerPass pass) { affected_.begin(pass); }});
+}
+
+Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  const bool savepoints = statement.kind >= StatementKind::savepoint && statement.kind <= StatementKind::rollback_to;
+  if (savepoints && !transaction_.in_block()) return refuse("25P01", "savepoints are for transaction blocks");
+  if (savepoints && !connection_->in_transaction())
+    return refuse("25P02", "the transaction was rolled back as a whole", "end the block, and run it again");
+  if (!alone && !savepoints) {
+    if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
+  }
+  auto result = execute_sql(statement, parameters, rows);
+  if (!result) return std::unexpected(result.error());
+  if (savepoints) transaction_.follow_savepoint(statement);
+  if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop ||
+      statement.kind == StatementKind::alter) {
+    const sql::Head head = sql::parse_statement(statement.sql()).head;
+    if (head.temporary && !head.object.empty()) schemas_.note_temporary(head.object.back());
+    else schemas_.doubt_temporaries();
+  }
+  return tag_of(*result);
+}
+
+Tag Executor::run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  const auto execute = [&](const std::string& sql, Receiver& to) {
+    const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
+    auto done = execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to);
+    if (!done) done.error().position.reset();
+    return done;
+  };
+  const auto once = [&]() -> Tag {
+    const auto rest = with.rest([&](const std::string& sql) -> SqlResult<ChangedRows> {
+      ReturnedRows returned;
+      if (auto done = execute(sql, returned); !done) return std::unexpected(done.error());
+      return std::move(returned.kept);
+    });
+    const auto result = rest ? execute(*rest, rows) : std::unexpected(rest.error());
+    return result ? Tag{tag_of(*result)} : std::unexpected(result.error());
+  };
+  // The session cannot repeat it by itself, because the text of its last part depends on the rows of the others.
+  return atomically(alone, once, &rows);
+}
+
+SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
+                                                      Receiver& rows) {
+  if (const auto ordered = parameters.size() > 100 ? ParametersInOrder::of(statement.sql()) : std::nullopt;
+      ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
+    std::vector<sql::Parameter> values;
+    for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
+    return execute_sql(*Statement::of(statement.text, {.sql = ordered->sql, .lock_mode = statement.written.lock_mode}), values,
+                       rows);
+  }
+  const bool changes = changes_rows(statement);
+  auto ready = planner_.add_functions_for(statement);
+  if (ready && changes) ready = planner_.check_target(statement);
+  if (ready) ready = connection_.isolate();
+  if (ready && changes && switches_.any()) ready = switches_.mind(sql::parse_statement(statement.sql()).head.dml.table);
+  if (!ready) return std::unexpected(ready.error());
+  if (statement.locks()) connection_->lock_reads(statement.written.lock_mode);
+  const StatementTriggers around =
+      changes && planner_.has_program_triggers() ? routines_->triggers_around(statement.sql()) : StatementTriggers{};
+  if (auto fired = routines_->fire_all(around.before); !fired) return std::unexpected(fired.error());
+  connection_->only_under(state_.locks.lease());
+  transaction_.note_statement();
+  auto result = [&]() -> SqlResult<sql::StatementResult> {
+    const Firings::Pass pass{firings_, around};
+    if (changes) return execute_change(statement.sql(), parameters, rows);
+    const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
+    if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
+      if (auto started = connection_->start_query(statement.sql(), parameters, owned); !started)
+        return std::unexpected(started.error());
+      return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
+    }
+    if (!explains(statement)) return connection_->execute(statement.sql(), parameters, rows);
+    PlanLines lines{rows};
+    return connection_->execute(statement.sql(), parameters, lines);
+  }();
+  auto fired = result && firings_.any() ? routines_->run_fired(statement, parameters, rows, *result, around) : SqlResult<void>{};
+  if (result && fired) fired = routines_->fire_all(around.after);
+  if (!fired) result = std::unexpected(fired.error());
+  else if (!result) result.error() = told(statement, std::move(result.error()));
+  return result;
+}
+
+/// The session's error as the client is to get it.
+SqlError Executor::told(const Statement& statement, SqlError error) {
+  if (error.sqlstate == "40001" && !transaction_.is_open())
+    (void)state_.locks.has_lost();  // reported once: the next statement runs without them
+  errors_.blame(sql::parse_statement(statement.sql()).head.dml.table);
+  error = statement.placed(std::move(error));
+  reword(error, state_.timed_out);
+  if (statement.kind == StatementKind::create && error.error.message.starts_with("no such function: pg_"))
+    return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
+                  "it cannot depend on the session, or on a type that CREATE TYPE has made")
+        .error();
+  if (!state_.environment.raised.empty()) error.sqlstate = std::exchange(state_.environment.raised, {});
+  return error;
+}
+
+SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
+                                                         Receiver& rows) {
+  const auto checked = planner_.with_checks(sql);
+  if (!checked) return std::unexpected(checked.error());
+  if (!*checked) return connection_->execute(sql, parameters, rows);
+  WithoutLastColumn shown{rows};
+  auto done = connection_->execute(**checked, parameters, shown);
+  if (!done) done.error().position.reset();
+  return done;
+}
+
+SqlResult<void> Executor::execute_own(const std::string& sql) {
+  if (auto added = planner_.add_functions_for(sql); !added) return added;
+  if (sql.starts_with("DROP") || sql.starts_with("ALTER")) schemas_.doubt_temporaries();  // it may be one of them
+  auto done = connection_->execute(sql);
+  if (done) return {};
+  done.error().position.reset();
+  reword(done.error(), state_.timed_out);
+  return std::unexpected(done.error());
+}
+
+Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows) {
+  const bool own = alone && !transaction_.is_open();
+  const size_t said = notices_.mark();
+  for (int attempt = 1;; ++attempt) {
+    if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
+    if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
+    auto tag = run();
+    const auto ended = tag && own ? transaction_.end_implicit() : SqlResult<void>{};
+    if (tag && ended) return tag;
+    const SqlError error = tag ? ended.error() : tag.error();
+    const bool has_sent = rows != nullptr && rows->sent() > 0;
+    if (!own || error.sqlstate != "40001" || attempt == transaction_attempts_max || has_sent) return std::unexpected(error);
+    transaction_.fail();
+    notices_.take_back(said);  // its notices come again
+  }
+}
+
+}  // namespace ddb::pg

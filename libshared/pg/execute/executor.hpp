@@ -1,0 +1,58 @@
+// Runs SQL on the session, with the checks and triggers that PostgreSQL has around it.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+
+#include "pg/execute/affected_rows.hpp"
+#include "pg/execute/planner.hpp"
+#include "pg/session/error_reports.hpp"
+
+namespace ddb::pg {
+
+/// `alone` says that no other statement belongs to the same transaction, unless one is open (TB2).
+///
+/// Of one session. Not thread-safe; calls may suspend the caller.
+class Executor {
+ public:
+  Executor(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
+           TriggerSwitches& switches, ErrorReports& errors, Notices& notices, Planner& planner);
+  /// Before any other call.
+  void use(Routines& routines) { routines_ = &routines; }
+  Routines& routines() { return *routines_; }
+  Firings& firings() { return firings_; }
+
+  /// A statement that is SQL, in the transaction that it belongs to.
+  Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
+  /// One with data-modifying CTEs.
+  Tag run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
+  /// One statement of SQLite's, with its triggers. It begins no transaction block.
+  SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
+                                              Receiver& rows);
+  /// INSERT, UPDATE or DELETE with its checks, but without the programs of its triggers.
+  SqlResult<sql::StatementResult> execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
+                                                 Receiver& rows);
+  /// SQL that the client did not write, so errors have no position.
+  SqlResult<void> execute_own(const std::string& sql);
+
+  /// Calls `run` in a transaction. If that is its own, it commits, and is run again after a conflict unless some of `rows` were sent.
+  Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);
+
+ private:
+  SqlError told(const Statement& statement, SqlError error);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  TriggerSwitches& switches_;
+  ErrorReports& errors_;
+  Notices& notices_;
+  Planner& planner_;
+  Routines* routines_ = nullptr;
+  Firings firings_;
+  AffectedRows affected_;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,287 @@
+#include "pg/execute/locking.hpp"
+
+#include <algorithm>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
+#include "pg/type/namespaces.hpp"
+#include "pg/type/system_relations.hpp"
+#include "sql/access/rights.hpp"
+#include "sql/catalog/twin_names.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/row/rows.hpp"
+#include "sql/slt.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr size_t lock_candidates_max = 100'000;  // that are looked at in a transaction that has changed their table
+constexpr size_t few_rows = 50;                  // are looked at first: mostly one of them is free
+const std::string few = " LIMIT " + std::to_string(few_rows);
+constexpr size_t locked_rows_max = 30'000;    // that a statement locks
+constexpr size_t locked_long_keys_max = 100;  // the same, of a key of several columns
+
+/// The rows that a query may want, until `take` has enough of them.
+class LockCandidates final : public sql::RowSink {
+ public:
+  using Take = std::function<SqlResult<bool>(std::span<const sql::ValueView>)>;  // false: enough
+  explicit LockCandidates(Take take) : take_{std::move(take)} {}
+
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    auto more = take_(values);
+    if (more && *more) return {};
+    stopped = true;
+    if (!more) trouble = std::move(more.error());
+    return ddb::fail(Code::failed, "enough");
+  }
+
+  bool stopped = false;
+  std::optional<SqlError> trouble;
+
+ private:
+  Take take_;
+};
+
+/// Of a row of candidates: how many rows the query wants, those that OFFSET passes by included, and the row's key.
+std::pair<size_t, std::span<const codec::Value>> wanted_of(std::span<const codec::Value> row, size_t key_size) {
+  const auto number = [&](size_t back) { return std::get_if<int64_t>(&row[row.size() - back]); };
+  const size_t offset = number(1) == nullptr ? 0 : static_cast<size_t>(std::max<int64_t>(*number(1), 0));
+  const size_t limit = number(2) == nullptr ? SIZE_MAX - offset : static_cast<size_t>(std::max<int64_t>(*number(2), 0));
+  return {limit == 0 ? 0 : limit + offset, row.subspan(row.size() - 2 - key_size, key_size)};
+}
+
+SqlResult<Bytes> lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
+  std::vector<sql::ValueView> values;
+  for (const codec::Value& value : key) values.push_back(codec::to_view(value));
+  auto place = sql::row_key_of(table, values);
+  return place ? SqlResult<Bytes>{*std::move(place)} : std::unexpected(sql::to_sql_error(place.error()));
+}
+
+class AnyRowFound final : public sql::RowSink {
+ public:
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView>) override { return found = true, Result<void>{}; }
+  bool found = false;
+};
+
+/// Adds a table, or a view and what it reads. False: there is none of that name.
+bool add_lock(const sql::Schema& schema, const std::string& name, LockMode mode, std::vector<TableLock>& out) {
+  const sql::Table* const table = schema.find_table(name);
+  const sql::View* const view = table == nullptr ? schema.find_view(name) : nullptr;
+  if (table == nullptr && view == nullptr) return false;
+  const TableLock lock{table == nullptr ? view->id : table->id, mode};
+  if (lock.table >= temporary_ids || std::ranges::find(out, lock) != out.end())
+    return true;  // nobody else sees what is temporary
+  out.push_back(lock);
+  const sql::ParsedStatement s = sql::parse_statement(view == nullptr ? std::string_view{} : view->sql);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_name(i)) add_lock(schema, s.name(i), mode, out);
+  return true;
+}
+
+/// As PostgreSQL 15 asks: SELECT for ACCESS SHARE, else a right to change rows, of which INSERT is enough for ROW EXCLUSIVE.
+bool may_lock(const Environment& environment, const sql::Schema& known, const std::string& name, LockMode mode) {
+  const sql::Table* const table = known.find_table(name);
+  const sql::View* const view = known.find_view(name);
+  const bool own = table == nullptr && view == nullptr;  // of this transaction alone
+  if (own || environment.role == sql::everybody) return true;
+  const auto grants = known.access ? known.access : std::make_shared<const sql::Access>();
+  const auto rights = sql::Rights::of(roles_of(environment), grants, environment.role);
+  const auto may = [&](sql::Right right) { return rights && rights->may(right, table != nullptr ? table->id : view->id); };
+  if (mode == LockMode::access_share) return may(sql::Right::select);
+  const bool changes = may(sql::Right::update) || may(sql::Right::erase) || may(sql::Right::truncate);
+  return changes || (mode == LockMode::row_exclusive && may(sql::Right::insert));
+}
+
+std::unexpected<SqlError> too_many(size_t most) {
+  return refuse("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
+}
+
+/// The rows of a mere FOR UPDATE, if they are not named by their keys, and it can be told which they are. Else all that is looked at is locked.
+std::optional<LockingQuery> found_first(const std::string& text, const sql::Schema& known) {
+  auto query = LockingQuery::of(text, known, true);
+  return query && *query && !(*query)->by_key() && !Partition::find(known, (*query)->table().name) ? *std::move(query)
+                                                                                                   : std::nullopt;
+}
+
+}  // namespace
+
+Tag Locking::lock_tables(const LockCommand& command, bool alone) {
+  const auto schema = schemas_.with_temporaries();
+  std::vector<TableLock> wanted;
+  std::vector<std::string> names;  // of each
+  for (const std::string& name : command.tables) {
+    if (!add_lock(*schema, name, command.mode, wanted) && find_system_relation(name) == nullptr)
+      return refuse("42P01", "relation \"" + name + "\" does not exist");
+    if (!may_lock(state_.environment, *state_.surroundings.schema(), name, command.mode))
+      return refuse("42501", "permission denied for table " + name);
+    names.resize(wanted.size(), name);
+  }
+  if (alone && !transaction_.is_open()) return "LOCK TABLE";  // it would end at once
+  if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
+  const auto answer = state_.locks.lock_tables(wanted, command.waits ? state_.settings.lock_timeout() : Duration{});
+  if (!answer) return std::unexpected(sql::to_sql_error(answer.error()));
+  switch (answer->outcome) {
+    case TableLocks::Outcome::taken: break;
+    case TableLocks::Outcome::busy:
+      return refuse("55P03", command.waits ? "canceling statement due to lock timeout"
+                                           : "could not obtain lock on relation \"" + names[answer->at] + "\"");
+    case TableLocks::Outcome::deadlock:
+      return refuse("40P01", "deadlock detected", "Others wait for what this transaction has locked: run it again.");
+    case TableLocks::Outcome::interrupted: return std::unexpected(sql::to_sql_error({Code::failed, "interrupted", {}, {}}));
+  }
+  connection_->lock_all_reads();
+  return "LOCK TABLE";
+}
+
+/// False: another transaction has it.
+SqlResult<bool> Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockMode mode) {
+  const auto taken = connection_->lock_rows({&place, 1}, mode, false);
+  if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
+  if (*taken || query.skips()) return *taken;
+  return refuse("55P03", "could not obtain lock on row in relation \"" + query.table().name + "\"");
+}
+
+/// The statement, about the rows that the query gets. Their keys come behind its parameters. Empty: it may wait, and they are too many to be named.
+SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::LockMode mode,
+                                            std::vector<sql::Parameter>& parameters) {
+  const auto known = schemas_.with_temporaries();
+  const auto partition = query.table().id < temporary_ids ? Partition::find(*known, query.table().name) : std::nullopt;
+  const sql::Table& stored = partition ? *known->find_table(partition->parent) : query.table();
+  const size_t own = parameters.size();
+  const size_t size = query.key_size();
+  auto candidates = planner_.read(query.candidates());
+  if (!candidates) return std::unexpected(candidates.error());
+  auto check = planner_.read(query.check(own + 1));
+  if (!check) return std::unexpected(check.error());
+
+  std::vector<sql::Parameter> keys;
+  std::vector<Bytes> awaited;  // places, all of them
+  const size_t most = size == 1 ? locked_rows_max : locked_long_keys_max;
+  size_t found = 0;
+  std::set<Bytes> seen;
+  // The row may have changed since the candidates were read, until it was locked: it is read anew.
+  const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
+    const auto [wanted, stored_key] = wanted_of(row, query.table().key_columns().size());
+    const auto key = stored_key.last(size);
+    if (found >= wanted) return false;
+    const auto place = lock_key_of(stored, stored_key);
+    if (!place) return std::unexpected(place.error());
+    if (!seen.insert(*place).second) return true;
+    if (query.waits()) {
+      if (++found > most) return false;
+      awaited.push_back(*place);
+      for (const codec::Value& value : key) keys.push_back({.name = {}, .value = value});
+      return found < wanted;
+    }
+    const auto locked = lock_row(query, *place, mode);
+    if (!locked) return std::unexpected(locked.error());
+    if (!*locked) return true;
+    std::vector<sql::Parameter> asked = parameters;
+    for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
+    connection_->lock_reads(mode);
+    AnyRowFound any;
+    if (auto done = connection_->execute((*check)->sql(), asked, any); !done) return std::unexpected(done.error());
+    if (!any.found) return true;
+    if (++found > most) return too_many(most);
+    keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
+    return found < wanted;
+  };
+
+  // What the transaction itself has changed nobody else can see.
+  const bool changed = connection_->has_changed(sql::row_prefix(stored)) ||
+                       std::ranges::any_of(schemas_.temporary_tables(),
+                                           [&](const sql::Table& one) { return sql::same_name(one.name, query.table().name); });
+  auto scout = changed ? SqlResult<sql::Session*>{&connection_.session()} : connection_.open_scout((*candidates)->sql());
+  if (!scout) return std::unexpected(scout.error());
+  if (auto added = planner_.add_functions_for((*check)->sql()); !added) return std::unexpected(added.error());
+  std::vector<std::vector<codec::Value>> waiting;
+  size_t looked_at = 0;
+  const size_t taken = sql::parameter_names(sql::parse_statement((*candidates)->sql())).size();
+  const auto look = [&](const std::string& text) -> SqlResult<bool> {  // false: there are enough
+    LockCandidates sink{[&](std::span<const sql::ValueView> values) -> SqlResult<bool> {
+      ++looked_at;
+      std::vector<codec::Value> row;
+      for (const auto& value : values) row.push_back(codec::to_owned(value));
+      if (!changed) return take(row);
+      waiting.push_back(std::move(row));
+      return waiting.size() < lock_candidates_max
+                 ? SqlResult<bool>{true}
+                 : refuse("54000", "SKIP LOCKED looks at 100000 rows at most in a transaction that has changed their table",
+                          "commit first");
+    }};
+    const auto done = (*scout)->execute(text, std::span{parameters}.first(std::min(taken, own)), sink);
+    if (sink.trouble) return std::unexpected(*sink.trouble);
+    if (!done && !sink.stopped) return std::unexpected(done.error());
+    return !sink.stopped;
+  };
+  auto more = changed ? SqlResult<bool>{true} : look((*candidates)->sql() + few);
+  if (more && *more && (changed || looked_at >= few_rows)) more = look((*candidates)->sql());
+  if (!more) return std::unexpected(more.error());
+  for (const auto& row : waiting) {
+    const auto next = take(row);
+    if (!next) return std::unexpected(next.error());
+    if (!*next) break;
+  }
+  if (found > most) return std::string{};
+  if (!awaited.empty()) {
+    const auto locked = connection_->lock_rows(awaited, mode, true);
+    if (!locked) {
+      SqlError error = sql::to_sql_error(locked.error());
+      reword(error, state_.timed_out);
+      return std::unexpected(std::move(error));
+    }
+  }
+  parameters.insert(parameters.end(), keys.begin(), keys.end());
+  return query.about(found, own + 1);
+}
+
+/// With names as the database has them.
+std::string Locking::named_whole(std::string_view statement) {
+  std::string text = folded(statement);
+  const auto schema = schemas_.with_temporaries();
+  const auto path = schemas_.search_path(*schema);
+  const bool twins = std::ranges::any_of(schema->tables, [](const auto& entry) { return sql::is_twin(entry.second.name); });
+  if (auto edits = path || twins ? qualified_names(text, *schema, path.value_or(std::vector<std::string>{})) : std::nullopt)
+    text = edits->apply();
+  return text;
+}
+
+bool Locking::finds_rows_first(const Statement& statement) {
+  if (statement.kind == sql::StatementKind::explain) return false;
+  if (statement.written.minds_locks) return true;
+  if (!statement.locks()) return false;
+  if (!transaction_.is_open()) return statement.kind == sql::StatementKind::select;  // only a transaction waits for locks
+  return transaction_.in_block() && found_first(named_whole(statement.text), *schemas_.with_temporaries());
+}
+
+Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  const auto once = [&]() -> Tag {
+    std::vector<sql::Parameter> all{parameters.begin(), parameters.end()};
+    std::string text = named_whole(statement.text);
+    for (bool waits = false; !waits;) {
+      const auto known = schemas_.with_temporaries();
+      auto query = LockingQuery::of(text, *known);
+      if (!query) return std::unexpected(query.error());
+      if (!*query) query = found_first(text, *known), waits = true;
+      if (!*query) break;
+      auto chosen = choose_rows(**query, statement.written.lock_mode, all);
+      if (!chosen) return std::unexpected(chosen.error());
+      if (chosen->empty()) break;
+      text = *std::move(chosen);
+    }
+    const auto made = planner_.read(text);
+    if (!made) return std::unexpected(made.error());
+    const auto changing = ModifyingCte::of((*made)->sql());
+    return changing ? executor_.run_changing(*changing, all, rows, false) : executor_.run_sql(**made, all, rows, false);
+  };
+  auto tag = executor_.atomically(alone, once, &rows);
+  if (!tag) tag.error().position.reset();  // the client has not written the text that it is in
+  return tag;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,258 @@
+#include "pg/execute/planner.hpp"
+
+#include <algorithm>
+
+#include "pg/define/checked_change.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/execute/read_statement.hpp"
+#include "pg/execute/setting_commands.hpp"
+#include "pg/execute/statement_traits.hpp"
+#include "pg/parse/scan.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/read/as_of.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using sql::StatementKind;
+
+/// Where EXECUTE begins in EXPLAIN [options] EXECUTE; zero: it is another statement.
+size_t explained_execute(std::string_view text) {
+  sql::Lexer lexer{text};
+  sql::Token token = lexer.next();
+  const auto is = [&](std::string_view word) { return sql::equal_nocase(text.substr(token.offset, token.size), word); };
+  if (!is("EXPLAIN")) return 0;
+  if (token = lexer.next(); is("("))
+    while (token.kind != sql::TokenKind::end && !is(")") && !is("SELECT")) token = lexer.next();
+  while (is(")") || is("ANALYZE") || is("ANALYSE") || is("VERBOSE") || is("ROUTE")) token = lexer.next();
+  return is("EXECUTE") ? token.offset : 0;
+}
+
+constexpr size_t nesting_max =
+    200;  // parentheses: SQLite's parser takes no more than half of it, and each level has its place on the stack
+
+bool nests_too_deeply(std::string_view text) {
+  const auto opens = [](char c) { return c == '(' || c == '['; };
+  if (text.size() <= nesting_max || std::ranges::count_if(text, opens) <= static_cast<ptrdiff_t>(nesting_max)) return false;
+  size_t depth = 0;
+  for (const Token& token : scan(text)) {
+    if (token.kind != sql::TokenKind::symbol || token.size != 1) continue;
+    const char c = text[token.offset];
+    if (opens(c) && ++depth > nesting_max) return true;
+    if ((c == ')' || c == ']') && depth > 0) --depth;
+  }
+  return false;
+}
+
+}  // namespace
+
+SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
+  if (connection_.is_open() && !transaction_.has_failed())
+    if (auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
+  if (nests_too_deeply(text))
+    return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
+  if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
+  if (!connection_.is_open() && !transaction_.has_failed() && sql::find_as_of(sql::parse_statement(text)))
+    (void)transaction_.ready_session();  // which knows dropped tables
+  auto schema = schemas_.with_temporaries();
+  if (auto past = connection_.is_open() && !transaction_.has_failed() ? schemas_.past(text) : nullptr) schema = std::move(past);
+  if (schemas_.has_partitions())
+    if (auto whole = reads_all_partitions(text, *schema, schemas_.search_path(*schema)); !whole)
+      return std::unexpected(whole.error());
+  std::optional<SqlError> broken;  // what went wrong with the session, and not with a statement
+  const auto columns_of = [&](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
+    auto ready = transaction_.has_failed() ? aborted() : transaction_.ready_session();
+    if (ready) ready = add_functions_for(sql);
+    auto described = ready ? describe_sql(sql) : std::unexpected(ready.error());
+    if (described) return std::move(described->columns);
+    if (!transaction_.has_failed() && !broken && described.error().error.code != Code::failed &&
+        !described.error().sqlstate.starts_with("42"))
+      broken = described.error();
+    return std::unexpected(described.error());
+  };
+  auto made = read_statement({.text = text,
+                              .schema = *schema,
+                              .zone = state_.settings.zone(),
+                              .path = schemas_.search_path(*schema),
+                              .parameters = parameter_types,
+                              .unix_microseconds = state_.surroundings.unix_microseconds(),
+                              .describe = columns_of});
+  if (broken) return std::unexpected(*std::move(broken));
+  if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
+  return made;
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::read_explained_execute(std::string_view text, size_t at) {
+  auto execute = read(text.substr(at));
+  if (!execute && execute.error().position) execute.error().position->offset += at;
+  const auto* const command = execute ? std::get_if<ExecuteCommand>(&(*execute)->command) : nullptr;
+  if (command == nullptr) return execute;
+  const auto prepared = prepared_.find(command->name);
+  if (!prepared) return std::unexpected(prepared.error());
+  if (!(**prepared)->is_sql()) return refuse("0A000", "EXPLAIN is not supported for this prepared statement");
+  auto shown = planned(std::string{text.substr(0, at)} + (**prepared)->text, (**prepared)->parameter_types);
+  if (!shown) return shown.error().position.reset(), shown;
+  auto statement = Statement::of_command(text, *command);
+  statement->shown = *std::move(shown);
+  return statement;
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whole, const std::string& query) {
+  auto made = read(query);
+  if (!made && made.error().position) made.error().position->offset += whole.text.rfind(query);
+  if (!made) return made;
+  if ((*made)->written.minds_locks)
+    return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
+  if (std::holds_alternative<CallsCommand>((*made)->command))
+    return refuse("0A000", "functions that run statements are not supported here", "put their rows into a temporary table");
+  if (!(*made)->is_sql() || (*made)->kind != sql::StatementKind::select) return refuse("42601", "a SELECT is expected here");
+  return made;
+}
+
+SqlResult<void> Planner::describe(Statement& statement) {
+  if (const auto* show = std::get_if<ShowCommand>(&statement.command); show != nullptr && !sql::equal_nocase(show->name, "all")) {
+    statement.columns = {{shown_setting(state_.settings, show->name), "text"}};
+  }
+  if (const auto* const calls = std::get_if<CallsCommand>(&statement.command)) {
+    if (auto readied = transaction_.ready_session(); !readied) return readied;
+    return routines_->describe_calls(statement, *calls);
+  }
+  const bool has_plan = (statement.kind >= StatementKind::select && statement.kind <= StatementKind::erase) ||
+                        statement.kind == StatementKind::explain;
+  const std::string_view word = std::string_view{statement.text}.substr(0, statement.text.find_first_of(" \t\r\n;"));
+  if (statement.kind == StatementKind::other && statement.is_sql() && !sql::equal_nocase(word, "ATTACH") &&
+      !sql::equal_nocase(word, "DETACH")) {
+    SqlError error{{Code::failed, "syntax error at or near \"" + std::string{word} + "\"", {}, {}}, "42601", sql::Position{}};
+    return std::unexpected(std::move(error));
+  }
+  if (!has_plan || !statement.is_sql()) return {};
+  if (auto readied = transaction_.ready_session(); !readied) return readied;
+  if (auto added = add_functions_for(statement); !added) return added;
+  std::string sql = statement.sql();
+  if (const auto changing = ModifyingCte::of(sql)) {
+    auto rest = changing->rest([&](const std::string& part) -> SqlResult<ChangedRows> {
+      auto described = describe_sql(part);
+      if (!described) return std::unexpected(described.error());
+      ChangedRows none;
+      for (const auto& column : described->columns) none.columns.push_back(column.name);
+      return none;
+    });
+    if (!rest) return std::unexpected(rest.error());
+    sql = *std::move(rest);
+  }
+  if (auto ordered = ParametersInOrder::of(sql)) sql = std::move(ordered->sql);
+  auto description = describe_sql(sql);
+  if (!description) return std::unexpected(statement.placed(description.error()));
+  statement.columns = std::move(description->columns);
+  statement.described.reset();
+  if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
+  // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
+  statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size()
+                                                          : sql::parameter_names(sql::parse_statement(statement.sql())).size());
+  for (const auto& [number, type] : statement.written.parameters) {
+    if (number <= statement.parameter_types.size() && statement.parameter_types[number - 1] == oid::unknown)
+      statement.parameter_types[number - 1] = type;
+  }
+  return {};
+}
+
+SqlResult<void> Planner::may_run(const Statement& statement) const {
+  const bool ends = std::holds_alternative<EndCommand>(statement.command) || statement.kind == StatementKind::rollback_to;
+  if (transaction_.has_failed() && !ends && !statement.text.empty()) return aborted();
+  const bool plans = statement.is_sql() || std::holds_alternative<ExecuteCommand>(statement.command) ||
+                     std::holds_alternative<PrepareCommand>(statement.command);
+  if (statement.written.minds_locks && !plans)
+    return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
+  if (state_.settings.parsed().read_only && writes(statement)) {
+    return refuse("25006", "cannot execute this statement in a read-only transaction");
+  }
+  return {};
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, std::vector<uint32_t> types) {
+  const auto present = connection_.is_open() ? connection_->present_schema() : state_.surroundings.schema();
+  auto made = read(text, types);
+  if (!made) return made;
+  Statement& statement = **made;
+  statement.origin = {.schema = present, .path = {}, .types = types};
+  if (schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
+  statement.parameter_types = std::move(types);
+  if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
+  if (auto described = describe(statement); !described) return std::unexpected(described.error());
+  return made;
+}
+
+/// Its SQL has the types of columns in it, the bodies of functions, and the conditions of views.
+SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::string& name) {
+  const auto found = prepared_.find(name);
+  if (!found) return std::unexpected(found.error());
+  std::shared_ptr<Statement> kept = **found;
+  const Statement::Origin& origin = kept->origin;
+  if (transaction_.has_failed() || !connection_.is_open() || kept->kind < sql::StatementKind::select ||
+      kept->kind > sql::StatementKind::erase)
+    return kept;
+  if (origin.schema.lock() == connection_->present_schema() &&
+      (!origin.path || origin.path == state_.settings.get("search_path")))
+    return kept;
+  auto again = planned(kept->text, origin.types);
+  // The client goes on sending and expecting the types that it was told.
+  if (again && (*again)->parameter_types != kept->parameter_types) again = planned(kept->text, kept->parameter_types);
+  if (!again) return again;
+  (*again)->columns = kept->columns, (*again)->types = kept->types;
+  return **found = *std::move(again);
+}
+
+SqlResult<void> Planner::prepare(const std::string& name, std::vector<uint32_t> types, std::string_view sql) {
+  if (auto is_free = prepared_.check_free(name); !is_free) return is_free;
+  const auto parts = split(sql);
+  if (parts.size() > 1) return refuse("42601", "cannot insert multiple commands into a prepared statement");
+  auto statement = planned(parts.empty() ? std::string_view{} : parts.front(), std::move(types));
+  if (!statement) return std::unexpected(statement.error());
+  return prepared_.keep(name, *std::move(statement));
+}
+
+SqlResult<void> Planner::add_functions_for(const Statement& statement) {
+  return add_functions_for(statement.has_table_functions ? statement.sql() : std::string_view{});
+}
+
+SqlResult<void> Planner::add_functions_for(std::string_view sql) {
+  bool added = sql.empty() || connection_.add_table_functions(sql);
+  if (auto schema = schemas_.schema(); schema != known_views_) {
+    materialized_ = false;
+    fires_ = std::ranges::any_of(schema->triggers, [](const auto& entry) { return entry.second.sql.contains("pg_fires("); });
+    for (const auto& [id, view] : schema->views) {
+      added = connection_.add_table_functions(view.sql) && added;
+      materialized_ = materialized_ || !materialized_by(view.name).empty();
+    }
+    known_views_ = std::move(schema);
+  }
+  if (added) return {};
+  return refuse("54001", "this connection has used unnest() and LATERAL with too many different names for their columns",
+                "connect again");
+}
+
+SqlResult<void> Planner::check_target(const Statement& change) const {
+  if (!materialized_) return {};
+  const std::string table = sql::parse_statement(change.sql()).head.dml.table;
+  if (find_query(*known_views_, table) == nullptr) return {};
+  return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
+}
+
+SqlResult<std::optional<std::string>> Planner::with_checks(const std::string& sql) {
+  const auto schema = schemas_.with_temporaries();
+  return schemas_.has_partitions() || may_upsert(sql) ? checked_change(sql, *schema) : std::nullopt;
+}
+
+SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql) {
+  const auto checked = schemas_.has_partitions() ? with_checks(sql) : std::nullopt;
+  if (!checked) return std::unexpected(checked.error());
+  auto described = connection_->describe(checked->value_or(sql));
+  if (*checked && described) described->columns.pop_back();
+  if (*checked && !described) described.error().position.reset();
+  return described;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,66 @@
+// Makes statements of a client's texts, and finds out what they take and return.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/execute/prepared_statements.hpp"
+#include "pg/execute/routines.hpp"
+#include "pg/session/transaction.hpp"
+
+namespace ddb::pg {
+
+/// Of one session. Not thread-safe; calls may suspend the caller.
+class Planner {
+ public:
+  Planner(const SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
+          PreparedStatements& prepared)
+      : state_{state}, connection_{connection}, schemas_{schemas}, transaction_{transaction}, prepared_{prepared} {}
+  /// Before any other call.
+  void use(Routines& routines) { routines_ = &routines; }
+
+  /// `parameter_types`: as far as the client has declared them.
+  SqlResult<std::shared_ptr<Statement>> read(std::string_view text, std::span<const uint32_t> parameter_types = {});
+  /// The query of DECLARE or COPY, whose errors have their place in the whole statement.
+  SqlResult<std::shared_ptr<Statement>> inner_query(const Statement& whole, const std::string& query);
+  /// Fills in its columns and parameter types.
+  SqlResult<void> describe(Statement& statement);
+  /// 25P02 (TB3), 25006 in a transaction that only reads, 0A000.
+  SqlResult<void> may_run(const Statement& statement) const;
+
+  /// Reads and describes a statement, and keeps it under its name.
+  SqlResult<void> prepare(const std::string& name, std::vector<uint32_t> types, std::string_view sql);
+  /// The one with this name, read again if the schema or search_path has changed. 26000.
+  SqlResult<std::shared_ptr<Statement>> statement_to_run(const std::string& name);
+
+  /// Before SQLite plans SQL: adds the table functions that it and the schema's views call (table_functions.hpp).
+  SqlResult<void> add_functions_for(std::string_view sql);
+  SqlResult<void> add_functions_for(const Statement& statement);
+  /// As of the last add_functions_for().
+  bool has_program_triggers() const { return fires_ || schemas_.has_temporary_triggers(); }
+  /// The same. 42809: the statement changes a materialized view.
+  SqlResult<void> check_target(const Statement& change) const;
+  /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
+  SqlResult<std::optional<std::string>> with_checks(const std::string& sql);
+
+ private:
+  SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
+  SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
+  SqlResult<sql::Session::Description> describe_sql(const std::string& sql);
+
+  const SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  PreparedStatements& prepared_;
+  Routines* routines_ = nullptr;
+  std::shared_ptr<const sql::Schema> known_views_;  // whose functions are there
+  bool materialized_ = false;                       // it has materialized views
+  bool fires_ = false;                              // it has triggers that are programs
+};
+
+}  // namespace ddb::pg

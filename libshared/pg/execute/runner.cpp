@@ -1,0 +1,64 @@
+#include "pg/execute/runner.hpp"
+
+#include "pg/execute/statement_traits.hpp"
+#include "pg/session/error_reports.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// The number that ends a tag such as "INSERT 0 3"; zero: there is none.
+uint64_t rows_in_tag(std::string_view tag) {
+  uint64_t rows = 0;
+  for (uint64_t unit = 1; !tag.empty() && sql::is_digit(tag.back()); unit *= 10, tag.remove_suffix(1))
+    rows += unit * static_cast<uint64_t>(tag.back() - '0');
+  return rows;
+}
+
+}  // namespace
+
+Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  if (auto runs = performer_.ready_to_run(statement); !runs) return std::unexpected(runs.error());
+  // The session may refuse a setting, and the client has to be able to change that.
+  if (auto opened = is_setting(statement.command) ? connection_.open() : transaction_.ready_session(); !opened)
+    return std::unexpected(opened.error());
+  monitor_.begin_statement(statement);
+  connection_->lock_timeout(state_.settings.lock_timeout());
+  state_.locks.begin_statement(connection_->has_locks());
+  auto tag = timed([&] { return measure(statement, parameters, rows, alone); });
+  if (!transaction_.is_open()) {
+    notifications_.end_transaction(tag.has_value());
+    (void)connection_.isolate();  // a default may have changed, and what comes next may be no SQL of the client's
+  }
+  if (tag) rows.finish();
+  else if (auto refusal = rows.take_refusal()) tag = std::unexpected(*std::move(refusal));
+  return tag;
+}
+
+Tag Runner::measure(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  // What EXECUTE runs comes here by itself.
+  if (state_.surroundings.statements == nullptr || std::holds_alternative<ExecuteCommand>(statement.command))
+    return performer_.perform(statement, parameters, rows, alone);
+  gateway::Statements::Run measured{*state_.surroundings.statements, monitor_.account()};
+  const auto so_far = [this] { return connection_.is_open() ? connection_->rows_examined() : 0; };
+  const uint64_t before = so_far();
+  const Duration timeout = std::chrono::milliseconds{state_.settings.parsed().statement_timeout};
+  auto admitted = admission_.enter(monitor_.account(), monitor_.last_statement(), measured.since(), timeout,
+                                   transaction_.in_block(), transaction_.is_implicit() || state_.locks.lease());
+  if (!admitted) reword(admitted.error(), state_.timed_out);
+  auto tag = admitted ? performer_.perform(statement, parameters, rows, alone) : std::unexpected(admitted.error());
+  if (admitted) admission_.leave(monitor_.account(), monitor_.last_statement(), tag.has_value());
+  const uint64_t examined = std::max(so_far(), before) - before;  // the statement may have replaced the session
+  // Not the statement's own text: DEALLOCATE may have ended its life.
+  if (tag) measured.end({.text = monitor_.last_statement(), .rows = rows_in_tag(*tag), .examined = examined});
+  else measured.end({.text = monitor_.last_statement(), .sqlstate = tag.error().sqlstate, .examined = examined});
+  return tag;
+}
+
+void Runner::interrupt() {
+  admission_.interrupt();
+  state_.locks.interrupt();
+  if (connection_.is_open()) connection_->interrupt();
+}
+
+}  // namespace ddb::pg

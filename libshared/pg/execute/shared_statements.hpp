@@ -1,0 +1,36 @@
+// Statements of the simple protocol that come again with other numbers: translate/auto_parameterization.hpp.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string_view>
+#include <unordered_set>
+#include <vector>
+
+#include "pg/execute/planner.hpp"
+#include "pg/translate/auto_parameterization.hpp"
+
+namespace ddb::pg {
+
+/// A cache of one session. Not thread-safe.
+class SharedStatements {
+ public:
+  SharedStatements(SessionState& state, SchemaView& schemas, Planner& planner)
+      : state_{state}, schemas_{schemas}, planner_{planner} {}
+
+  /// The statement with parameters in place of its numbers, which are appended to `values`. nullptr: it is to be read by itself.
+  std::shared_ptr<Statement> find(std::string_view text, std::vector<sql::Parameter>& values);
+
+ private:
+  std::shared_ptr<Statement> make(const ParameterizedStatement& one);
+
+  SessionState& state_;
+  SchemaView& schemas_;
+  Planner& planner_;
+  std::map<std::string, std::shared_ptr<Statement>> shared_;  // by their text; nullptr for those that cannot be shared
+  std::unordered_set<size_t> came_;                           // hashes of texts that have come once
+  std::shared_ptr<const sql::Schema> shared_schema_;          // that they were read with
+  uint64_t shared_settings_ = 0;                              // the settings' version, likewise
+};
+
+}  // namespace ddb::pg

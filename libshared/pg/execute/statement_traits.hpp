@@ -1,0 +1,23 @@
+// What a statement does, as far as its kind and its text tell.
+#pragma once
+
+#include "pg/translate/statement.hpp"
+
+namespace ddb::pg {
+
+/// INSERT, UPDATE or DELETE.
+inline bool changes_rows(const Statement& statement) {
+  return statement.kind >= sql::StatementKind::insert && statement.kind <= sql::StatementKind::erase;
+}
+/// Also by a sequence, a PRAGMA, or EXPLAIN ANALYZE of a statement that does.
+bool writes(const Statement& statement);
+/// SET, RESET, SHOW or DISCARD.
+bool is_setting(const Command& command);
+/// What it runs may read and change rows for its own ends.
+bool is_definition(const Statement& statement);
+/// A cursor that has yet to compute its first row may see what there is behind it.
+bool leaves_rows(const Statement& statement);
+/// EXPLAIN, as PostgreSQL's: not EXPLAIN QUERY PLAN, whose rows are SQLite's.
+bool explains(const Statement& statement);
+
+}  // namespace ddb::pg

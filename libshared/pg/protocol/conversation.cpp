@@ -1,0 +1,242 @@
+#include "pg/protocol/conversation.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/overloaded.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/translate/escaped_strings.hpp"
+#include "pg/type/values.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Characters of UTF-8: bytes that continue none.
+size_t count_characters(std::string_view text) {
+  return static_cast<size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; }));
+}
+
+Status status_of(const Transaction& transaction) {
+  if (!transaction.in_block()) return Status::idle;
+  return transaction.has_failed() ? Status::failed : Status::transaction;
+}
+
+void decode_texts(Message& message, const Encoding& encoding) {
+  if (encoding.is_utf8()) return;
+  const auto read = [&](std::string& text) {
+    if (auto utf8 = encoding.to_utf8(text)) text = *std::move(utf8);
+  };
+  if (auto* const query = std::get_if<SimpleQuery>(&message)) read(query->sql);
+  if (auto* const parse = std::get_if<Parse>(&message)) read(parse->statement), read(parse->sql);
+  if (auto* const describe = std::get_if<Describe>(&message)) read(describe->name);
+  if (auto* const close = std::get_if<Close>(&message)) read(close->name);
+  if (auto* const execute = std::get_if<Execute>(&message)) read(execute->portal);
+  auto* const bind = std::get_if<Bind>(&message);
+  if (bind == nullptr) return;
+  read(bind->portal), read(bind->statement);
+  const auto& formats = bind->parameter_formats;
+  for (size_t i = 0; i < bind->values.size(); ++i) {
+    const Format format = formats.empty()       ? Format::text
+                          : formats.size() == 1 ? formats[0]
+                          : i < formats.size()  ? formats[i]
+                                                : Format::text;
+    if (bind->values[i] && format == Format::text) read(*bind->values[i]);
+  }
+}
+
+/// What is no text in the client's encoding stays, and is refused where text is looked at.
+void decode_message(Message& message, const Settings& settings) {
+  decode_texts(message, settings.encoding());
+  if (settings.parsed().standard_strings) return;
+  if (auto* const query = std::get_if<SimpleQuery>(&message)) query->sql = with_escapes(query->sql);
+  if (auto* const parse = std::get_if<Parse>(&message)) parse->sql = with_escapes(parse->sql);
+}
+
+}  // namespace
+
+bool Conversation::work() {
+  if (std::exchange(idle_, false)) state_.surroundings.alarm(0);
+  while (output_.is_open()) {
+    const Message* next = reader_.peek();
+    if (execute_ && next != nullptr) {  // TB2: what comes next is known
+      const Execute execute_now = *std::exchange(execute_, {});
+      const bool alone = std::holds_alternative<Sync>(*next);
+      if (auto done = extended_.execute(execute_now, alone); !done) {
+        fail(done.error());
+        skipping_ = true;
+      }
+      continue;
+    }
+    if (next == nullptr) {
+      if (const auto none = reader_.next(); !none)
+        output_.say_goodbye(none.error().code == Code::too_long ? "54000" : "08P01", none.error().message);
+      break;
+    }
+    Message message = reader_.take();
+    if (std::exchange(resting_, false) && draining_ && !std::holds_alternative<Terminate>(message)) {
+      output_.say_goodbye("57P01", stopping_words);
+      break;
+    }
+    if (!handle(message)) output_.close();
+  }
+  tell_heard();
+  output_.flush();
+  return output_.is_open();
+}
+
+bool Conversation::handle(Message& message) {
+  if (copy_.is_active()) {
+    if (const auto tag = copy_.take(message)) end_copy(*tag);
+    if (CopyIn::expects(message)) return true;
+  }
+  decode_message(message, state_.settings);
+  if (skipping_ && !std::holds_alternative<Sync>(message) && !std::holds_alternative<Terminate>(message)) return true;
+  const auto answer = [&](const SqlResult<void>& done) {
+    if (done) return true;
+    fail(done.error(),
+         std::holds_alternative<Parse>(message) ? std::string_view{std::get<Parse>(message).sql} : std::string_view{});
+    skipping_ = true;
+    return true;
+  };
+  return std::visit(
+      Overloaded{
+          [&](SslRequest) { return output_.bytes() += 'N', output_.flush(); },
+          [&](GssRequest) { return output_.bytes() += 'N', output_.flush(); },
+          [&](const CancelRequest& cancel) { return state_.surroundings.cancel(cancel.process, cancel.secret), false; },
+          [&](const Startup& startup) { return start(startup), true; },
+          [&](SimpleQuery& query) { return begin_query(std::move(query)), true; },
+          [&](Parse& parse_now) { return answer(extended_.parse(parse_now)); },
+          [&](Bind& bind_now) { return answer(extended_.bind(bind_now)); },
+          [&](const Describe& describe_now) { return answer(extended_.describe(describe_now, reader_.peek())); },
+          [&](const Close& close_now) { return answer(extended_.close(close_now)); },
+          [&](Execute& execute_later) { return execute_ = std::move(execute_later), true; },
+          [&](Flush) { return output_.flush(); },
+          [&](Sync) { return sync(), true; },
+          [&](Terminate) { return false; },
+          // A client that has not heard yet that its COPY failed.
+          [&](const CopyData&) { return true; },
+          [&](CopyDone) { return true; },
+          [&](const CopyFail&) { return true; },
+          [&](FunctionCall) {
+            return fail(
+                       {{Code::refused, "function calls by protocol are not supported", "call it in a SELECT", {}}, "0A000", {}}),
+                   ready(), true;
+          },
+          [&](const PasswordMessage& password) { return login_.prove(password), follow_login(), true; },
+          [&](const Malformed& malformed) { return answer(refuse("08P01", malformed.reason)); },
+      },
+      message);
+}
+
+void Conversation::start(const Startup& message) {
+  if (state_.surroundings.full) return output_.say_goodbye("53300", "sorry, too many clients already");
+  if (draining_) return output_.say_goodbye("57P03", "the database system is shutting down");  // libpq tries its next host
+  login_.start(message);
+  follow_login();
+}
+
+void Conversation::follow_login() {
+  reader_.expect_password(login_.awaits_password());
+  if (login_.take_ready()) ready();
+}
+
+void Conversation::begin_query(SimpleQuery message) {
+  portals_.erase("");
+  prepared_.erase("");
+  query_ = Query{.text = std::move(message.sql), .statements = {}};
+  if (auto valid = check_utf8(query_->text); !valid) {
+    fail(valid.error());
+    query_.reset();
+    return ready();
+  }
+  query_->statements = split(query_->text);
+  if (query_->statements.empty()) put_plain(output_.bytes(), 'I');
+  run_query();
+}
+
+/// Until a COPY asks for data; then it goes on behind that.
+void Conversation::run_query() {
+  while (query_ && query_->next < query_->statements.size()) {
+    const std::string_view text = query_->statements[query_->next++];
+    const bool alone = query_->statements.size() == 1;
+    std::vector<sql::Parameter> values;
+    const auto shared = transaction_.has_failed() ? nullptr : shared_.find(text, values);
+    auto statement = shared ? SqlResult<std::shared_ptr<Statement>>{shared} : planner_.read(text);
+    SqlResult<void> done;
+    if (!statement) {
+      done = std::unexpected(statement.error());
+    } else if (const auto* copy = std::get_if<CopyCommand>(&(*statement)->command); copy != nullptr && copy->from) {
+      done = planner_.may_run(**statement);
+      if (done) done = portals_.hold_before(**statement);
+      if (done) done = copy_.begin(**statement, *copy, query_->next == query_->statements.size());
+      if (done) return;
+    } else {
+      Portal portal{.statement = *statement, .describe = true};
+      PortalRows rows{state_, connection_, output_, portal, UINT64_MAX};
+      auto tag = runner_.run(**statement, values, rows, alone);
+      if (tag) put_command_complete(output_.bytes(), *tag);
+      else done = std::unexpected(tag.error());
+    }
+    if (done) continue;
+    if (shared) done.error().position.reset();  // which is one in its own text
+    fail(done.error(), query_->text, static_cast<size_t>(text.data() - query_->text.data()));
+    query_->next = query_->statements.size();
+  }
+  if (auto ended = transaction_.end_implicit(); !ended) fail(ended.error());
+  query_.reset();
+  ready();
+}
+
+void Conversation::end_copy(const Tag& tag) {
+  if (tag) {
+    put_command_complete(output_.bytes(), *tag);
+  } else {
+    fail(tag.error());
+    if (query_) query_->next = query_->statements.size();
+    else skipping_ = true;
+  }
+  if (query_) run_query();
+}
+
+void Conversation::sync() {
+  if (!transaction_.in_block()) portals_.end_transaction();  // nobody will ask for the rows that they have yet to compute
+  if (std::exchange(skipping_, false) == false) {
+    if (auto ended = transaction_.end_implicit(); !ended) fail(ended.error());
+  }
+  if (!transaction_.in_block()) portals_.end_transaction();
+  ready();
+}
+
+void Conversation::ready() {
+  for (const auto& [name, value] : state_.settings.take_changes()) put_parameter_status(output_.bytes(), name, value);
+  query_.reset();
+  tell_heard();
+  if (!output_.leaves()) put_ready(output_.bytes(), status_of(transaction_));
+  resting_ = !transaction_.in_block();
+  const int64_t patience = transaction_.in_block() ? state_.settings.parsed().idle_timeout : 0;
+  if (patience > 0) idle_ = true, state_.surroundings.alarm(patience);
+  output_.flush();
+}
+
+/// `text`: what the client sent, in which the statement begins at `offset`.
+void Conversation::fail(SqlError error, std::string_view text, size_t offset) {
+  if (output_.leaves()) return transaction_.fail();
+  if (state_.surroundings.statements != nullptr) state_.surroundings.statements->add_error(error.sqlstate);
+  const bool placed = error.position && !text.empty();
+  const size_t at = placed ? std::min(offset + error.position->offset, text.size()) : 0;
+  Report report = errors_.report_of(error, placed ? text.substr(at) : std::string_view{});
+  if (placed) report.position = count_characters(text.substr(0, at)) + 1;
+  output_.tell(std::move(report));
+  transaction_.fail();
+}
+
+/// Between transactions only.
+void Conversation::tell_heard() {
+  if (!notifications_.has_heard() || transaction_.is_open() || copy_.is_active() || query_ || execute_ || skipping_) return;
+  const Encoding& encoding = state_.settings.encoding();
+  for (const Notification& one : notifications_.take_heard())
+    put_notification(output_.bytes(), one.process, encoding.shown(one.channel), encoding.shown(one.payload));
+}
+
+}  // namespace ddb::pg

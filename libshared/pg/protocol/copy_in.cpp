@@ -1,0 +1,192 @@
+#include "pg/protocol/copy_in.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "pg/type/numbers.hpp"
+#include "pg/type/values.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr size_t batch_values = 1000;    // of one INSERT: its plan is kept
+constexpr size_t batch_rows_max = 200;
+constexpr uint64_t freeze_batches = 10;  // of one transaction, with FREEZE: so few that the session can do it again after a conflict
+constexpr uint64_t checked_rows_max = 10'000;  // whose keys are looked up, and locked (K5), though the commit follows at once
+
+/// The table's columns that COPY names, or all that can be given.
+SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& table, const std::vector<std::string>& names) {
+  std::vector<const sql::Column*> out;
+  for (const auto& name : names) {
+    const sql::Column* column = table.find_column(name);
+    if (column == nullptr) return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table.name));
+    out.push_back(column);
+  }
+  if (!names.empty()) return out;
+  for (const sql::Column& column : table.columns) {
+    if (column.generated == sql::Generated::no) out.push_back(&column);
+  }
+  return out;
+}
+
+/// As SQLite says it, from which the client's words are made.
+SqlError null_in(const std::string& table, const std::string& column) {
+  return {{Code::failed, "NOT NULL constraint failed: " + table + "." + column, {}, {}}, "23502", {}};
+}
+
+std::string insert_text(const std::string& table, const std::vector<std::string>& columns, size_t rows) {
+  std::string out = "INSERT INTO " + sql::quote_name(table) + " (";
+  for (size_t i = 0; i < columns.size(); ++i) out += (i == 0 ? "" : ", ") + sql::quote_name(columns[i]);
+  out += ") VALUES ";
+  for (size_t row = 0; row < rows; ++row) {
+    for (size_t i = 0; i < columns.size(); ++i) out += i > 0 ? ",?" : row > 0 ? ",(?" : "(?";
+    out += ')';
+  }
+  return out;
+}
+
+}  // namespace
+
+SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& command, bool last) {
+  if (state_.settings.parsed().read_only) return refuse("25006", "cannot execute COPY FROM in a read-only transaction");
+  const auto schema = schemas_.with_temporaries();
+  const sql::Table* table = schema->find_table(command.table);
+  if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  auto columns = copied_columns(*table, command.columns);
+  if (!columns) return std::unexpected(columns.error());
+  if (auto readied = transaction_.ready_session(); !readied) return readied;
+  monitor_.begin_statement(statement);
+  if (auto begun = transaction_.begin_implicit(); !begun) return begun;
+  copy_ = std::make_unique<Progress>(command);
+  copy_->commits = last && transaction_.is_implicit();
+  copy_->encoding = encoding_of(command, state_.settings.encoding());
+  for (const sql::Column* column : *columns) {
+    copy_->columns.push_back(column->name);
+    copy_->types.push_back(command.binary ? declared_type(column->type).oid : checked_type(declaration_of(*table, *column)));
+    copy_->declared.push_back(copy_->types.back() == oid::unknown ? DeclaredType{} : declared_type(declaration_of(*table, *column)));
+  }
+  for (const sql::Column* column : *columns) copy_->filled.push_back(column->not_null && column->id != table->rowid_alias && column->default_sql.empty());
+  copy_->triggers = executor_.routines().triggers_around(insert_text(command.table, copy_->columns, 1));
+  if (auto fired = executor_.routines().fire_all(copy_->triggers.before); !fired) return copy_.reset(), fired;
+  copy_->batch_rows = std::clamp<size_t>(batch_values / std::max<size_t>(columns->size(), 1), 1, batch_rows_max);
+  put_copy_response(output_.bytes(), 'G', columns->size(), command.binary ? Format::binary : Format::text);
+  output_.flush();
+  return {};
+}
+
+bool CopyIn::expects(const Message& message) {
+  return std::holds_alternative<CopyData>(message) || std::holds_alternative<CopyDone>(message) || std::holds_alternative<CopyFail>(message) ||
+         std::holds_alternative<Flush>(message) || std::holds_alternative<Sync>(message);
+}
+
+std::optional<Tag> CopyIn::take(const Message& message) {
+  if (const auto* data = std::get_if<CopyData>(&message)) {
+    auto taken = read_copied(data->bytes, false);
+    if (taken) taken = copy_rows();
+    if (!taken) return end(taken);
+  }
+  if (std::holds_alternative<CopyDone>(message)) return end(finish());
+  if (const auto* given_up = std::get_if<CopyFail>(&message)) return end(refuse("57014", "COPY from stdin failed: " + given_up->reason));
+  if (!expects(message)) return end(refuse("08P01", "unexpected message during COPY from stdin"));
+  return std::nullopt;
+}
+
+/// Whole lines: a character of several bytes may come in two messages, and none has a line's end in it.
+SqlResult<void> CopyIn::read_copied(BytesView bytes, bool all) {
+  Progress& copy = *copy_;
+  if (copy.encoding.is_utf8() || copy.command.binary) return copy.reader.feed(bytes), SqlResult<void>{};
+  copy.unread += bytes;
+  const size_t end = all ? copy.unread.size() : copy.unread.rfind('\n') + 1;
+  const auto text = copy.encoding.to_utf8(std::string_view{copy.unread}.substr(0, end));
+  if (!text) return std::unexpected(text.error());
+  copy.reader.feed(*text);
+  copy.unread.erase(0, end);
+  return {};
+}
+
+SqlResult<void> CopyIn::copy_rows() {
+  Progress& copy = *copy_;
+  const auto at_line = [&](SqlError error) {
+    error.error.message = fmt::format("COPY {}, line {}: {}", copy.command.table, copy.reader.line(), error.error.message);
+    return std::unexpected(std::move(error));
+  };
+  for (;;) {
+    auto row = copy.reader.next();
+    if (!row) return at_line(row.error());
+    if (!*row) return {};
+    const CopyRow fields = **row;
+    const size_t width = copy.columns.size();
+    if (fields.size() < width) {
+      return at_line({{Code::failed, "missing data for column \"" + copy.columns[fields.size()] + "\"", {}, {}}, "22P04", {}});
+    }
+    if (fields.size() > width) return at_line({{Code::failed, "extra data after last expected column", {}, {}}, "22P04", {}});
+    for (size_t i = 0; i < width; ++i) {
+      sql::Parameter& parameter = copy.values.emplace_back();
+      if (!fields[i] && copy.filled[i]) return at_line(null_in(copy.command.table, copy.columns[i]));
+      if (!fields[i]) continue;
+      const Format format = copy.command.binary ? Format::binary : Format::text;
+      auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
+                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
+      if (value) value = fitted(*std::move(value), copy.declared[i]);
+      if (!value) return at_line(value.error());
+      parameter.value = *std::move(value);
+    }
+    if (++copy.waiting < copy.batch_rows) continue;
+    if (auto inserted = insert_copied(); !inserted) return inserted;
+  }
+}
+
+SqlResult<void> CopyIn::insert_copied() {
+  Progress& copy = *copy_;
+  if (copy.waiting == 0) return {};
+  if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
+  NoRows none;
+  const Firings::Pass pass{executor_.firings(), copy.triggers};
+  if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
+  auto inserted = executor_.execute_change(copy.insert, copy.values, none);
+  if (!inserted) {
+    inserted.error().position.reset();
+    errors_.blame(copy.command.table);
+    if (!state_.environment.raised.empty()) inserted.error().sqlstate = std::exchange(state_.environment.raised, {});
+    return std::unexpected(inserted.error());
+  }
+  if (executor_.firings().any()) {
+    const auto statement = Statement::of_sql(copy.insert);
+    if (auto fired = executor_.routines().run_fired(*statement, copy.values, none, *inserted, {}); !fired) return fired;
+  }
+  copy.rows += std::exchange(copy.waiting, 0);
+  copy.values.clear();
+  // The commit can find duplicate keys without a request for each batch.
+  if (copy.rows >= checked_rows_max && copy.commits && !copy.command.freeze) connection_->check_unique_at_commit();
+  if (!copy.command.freeze || copy.rows - copy.committed < freeze_batches * copy.batch_rows) return {};
+  copy.committed = copy.rows;
+  for (const char* next : {"COMMIT", "BEGIN"}) {
+    if (auto done = connection_->execute(next); !done) return std::unexpected(done.error());
+  }
+  return {};
+}
+
+SqlResult<void> CopyIn::finish() {
+  auto taken = read_copied({}, true);
+  copy_->reader.finish();
+  if (taken) taken = copy_rows();
+  if (taken) taken = insert_copied();
+  if (taken) taken = executor_.routines().fire_all(copy_->triggers.after);
+  if (!taken || !copy_->commits) return taken;
+  errors_.blame(copy_->command.table);
+  return transaction_.end_implicit();
+}
+
+Tag CopyIn::end(const SqlResult<void>& done) {
+  const auto copy = std::move(copy_);
+  if (state_.surroundings.statements != nullptr) {
+    const gateway::Ending ending{monitor_.last_statement(), copy->rows, done ? std::string_view{} : std::string_view{done.error().sqlstate}};
+    state_.surroundings.statements->add(monitor_.account(), ending, net::Loop::now() - copy->began);
+  }
+  return done ? Tag{fmt::format("COPY {}", copy->rows)} : std::unexpected(done.error());
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,80 @@
+// COPY FROM STDIN: takes the client's data, and inserts it in batches.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "pg/execute/executor.hpp"
+#include "pg/protocol/copy.hpp"
+#include "pg/protocol/output.hpp"
+#include "pg/session/monitor.hpp"
+
+namespace ddb::pg {
+
+/// Of one client. Not thread-safe; calls may suspend the caller.
+class CopyIn {
+ public:
+  CopyIn(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction, TriggerSwitches& switches,
+         ErrorReports& errors, Monitor& monitor, Executor& executor, Output& output)
+      : state_{state},
+        connection_{connection},
+        schemas_{schemas},
+        transaction_{transaction},
+        switches_{switches},
+        errors_{errors},
+        monitor_{monitor},
+        executor_{executor},
+        output_{output} {}
+
+  /// Asks the client for data. `last`: no statement follows it in its Query.
+  SqlResult<void> begin(const Statement& statement, const CopyCommand& command, bool last);
+  bool is_active() const { return copy_ != nullptr; }
+  /// Whether a message belongs to a COPY. Any other one ends it with an error.
+  static bool expects(const Message& message);
+  /// While it is active. Once it is over, it returns its tag or its error.
+  std::optional<Tag> take(const Message& message);
+
+ private:
+  struct Progress {
+    explicit Progress(const CopyCommand& with) : command{with}, reader{command} {}
+
+    const CopyCommand command;
+    const Instant began = net::Loop::now();
+    CopyReader reader;
+    Encoding encoding = {};
+    std::string unread = {};  // in it: a line that has not come as a whole
+    std::vector<std::string> columns;
+    std::vector<uint32_t> types;
+    std::vector<DeclaredType> declared;  // with their lengths
+    std::vector<bool> filled;            // they take no NULL: known before a batch of rows is complete
+    size_t batch_rows = 1;               // of one INSERT
+    std::string insert = {};             // its text; only the last batch needs another
+    std::vector<sql::Parameter> values;  // of rows that wait to be inserted
+    size_t waiting = 0;                  // how many
+    uint64_t rows = 0;                   // inserted
+    uint64_t committed = 0;              // of them, with FREEZE
+    bool commits = false;                // no statement follows it in its transaction
+    StatementTriggers triggers{};
+  };
+
+  SqlResult<void> read_copied(BytesView bytes, bool all);
+  SqlResult<void> copy_rows();
+  SqlResult<void> insert_copied();
+  SqlResult<void> finish();
+  Tag end(const SqlResult<void>& done);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  TriggerSwitches& switches_;
+  ErrorReports& errors_;
+  Monitor& monitor_;
+  Executor& executor_;
+  Output& output_;
+  std::unique_ptr<Progress> copy_;
+};
+
+}  // namespace ddb::pg

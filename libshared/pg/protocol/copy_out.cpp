@@ -1,0 +1,91 @@
+#include "pg/protocol/copy_out.hpp"
+
+#include <fmt/format.h>
+
+#include "pg/protocol/copy.hpp"
+#include "pg/protocol/rows.hpp"
+#include "pg/session/shown_value.hpp"
+#include "pg/type/values.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Rows in COPY's format.
+class CopyRows final : public sql::RowSink {
+ public:
+  CopyRows(const Settings& settings, Output& output, const CopyCommand& command, const Statement& statement)
+      : settings_{settings},
+        output_{output},
+        command_{command},
+        statement_{statement},
+        encoding_{encoding_of(command, settings.encoding())} {}
+
+  Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
+    fields_ = fields_of(statement_, columns, {Format::binary}, {});
+    put_copy_response(output_.bytes(), 'H', fields_.size(), command_.binary ? Format::binary : Format::text);
+    Bytes line;
+    for (const Field& field : fields_) put_copy_field(line, command_, &field == &fields_.front(), field.name);
+    if (command_.binary) put_copy_data(output_.bytes(), Bytes{copy_signature} + Bytes(8, '\0'));
+    if (command_.header) put_copy_data(output_.bytes(), encoding_.shown(line) + '\n');
+    return {};
+  }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    values = values.first(fields_.size());  // see no_columns
+    if (auto put = command_.binary ? put_binary_row(values) : put_line(values); !put) return std::unexpected(put.error().error);
+    if (!output_.flush_batch()) return ddb::fail(Code::io, "the client is gone");
+    return {};
+  }
+
+ private:
+  SqlResult<void> put_line(std::span<const sql::ValueView> values) {
+    Bytes line;
+    for (size_t i = 0; i < values.size(); ++i) {
+      Bytes text;
+      if (!codec::is_null(values[i])) put_field(text, fields_[i], values[i], settings_);
+      put_copy_field(line, command_, i == 0, codec::is_null(values[i]) ? std::nullopt : std::optional<std::string_view>{text});
+    }
+    if (auto encoded = encode(line, 0, encoding_); !encoded) return encoded;
+    return put_copy_data(output_.bytes(), line + '\n'), SqlResult<void>{};
+  }
+  /// Which has the form of a DataRow.
+  SqlResult<void> put_binary_row(std::span<const sql::ValueView> values) {
+    for (size_t i = 0; i < values.size(); ++i)
+      if (fields_[i].type == oid::unknown && !codec::is_null(values[i])) fields_[i].type = type_of_value(values[i]);
+    const size_t begin = output_.bytes().size();
+    auto put = put_row(output_.bytes(), fields_, values, settings_);
+    if (put) output_.bytes()[begin] = 'd';
+    return put;
+  }
+
+  const Settings& settings_;
+  Output& output_;
+  const CopyCommand& command_;
+  const Statement& statement_;
+  const Encoding encoding_;
+  std::vector<Field> fields_;
+};
+
+}  // namespace
+
+Tag copy_out(const Statement& statement, const CopyCommand& command, const Settings& settings, Planner& planner,
+             sql::Session& session, Output& output) {
+  std::string names;
+  for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
+  const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + sql::quote_name(command.table);
+  const auto made = command.query.empty() ? planner.read(all) : planner.inner_query(statement, command.query);
+  if (!made) return std::unexpected(made.error());
+  const std::string& query = (*made)->sql();
+  CopyRows rows{settings, output, command, **made};
+  if (auto added = planner.add_functions_for(query); !added) return std::unexpected(added.error());
+  auto result = session.execute(query, {}, rows);
+  if (!result) {
+    result.error().position.reset();
+    return std::unexpected(result.error());
+  }
+  if (command.binary) put_copy_data(output.bytes(), "\xff\xff");
+  put_plain(output.bytes(), 'c');
+  return fmt::format("COPY {}", result->rows);
+}
+
+}  // namespace ddb::pg

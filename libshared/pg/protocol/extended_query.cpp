@@ -1,0 +1,154 @@
+#include "pg/protocol/extended_query.hpp"
+
+#include <fmt/format.h>
+
+#include "pg/type/values.hpp"
+
+namespace ddb::pg {
+
+SqlResult<void> ExtendedQuery::parse(const Parse& message) {
+  if (auto valid = check_utf8(message.sql); !valid) return valid;
+  if (auto kept = planner_.prepare(message.statement, message.types, message.sql); !kept) return kept;
+  put_plain(output_.bytes(), '1');
+  return {};
+}
+
+SqlResult<void> ExtendedQuery::bind(Bind& message) {
+  auto found = planner_.statement_to_run(message.statement);
+  if (!found) return std::unexpected(found.error());
+  const Statement& statement = **found;
+  if (!message.portal.empty() && portals_.contains(message.portal)) {
+    return refuse("42P03", "cursor \"" + message.portal + "\" already exists");
+  }
+  const auto& types = statement.parameter_types;
+  if (message.values.size() != types.size()) {
+    return refuse("08P01", fmt::format("bind message supplies {} parameters, but prepared statement \"{}\" requires {}", message.values.size(),
+                                       message.statement, types.size()));
+  }
+  if (auto runs = planner_.may_run(statement); !runs) return runs;
+  Portal portal{.statement = *std::move(found), .formats = std::move(message.result_formats)};
+  portal.parameters.resize(message.values.size());
+  for (size_t i = 0; i < message.values.size(); ++i) {
+    if (!message.values[i]) continue;
+    const auto& formats = message.parameter_formats;
+    const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
+    const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
+    auto value = exact ? take_digits(*message.values[i], format) : take_value(*message.values[i], types[i], format, state_.settings.zone());
+    if (!value) {
+      value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
+      return std::unexpected(value.error());
+    }
+    portal.parameters[i].value = *std::move(value);
+  }
+  portals_.put(message.portal, std::move(portal));
+  put_plain(output_.bytes(), '2');
+  return {};
+}
+
+/// Without rows, types are those that the statement's text tells. A portal's wait for its first row, if Execute comes next.
+SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* next) {
+  if (message.target == Target::portal) {
+    auto portal = portals_.find(message.name);
+    if (!portal) return std::unexpected(portal.error());
+    Statement& statement = prepared_.meant(*(*portal)->statement);
+    if (!statement.columns || statement.columns->empty()) {
+      if (std::holds_alternative<ShowCommand>(statement.command) || std::holds_alternative<FetchCommand>(statement.command)) {
+        (*portal)->describe = true;
+        return {};
+      }
+      put_plain(output_.bytes(), 'n');
+      return {};
+    }
+    (*portal)->describe = true;
+    const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
+    if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
+    (*portal)->describe = false;
+    auto fields = (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, (*portal)->formats, {});
+    statement.types.clear();
+    for (const Field& field : fields) statement.types.push_back(field.type);
+    output_.tell_columns(fields);
+    return {};
+  }
+  const auto prepared = prepared_.find(message.name);
+  if (!prepared) return std::unexpected(prepared.error());
+  std::vector<uint32_t> types = (**prepared)->parameter_types;
+  for (uint32_t& type : types) type = type == oid::unknown ? oid::text : type;
+  put_parameter_description(output_.bytes(), types);
+  Statement& statement = prepared_.meant(***prepared);
+  if (!statement.columns || statement.columns->empty()) {
+    put_plain(output_.bytes(), 'n');
+    return {};
+  }
+  const auto fields = fields_of(statement, *statement.columns, {}, {});
+  statement.types.clear();
+  for (const Field& field : fields) statement.types.push_back(field.type);
+  output_.tell_columns(fields);
+  return {};
+}
+
+SqlResult<void> ExtendedQuery::close(const Close& message) {
+  if (message.target == Target::portal) portals_.erase(message.name);
+  else prepared_.erase(message.name);
+  put_plain(output_.bytes(), '3');
+  return {};
+}
+
+SqlResult<void> ExtendedQuery::ready_to_run(const Statement& statement) {
+  if (auto may = planner_.may_run(statement); !may) return may;
+  return portals_.hold_before(statement);
+}
+
+SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
+  auto found = portals_.find(message.portal);
+  if (!found) return std::unexpected(found.error());
+  Portal& portal = **found;
+  const std::shared_ptr<Statement> statement = portal.statement;  // which may close itself
+  const uint64_t rows_max = message.rows_max == 0 ? UINT64_MAX : message.rows_max;
+  if (portal.started) {
+    if (auto runs = ready_to_run(*statement); !runs) return runs;
+    return continue_portal(portal, rows_max);
+  }
+  if (statement->text.empty()) {
+    put_plain(output_.bytes(), 'I');
+    return {};
+  }
+  if (auto runs = ready_to_run(*statement); !runs) return runs;
+  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return copy_.begin(*statement, *copy, false);
+  portal.started = true;
+  const std::vector<sql::Parameter> parameters = std::move(portal.parameters);
+  if (rows_max == UINT64_MAX) {  // it cannot be suspended
+    PortalRows all{state_, connection_, output_, portal, rows_max};
+    const auto tag = runner_.run(*statement, parameters, all, alone);
+    if (!tag) return std::unexpected(tag.error());
+    return put_command_complete(output_.bytes(), *tag), SqlResult<void>{};
+  }
+  const auto rows = std::make_shared<PortalRows>(state_, connection_, output_, portal, rows_max);
+  auto tag = runner_.run(*statement, parameters, *rows, alone);
+  if (!tag) return std::unexpected(tag.error());
+  const bool suspended = portals_.contains(message.portal) && (rows->waits() || !portal.held.empty());
+  if (suspended) portal.later = rows;
+  if (!suspended) return put_command_complete(output_.bytes(), *tag), SqlResult<void>{};
+  if (!tag->starts_with("SELECT")) portal.tag = *tag;
+  put_plain(output_.bytes(), 's');
+  return {};
+}
+
+SqlResult<void> ExtendedQuery::continue_portal(Portal& portal, uint64_t rows_max) {
+  uint64_t sent = 0;
+  for (; sent < rows_max && !portal.held.empty(); ++sent) {
+    const auto row = portal.held.pop();
+    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
+    output_.bytes() += *row;
+    if (!output_.flush_batch()) return {};
+  }
+  if (portal.later && sent < rows_max) {
+    const auto more = runner_.timed([&] { return portal.later->go_on(rows_max - sent); });
+    if (!more) return std::unexpected(more.error());
+    sent += *more;
+  }
+  if (!portal.held.empty() || (portal.later && portal.later->waits())) put_plain(output_.bytes(), 's');
+  else put_command_complete(output_.bytes(), portal.tag.empty() ? fmt::format("SELECT {}", sent) : portal.tag);
+  return {};
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,46 @@
+// Parse, Bind, Describe, Execute and Close.
+#pragma once
+
+#include "pg/execute/runner.hpp"
+#include "pg/protocol/copy_in.hpp"
+#include "pg/protocol/portals.hpp"
+
+namespace ddb::pg {
+
+/// Each call appends its answer to the output, unless it fails. Of one client; not thread-safe; calls may suspend the caller.
+class ExtendedQuery {
+ public:
+  ExtendedQuery(SessionState& state, SqlConnection& connection, PreparedStatements& prepared, Planner& planner, Runner& runner,
+                Portals& portals, CopyIn& copy, Output& output)
+      : state_{state},
+        connection_{connection},
+        prepared_{prepared},
+        planner_{planner},
+        runner_{runner},
+        portals_{portals},
+        copy_{copy},
+        output_{output} {}
+
+  SqlResult<void> parse(const Parse& message);
+  SqlResult<void> bind(Bind& message);
+  /// `next`: the message behind it; nullptr: none has come yet.
+  SqlResult<void> describe(const Describe& message, const Message* next);
+  SqlResult<void> close(const Close& message);
+  /// `alone`: Sync follows (TB2).
+  SqlResult<void> execute(const Execute& message, bool alone);
+
+ private:
+  SqlResult<void> ready_to_run(const Statement& statement);
+  SqlResult<void> continue_portal(Portal& portal, uint64_t rows_max);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  PreparedStatements& prepared_;
+  Planner& planner_;
+  Runner& runner_;
+  Portals& portals_;
+  CopyIn& copy_;
+  Output& output_;
+};
+
+}  // namespace ddb::pg

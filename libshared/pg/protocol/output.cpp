@@ -1,0 +1,47 @@
+#include "pg/protocol/output.hpp"
+
+#include <utility>
+
+namespace ddb::pg {
+
+bool Output::flush() {
+  if (leaves_ && !over_) return true;  // it goes with the goodbye
+  if (out_.empty() || gone_) return !gone_;
+  constexpr size_t usual_bytes = 255;
+  Bytes next;
+  next.reserve(usual_bytes);
+  gone_ = !state_.surroundings.send(std::exchange(out_, std::move(next)));
+  return !gone_;
+}
+
+bool Output::is_heard(Severity severity) const {
+  const std::string least = sql::to_lower(state_.settings.get("client_min_messages").value_or("notice"));
+  return severity >= (least == "error"             ? Severity::error
+                      : least == "warning"         ? Severity::warning
+                      : least.starts_with("debug") ? Severity::debug
+                                                   : Severity::notice);
+}
+
+void Output::tell(Report report) {
+  const Encoding& encoding = state_.settings.encoding();
+  for (std::string* const text :
+       {&report.message, &report.hint, &report.detail, &report.schema, &report.table, &report.column, &report.constraint})
+    if (!encoding.is_utf8()) *text = encoding.shown(*text);
+  put_report(out_, report);
+}
+
+void Output::tell_columns(std::span<const Field> fields) {
+  const Encoding& encoding = state_.settings.encoding();
+  if (encoding.is_utf8()) return put_row_description(out_, fields);
+  std::vector<Field> shown{fields.begin(), fields.end()};
+  for (Field& field : shown) field.name = encoding.shown(field.name);
+  put_row_description(out_, shown);
+}
+
+void Output::say_goodbye(std::string sqlstate, std::string reason) {
+  tell({.severity = Severity::fatal, .sqlstate = std::move(sqlstate), .message = std::move(reason), .hint = {}});
+  over_ = true;
+  flush();
+}
+
+}  // namespace ddb::pg

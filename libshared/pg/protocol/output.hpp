@@ -1,0 +1,49 @@
+// The bytes that wait for the client, and the end of the conversation.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "pg/session/notices.hpp"
+#include "pg/session/state.hpp"
+#include "pg/wire/reply.hpp"
+
+namespace ddb::pg {
+
+constexpr size_t output_batch_bytes = 64 << 10;  // rows leave as soon as there is so much of them
+
+/// Of one client. Not thread-safe.
+class Output final : public Notices {
+ public:
+  explicit Output(const SessionState& state) : state_{state} {}
+
+  /// Messages are appended to this.
+  Bytes& bytes() { return out_; }
+  bool flush() override;
+  /// Flushes if a batch is full. False: the client is gone.
+  bool flush_batch() { return out_.size() < output_batch_bytes || flush(); }
+  size_t mark() const override { return out_.size(); }
+  void take_back(size_t mark) override { out_.resize(std::min(mark, out_.size())); }
+
+  bool is_heard(Severity severity) const override;
+  /// In the client's encoding.
+  void tell(Report report) override;
+  void tell_columns(std::span<const Field> fields);
+
+  /// Sends a fatal error, and ends the conversation.
+  void say_goodbye(std::string sqlstate, std::string reason);
+  void close() { over_ = true; }
+  bool is_open() const { return !over_ && !gone_; }
+  /// The connection will end: nothing is sent before the goodbye.
+  void leave_soon() { leaves_ = true; }
+  bool leaves() const { return leaves_; }
+
+ private:
+  const SessionState& state_;
+  Bytes out_;
+  bool gone_ = false;  // the client
+  bool leaves_ = false;
+  bool over_ = false;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,94 @@
+#include "pg/protocol/portal.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "pg/session/error_reports.hpp"
+
+namespace ddb::pg {
+
+/// A client reads rows by what it was told of them when it prepared the statement: drivers prepare it again after this error.
+Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
+  const auto& told = portal_.statement->columns;
+  const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
+    return a.name == b.name && a.declared_type == b.declared_type;
+  };
+  const bool was_told = told && !told->empty();
+  if (was_told && !std::ranges::equal(*told, columns, same)) return stop(refuse("0A000", std::string{stale_plan}).error());
+  settles_ = true;
+  if (was_told && portal_.statement->is_sql()) columns_.reset();
+  else columns_.emplace(columns.begin(), columns.end());
+  return {};
+}
+
+/// Types that nothing declares are those of the first row.
+void PortalRows::settle(std::span<const sql::ValueView> first_row) {
+  Statement& statement = *portal_.statement;
+  settles_ = false;
+  const Statement::Described* const known = columns_ ? nullptr : statement.described.get();
+  const bool describes = std::exchange(portal_.describe, false);
+  if (known != nullptr && known->formats == portal_.formats &&
+      std::ranges::equal(known->fields, statement.types, {}, &Field::type)) {
+    portal_.fields = known->fields;
+    if (describes)
+      state_.settings.encoding().is_utf8() ? void(output_.bytes() += known->message) : output_.tell_columns(portal_.fields);
+    return;
+  }
+  portal_.fields = fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row);
+  if (!columns_ && !statement.types.empty()) {  // not the first time: many run only once
+    Statement::Described described{.formats = portal_.formats, .fields = portal_.fields, .message = {}};
+    put_row_description(described.message, described.fields);
+    statement.described = std::make_shared<const Statement::Described>(std::move(described));
+  }
+  statement.types.clear();
+  for (const Field& field : portal_.fields) statement.types.push_back(field.type);
+  if (describes) output_.tell_columns(portal_.fields);
+}
+
+Result<void> PortalRows::stop(SqlError refusal) {
+  Error error = refusal.error;
+  refusal_ = std::move(refusal);
+  return std::unexpected(std::move(error));
+}
+
+Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
+  if (settles_) settle(values);
+  const bool hold = sent_ == rows_max_;
+  Bytes held;
+  Bytes& out = hold ? held : output_.bytes();
+  const size_t before = out.size();
+  if (auto put = put_row(out, portal_.fields, values, state_.settings); !put) {
+    out.resize(before);
+    return stop(put.error());
+  }
+  if (hold) {
+    auto kept = portal_.held.push(std::move(held));
+    return kept ? kept : stop({kept.error(), "53100", {}});
+  }
+  ++sent_;
+  if (!output_.flush_batch()) return ddb::fail(Code::io, "the client is gone");
+  return {};
+}
+
+void PortalRows::end(const SqlError* error) {
+  waits_ = false;
+  if (error == nullptr) return finish();
+  error_ = refusal_ ? *std::exchange(refusal_, {}) : *error;
+  error_->position.reset();
+  reword(*error_, state_.timed_out);
+  if (!state_.environment.raised.empty()) error_->sqlstate = std::exchange(state_.environment.raised, {});
+}
+
+SqlResult<uint64_t> PortalRows::go_on(uint64_t more) {
+  const uint64_t before = sent_;
+  rows_max_ = more > UINT64_MAX - sent_ ? UINT64_MAX : sent_ + more;
+  if (waits_) connection_->go_on();
+  if (error_) return std::unexpected(*error_);
+  return sent_ - before;
+}
+
+void PortalRows::finish() {
+  if (settles_) settle({});
+}
+
+}  // namespace ddb::pg

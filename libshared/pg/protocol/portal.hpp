@@ -1,0 +1,75 @@
+// Portals and cursors: statements with their parameters, and rows that wait for the next Execute or FETCH.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "pg/execute/receiver.hpp"
+#include "pg/protocol/held_rows.hpp"
+#include "pg/protocol/output.hpp"
+#include "pg/protocol/rows.hpp"
+#include "pg/session/sql_connection.hpp"
+
+namespace ddb::pg {
+
+class PortalRows;
+
+struct Portal {
+  std::shared_ptr<Statement> statement;
+  std::vector<sql::Parameter> parameters = {};
+  Formats formats = {};
+  bool describe = false;  // RowDescription is due, with the first row's types
+  bool started = false;
+  bool hold = false;     // a cursor WITH HOLD
+  bool scrolls = false;  // one that may go backwards: all its rows stay in `rows`, and it is at `place`, from 1
+  std::vector<Bytes> rows = {};
+  size_t place = 0;
+  std::vector<Field> fields = {};
+  HeldRows held = {};                      // DataRows beyond what was asked for
+  std::shared_ptr<PortalRows> later = {};  // computes those behind them, as long as that waits
+  bool declared = false;                   // by DECLARE: it sees what there was then
+  std::string tag = {};                    // of a statement that changed rows, for when the last of them has gone; empty: a query
+};
+
+/// Rows of a portal: the first `rows_max` go out, the others wait in it, or for its next Execute or FETCH to have them computed.
+class PortalRows final : public Receiver {
+ public:
+  PortalRows(SessionState& state, SqlConnection& connection, Output& output, Portal& portal, uint64_t rows_max)
+      : state_{state}, connection_{connection}, output_{output}, portal_{portal}, rows_max_{rows_max} {}
+
+  Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
+  Result<void> row(std::span<const sql::ValueView> values) override;
+  bool full() override { return waits_ = !all_ && sent_ >= rows_max_; }
+  void take_all() override { all_ = true; }
+  void end(const SqlError* error) override;
+  /// They are not all computed. Then `more` of them go out next.
+  bool waits() const { return waits_; }
+  /// How many have: up to `more`. Errors: of the query.
+  SqlResult<uint64_t> go_on(uint64_t more);
+  void finish() override;
+  uint64_t sent() const override { return sent_; }
+  void are_of(const std::shared_ptr<Statement>& statement) override { portal_.statement = statement; }
+  std::optional<SqlError> take_refusal() override { return std::exchange(refusal_, {}); }
+
+ private:
+  void settle(std::span<const sql::ValueView> first_row);
+  Result<void> stop(SqlError refusal);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  Output& output_;
+  Portal& portal_;
+  uint64_t rows_max_;
+  uint64_t sent_ = 0;
+  bool settles_ = false;                                 // there are columns whose types are not settled yet
+  std::optional<std::vector<sql::ColumnInfo>> columns_;  // these; nullopt: the statement's own
+  std::optional<SqlError> refusal_;
+  bool all_ = false;
+  bool waits_ = false;
+  std::optional<SqlError> error_;  // that has ended it since
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,152 @@
+#include "pg/protocol/portals.hpp"
+
+#include <fmt/format.h>
+
+#include "pg/execute/statement_traits.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr size_t scrolled_bytes_max = 64 << 20;  // rows of a cursor that goes backwards
+
+}  // namespace
+
+SqlResult<Portal*> Portals::find(const std::string& name) {
+  const auto found = portals_.find(name);
+  if (found != portals_.end()) return &found->second;
+  return refuse("34000", "portal \"" + name + "\" does not exist");
+}
+
+void Portals::end_transaction() {
+  std::erase_if(portals_, [](const auto& item) { return !item.second.hold; });
+}
+
+std::vector<Cursor> Portals::list() const {
+  std::vector<Cursor> out;
+  for (const auto& [name, portal] : portals_)
+    out.push_back({.name = name, .statement = portal.statement->text, .hold = portal.hold});
+  return out;
+}
+
+SqlResult<void> Portals::hold_before(const Statement& statement) {
+  for (auto& [name, portal] : portals_)
+    if (portal.declared && !portal.started && !leaves_rows(statement))
+      if (auto held = hold_rows(portal); !held) return held;
+  return {};
+}
+
+Tag Portals::declare(const Statement& declaration, const DeclareCommand& command) {
+  if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
+  if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
+  const auto query = planner_.inner_query(declaration, command.query);
+  if (!query) return std::unexpected(query.error());
+  auto statement = Statement::of_sql((*query)->sql(), (*query)->written.columns);
+  if (auto described = planner_.describe(*statement); !described) return std::unexpected(described.error());
+  Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
+  if (command.hold) {
+    if (auto held = hold_rows(portal); !held) return std::unexpected(held.error());
+  }
+  portals_.try_emplace(command.cursor, std::move(portal));
+  return "DECLARE CURSOR";
+}
+
+/// All of a cursor's rows wait from now on.
+SqlResult<void> Portals::hold_rows(Portal& portal) {
+  portal.started = true;
+  PortalRows rows{state_, connection_, output_, portal, 0};
+  auto result = executor_.execute_sql(*portal.statement, {}, rows);
+  if (auto refusal = rows.take_refusal(); refusal && !result) return std::unexpected(*std::move(refusal));
+  if (!result) return std::unexpected(result.error());
+  rows.finish();
+  return {};
+}
+
+Tag Portals::fetch(const FetchCommand& command) {
+  auto found = find(command.cursor);
+  if (!found) return refuse("34000", "cursor \"" + command.cursor + "\" does not exist");
+  Portal& portal = **found;
+  const bool forward = !portal.scrolls && !command.move && command.way == FetchCommand::Way::forward && command.count > 0;
+  if (!portal.started && forward) {  // the others are computed when they are asked for
+    portal.started = portal.describe = true;
+    const auto rows = portal.later =
+        std::make_shared<PortalRows>(state_, connection_, output_, portal, static_cast<uint64_t>(command.count));
+    auto result = executor_.execute_sql(*portal.statement, {}, *rows);
+    if (auto refusal = rows->take_refusal(); refusal && !result) return std::unexpected(*std::move(refusal));
+    if (!result) return std::unexpected(result.error());
+    return fmt::format("FETCH {}", rows->sent());
+  }
+  if (!portal.started) {
+    if (auto held = hold_rows(portal); !held) return std::unexpected(held.error());
+  }
+  if (portal.later && !forward) {
+    portal.later->take_all();
+    if (const auto held = portal.later->go_on(0); !held) return std::unexpected(held.error());
+  }
+  if (portal.scrolls) return scroll(command, portal);
+  if (command.way != FetchCommand::Way::forward)
+    return refuse("55000", "cursor can only scan forward", "Declare it with SCROLL option to enable backward scan.");
+  int64_t moved = 0;
+  if (!command.move) output_.tell_columns(portal.fields);
+  for (; moved < command.count && !portal.held.empty(); ++moved) {
+    const auto row = portal.held.pop();
+    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
+    if (!command.move) output_.bytes() += *row;
+    if (!output_.flush_batch()) break;
+  }
+  if (portal.later && moved < command.count) {
+    const auto more = portal.later->go_on(static_cast<uint64_t>(command.count - moved));
+    if (!more) return std::unexpected(more.error());
+    moved += static_cast<int64_t>(*more);
+  }
+  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", moved);
+}
+
+/// Of a cursor that has all its rows, and a place: zero before the first, one more than there are behind the last.
+Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
+  using Way = FetchCommand::Way;
+  size_t bytes = 0;
+  while (!portal.held.empty()) {
+    auto row = portal.held.pop();
+    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
+    bytes += row->size();
+    if (bytes > scrolled_bytes_max)
+      return refuse("54000", "the rows of a SCROLL cursor take more than 64 MB", "declare it without SCROLL, and fetch forwards");
+    portal.rows.push_back(*std::move(row));
+  }
+  const auto size = static_cast<int64_t>(portal.rows.size());
+  int64_t at = static_cast<int64_t>(portal.place);
+  int64_t shown = 0;
+  if (!command.move) output_.tell_columns(portal.fields);
+  const auto show = [&] {
+    if (at < 1 || at > size) return;
+    ++shown;
+    if (!command.move) output_.bytes() += portal.rows[static_cast<size_t>(at) - 1];
+    (void)output_.flush_batch();
+  };
+  if (command.way == Way::absolute || command.way == Way::relative || command.count == 0) {
+    const int64_t wanted = command.count == 0 && command.way != Way::absolute ? at
+                           : command.way == Way::relative                     ? at + command.count
+                           : command.count < 0                                ? size + 1 + command.count
+                                                                              : command.count;
+    at = std::clamp(wanted, int64_t{0}, size + 1);
+    show();
+  } else {
+    const int64_t step = command.way == Way::forward ? 1 : -1;
+    for (int64_t left = command.count; left > 0 && (step > 0 ? at <= size : at > 0); --left) {
+      at += step;
+      show();
+    }
+  }
+  portal.place = static_cast<size_t>(at);
+  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", shown);
+}
+
+Tag Portals::close(const CloseCommand& command) {
+  if (command.cursor.empty()) return portals_.clear(), "CLOSE CURSOR ALL";
+  if (auto found = find(command.cursor); !found) return std::unexpected(found.error());
+  portals_.erase(command.cursor);
+  return "CLOSE CURSOR";
+}
+
+}  // namespace ddb::pg

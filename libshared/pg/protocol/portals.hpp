@@ -1,0 +1,55 @@
+// The portals of one client by name, and the statements about them: DECLARE, FETCH, MOVE and CLOSE.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "pg/execute/executor.hpp"
+#include "pg/protocol/portal.hpp"
+
+namespace ddb::pg {
+
+/// The empty name is that of the protocol's unnamed portal. Not thread-safe; calls may suspend the caller.
+class Portals {
+ public:
+  Portals(SessionState& state, SqlConnection& connection, const Transaction& transaction, Planner& planner, Executor& executor,
+          Output& output)
+      : state_{state},
+        connection_{connection},
+        transaction_{transaction},
+        planner_{planner},
+        executor_{executor},
+        output_{output} {}
+
+  /// 34000.
+  SqlResult<Portal*> find(const std::string& name);
+  bool contains(const std::string& name) const { return portals_.contains(name); }
+  /// Replaces one of the same name.
+  void put(const std::string& name, Portal&& portal) { portals_.insert_or_assign(name, std::move(portal)); }
+  void erase(const std::string& name) { portals_.erase(name); }
+  /// Erases all but cursors WITH HOLD.
+  void end_transaction();
+  /// For pg_cursors.
+  std::vector<Cursor> list() const;
+  /// A cursor sees the rows as of its DECLARE, so those that have not started compute theirs before a statement changes any.
+  SqlResult<void> hold_before(const Statement& statement);
+
+  Tag declare(const Statement& declaration, const DeclareCommand& command);
+  Tag fetch(const FetchCommand& command);
+  Tag close(const CloseCommand& command);
+
+ private:
+  SqlResult<void> hold_rows(Portal& portal);
+  Tag scroll(const FetchCommand& command, Portal& portal);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  const Transaction& transaction_;
+  Planner& planner_;
+  Executor& executor_;
+  Output& output_;
+  std::map<std::string, Portal> portals_;
+};
+
+}  // namespace ddb::pg

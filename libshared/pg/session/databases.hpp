@@ -1,0 +1,39 @@
+// The databases that clients name when they connect, and CREATE and DROP DATABASE. Who serves them keeps them apart (sql/catalog/databases.hpp).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "pg/catalog/advisory_locks.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::pg {
+
+using OpenSession = std::function<Result<std::unique_ptr<sql::Session>>(sql::SessionOptions)>;
+using SchemaNow = std::function<std::shared_ptr<const sql::Schema>()>;
+
+/// What a client works in. It stays open as long as any of these lives.
+struct Connected {
+  OpenSession open_session;  // nullptr: it is the main database, and the rest is, too
+  SchemaNow schema = {};
+  LockContext locks = {};
+  bool is_new = false;  // the name was never heard of, and means the main database from now on
+};
+
+/// Calls may suspend the caller. Errors: as sql::Databases.
+struct DatabaseRoom {
+  std::function<Result<Connected>(const std::string& name)>
+      connect;  // nullptr: there is one database, under every name, and no other call
+  std::function<Result<void>(const std::string& name)> create = {};
+  std::function<Result<void>(const std::string& name)> drop = {};
+  std::function<Result<std::vector<std::string>>()> names = {};
+};
+
+/// An error of those calls, with PostgreSQL's SQLSTATE.
+sql::SqlError database_error(Error error);
+
+}  // namespace ddb::pg

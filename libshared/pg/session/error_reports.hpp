@@ -1,0 +1,33 @@
+// Errors in PostgreSQL's words, with the fields that drivers read.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "pg/session/notices.hpp"
+#include "pg/session/schema_view.hpp"
+
+namespace ddb::pg {
+
+/// Drivers know it by these words, and by the routine that PostgreSQL names.
+constexpr std::string_view stale_plan = "cached plan must not change result type";
+
+/// Rewords cancellations, lock errors and unknown schemas. Resets `late`, which says that the statement has timed out.
+void reword(SqlError& error, bool& late);
+
+/// Of one session. Not thread-safe.
+class ErrorReports {
+ public:
+  explicit ErrorReports(SchemaView& schemas) : schemas_{schemas} {}
+
+  /// The table that the failing statement was to change: not every violation names it.
+  void blame(std::string table) { changed_ = std::move(table); }
+  /// `near`: the client's text from the error's position on; empty: it is not known.
+  Report report_of(const SqlError& error, std::string_view near = {});
+
+ private:
+  SchemaView& schemas_;
+  std::string changed_;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,53 @@
+// NOTIFY: what sessions tell each other, on whichever gateway. Those of a commit are put under one key of the metadata store, which all
+// gateways that somebody listens at watch: a watch sees every value, one after the other.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "pg/session/notices.hpp"
+#include "pg/session/state.hpp"
+#include "pg/translate/command.hpp"
+
+namespace ddb::pg {
+
+constexpr const char* notification_key = "notify";
+constexpr size_t notification_bytes_max = 7'999;  // of a payload
+
+struct Notification {
+  uint32_t process = 0;
+  std::string channel;
+  std::string payload;
+
+  bool operator==(const Notification&) const = default;
+};
+
+/// Of a value of that key.
+std::vector<Notification> read_notifications(BytesView bytes);
+
+/// What one session sends and listens to. Not thread-safe.
+class Notifications {
+ public:
+  Notifications(const SessionState& state, Notices& notices) : state_{state}, notices_{notices} {}
+
+  /// LISTEN and UNLISTEN.
+  Tag listen(const ListenCommand& command);
+  /// Sent when the transaction commits; twice the same is once.
+  SqlResult<void> notify(std::string channel, std::string payload);
+  void end_transaction(bool committed);
+
+  /// Keeps it for take_heard(), if the client listens to its channel.
+  void hear(const Notification& notification);
+  bool has_heard() const { return !heard_.empty(); }
+  std::vector<Notification> take_heard() { return std::exchange(heard_, {}); }
+
+ private:
+  const SessionState& state_;
+  Notices& notices_;
+  std::set<std::string> channels_;
+  std::vector<Notification> notifications_;  // of the transaction
+  std::vector<Notification> heard_;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,151 @@
+#include "pg/session/schema_view.hpp"
+
+#include <algorithm>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/shadow_reader.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::pg {
+
+std::shared_ptr<const sql::Schema> SchemaView::schema() {
+  if (!connection_.is_open()) return state_.surroundings.schema();
+  auto seen = connection_->schema();
+  return seen ? shown(*std::move(seen)) : state_.surroundings.schema();  // the statement will fail of the same
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::with_temporaries() {
+  auto all = schema();
+  if (!temporaries_.empty() && !temporaries_sure_ && !frozen_) {
+    temporaries_sure_ = true;
+    for (const sql::Table& one : std::vector{temporaries_}) note_temporary(one.name);
+  }
+  return joined(std::move(all));
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::past(std::string_view text) {
+  auto then = connection_->past_schema(text);
+  return then ? joined(shown(std::move(then))) : nullptr;
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::present() {
+  return connection_.is_open() ? joined(shown(connection_->present_schema())) : state_.surroundings.schema();
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::present_and_known() {
+  return connection_.is_open() ? known(present()) : present();
+}
+
+std::optional<std::vector<std::string>> SchemaView::search_path(const sql::Schema& schema) const {
+  if (std::ranges::none_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); }))
+    return std::nullopt;
+  return path_of(state_.settings.get("search_path").value_or("public"), state_.environment.user, schema);
+}
+
+void SchemaView::note_temporary(const std::string& table) {
+  const std::string text = connection_->temporary_text(table), name = sql::to_lower(table);
+  if (const auto known = temporary_texts_.find(name); known != temporary_texts_.end() && known->second == text) return;
+  temporary_texts_.erase(name);
+  const auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
+  std::erase_if(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, table); });
+  with_.reset();
+  if (!found && !connection_->in_transaction()) return;
+  sql::Table made;
+  made.name = table;
+  made.id = found ? 0 : 1;  // dropped: a rollback may bring it back
+  if (!found) return temporaries_.push_back(std::move(made));
+  // A view, and a table whose definition takes the session's functions, have only their columns.
+  sql::PrivateDb copy;
+  auto read = !text.empty() && copy.run(text) ? sql::read_schema(copy.get(), {}).value_or(sql::Schema{}) : sql::Schema{};
+  if (read.tables.size() == 1) {
+    temporary_texts_[name] = text;
+    temporaries_.push_back(read.tables.begin()->second);
+    return void(temporaries_.back().id = 0);
+  }
+  for (const auto& column : found->columns) {
+    sql::Column& known = made.columns.emplace_back();
+    known.id = made.next_column_id++;
+    known.name = column.name;
+    known.type = column.declared_type;
+  }
+  temporaries_.push_back(std::move(made));
+}
+
+void SchemaView::roll_back() {
+  doubt_temporaries();
+  edit_temporary_routines() = routines_at_begin_;
+}
+
+/// An index that the open transaction has made is there for it, although nothing is read by it before the commit.
+std::shared_ptr<const sql::Schema> SchemaView::shown(std::shared_ptr<const sql::Schema> seen) {
+  if (!connection_->in_transaction()) return seen;
+  const auto others = state_.surroundings.schema();
+  if (seen == others) return seen;
+  if (seen == seen_) return shown_;
+  sql::Schema all = *seen;
+  bool own = false;
+  for (const auto& [id, table] : seen->tables) {
+    const auto known = others->tables.find(id);
+    for (size_t i = 0; i < table.indexes.size(); ++i) {
+      const sql::Index& index = table.indexes[i];
+      if (index.state == sql::IndexState::public_ || (known != others->tables.end() && known->second.index(index.id) != nullptr))
+        continue;
+      all.tables.edit(id).indexes[i].state = sql::IndexState::public_;
+      own = true;
+    }
+  }
+  seen_ = seen;
+  shown_ = own ? sql::sealed(std::move(all)) : std::move(seen);
+  return shown_;
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql::Schema> all) {
+  if (searched_ != all) {
+    searched_ = all;
+    partitioned_ = has_partitioned_tables(*all);
+  }
+  if (!partitioned_ && temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
+  if (with_ && without_ == all) return with_;
+  sql::Schema with = *all;
+  if (partitioned_) add_partition_tables(with);
+  uint64_t id = UINT64_MAX;  // of no table that is stored
+  for (sql::Table one : temporaries_) {
+    if (one.id > 0) continue;
+    with.tables.erase_if([&](const auto& other) { return sql::same_name(other.second.name, one.name); });
+    for (sql::Index& index : one.indexes) index.id = --id;
+    one.id = --id;
+    with.tables.emplace(id, std::move(one));
+  }
+  for (sql::View one : temporary_routines_) {
+    one.id = --id;
+    with.views.emplace(id, std::move(one));
+  }
+  for (sql::Trigger one : temporary_triggers_) {
+    one.id = --id;
+    with.triggers.emplace(id, std::move(one));
+  }
+  without_ = std::move(all);
+  with_ = sql::sealed(std::move(with));
+  return with_;
+}
+
+/// SE9. What clients see as types, schemas and functions everybody may use.
+std::shared_ptr<const sql::Schema> SchemaView::known(std::shared_ptr<const sql::Schema> all) {
+  const auto hidden = connection_->hidden();
+  if (!hidden) return all;
+  if (all == all_ && hidden == hidden_) return known_;
+  sql::Schema seen = *all;
+  const auto hides = [&](const std::string& name) { return hidden->contains(sql::to_lower(name)); };
+  seen.tables.erase_if([&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
+  std::erase_if(seen.views, [&](const auto& entry) { return is_relation(entry.second) && hides(entry.second.name); });
+  std::erase_if(seen.triggers, [&](const auto& entry) { return hides(entry.second.table); });
+  all_ = std::move(all);
+  hidden_ = hidden;
+  known_ = sql::sealed(std::move(seen));
+  return known_;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,75 @@
+// The schema as one session sees it: with what its transaction has defined, its temporary objects, and partitions as tables.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/session/sql_connection.hpp"
+
+namespace ddb::pg {
+
+/// Schemas are cached, so a pointer changes only when its schema does. Not thread-safe.
+class SchemaView {
+ public:
+  SchemaView(const SessionState& state, SqlConnection& connection) : state_{state}, connection_{connection} {}
+
+  /// The stored schema that the next statement will see, for the client's migration.
+  std::shared_ptr<const sql::Schema> schema();
+  /// The same with temporary objects and partitions.
+  std::shared_ptr<const sql::Schema> with_temporaries();
+  /// The same for a statement with AS OF SYSTEM TIME; nullptr: it has none.
+  std::shared_ptr<const sql::Schema> past(std::string_view text);
+  /// For SQL functions, while a statement runs.
+  std::shared_ptr<const sql::Schema> present();
+  /// The part of that which the client may know of (SE9).
+  std::shared_ptr<const sql::Schema> present_and_known();
+  /// As of the last of those calls.
+  bool has_partitions() const { return partitioned_; }
+  /// nullopt: there is no schema beside public.
+  std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
+
+  const std::vector<sql::Table>& temporary_tables() const { return temporaries_; }
+  /// A temporary table or view of this name may have been created, changed or dropped.
+  void note_temporary(const std::string& table);
+  /// Any of them may have been.
+  void doubt_temporaries() { temporaries_sure_ = false; }
+  /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.
+  std::vector<sql::View>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
+  std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
+  bool has_temporary_triggers() const { return !temporary_triggers_.empty(); }
+
+  void begin_transaction() { routines_at_begin_ = temporary_routines_; }
+  /// The session is not asked about temporary tables while its transaction has failed.
+  void set_failed(bool failed) { frozen_ = failed; }
+  void roll_back();
+
+ private:
+  std::shared_ptr<const sql::Schema> shown(std::shared_ptr<const sql::Schema> seen);
+  std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);
+  std::shared_ptr<const sql::Schema> known(std::shared_ptr<const sql::Schema> all);
+
+  const SessionState& state_;
+  SqlConnection& connection_;
+  std::vector<sql::Table> temporaries_;
+  std::map<std::string, std::string> temporary_texts_;  // that their keys and indexes were read from, by name
+  bool temporaries_sure_ = true;
+  bool frozen_ = false;
+  std::vector<sql::View> temporary_routines_;
+  std::vector<sql::View> routines_at_begin_;
+  std::vector<sql::Trigger> temporary_triggers_;
+
+  // The last argument and result of shown(), joined() and known().
+  std::shared_ptr<const sql::Schema> seen_, shown_;
+  std::shared_ptr<const sql::Schema> without_, with_;
+  std::shared_ptr<const sql::Schema> all_, known_;
+  std::shared_ptr<const std::set<std::string>> hidden_;
+  std::shared_ptr<const sql::Schema> searched_;  // for partitioned tables
+  bool partitioned_ = false;                     // it has some
+};
+
+}  // namespace ddb::pg

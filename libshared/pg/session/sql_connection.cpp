@@ -1,0 +1,171 @@
+#include "pg/session/sql_connection.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "pg/type/defaults.hpp"
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Settings that the session keeps, as it begins: SET ddb.NAME is its PRAGMA NAME.
+struct Kept {
+  std::string_view name;
+  std::string_view at_first;
+};
+constexpr std::string_view setting_prefix = "ddb.";
+constexpr std::string_view seen_name = "ddb.seen";
+constexpr std::array kept_by_session{Kept{"ddb.as_of_system_time", "off"}, Kept{"ddb.migration", ""}, Kept{seen_name, "0"}};
+
+/// PRAGMA seen's one number.
+class Number final : public sql::RowSink {
+ public:
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    value = std::get<int64_t>(values.front());
+    return {};
+  }
+  int64_t value = 0;
+};
+
+}  // namespace
+
+SqlConnection::SqlConnection(SessionState& state)
+    : state_{state}, policies_{state.environment, [this](std::string_view sql) {
+                                 table_functions_->add_for(sql);
+                                 if (scout_functions_) scout_functions_->add_for(sql);
+                               }} {}
+
+sql::SessionOptions SqlConnection::common_options() {
+  sql::SessionOptions options;
+  options.role = state_.login_role;
+  options.policies = &policies_;
+  if (state_.surroundings.log_ins != nullptr) options.audit = state_.surroundings.log_ins->audit_of(state_.login);
+  options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
+  return options;
+}
+
+SqlResult<void> SqlConnection::open() {
+  if (session_) return {};
+  sql::SessionOptions options = common_options();
+  options.table_text = with_typed_defaults;
+  options.tells_decimals = true;
+  options.temporary_keys = true;
+  options.tells_deadlocks = true;
+  options.awaits_writers = false;
+  options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
+    if (!std::exchange(*begun, true)) table_functions_.emplace(db);  // the session's own connection is the first
+    auto added = add_functions(db, &state_.environment);
+    for (const Extension& extension : extensions_)
+      if (added) added = extension.add_to(db);
+    return added ? add_catalogs(db, &state_.environment) : added;
+  };
+  options.triggers_run = [this](sql::TriggerPass pass) {
+    for (const Extension& extension : extensions_) extension.begin_pass(pass);
+  };
+  auto opened = state_.surroundings.open_session(std::move(options));
+  if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
+  session_ = *std::move(opened);
+  session_->identify(state_.surroundings.process);
+  return {};
+}
+
+SqlResult<sql::Session*> SqlConnection::open_scout(std::string_view query) {
+  if (!scout_) {
+    sql::SessionOptions options = common_options();
+    scout_role_ = options.role;
+    options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
+      if (!std::exchange(*begun, true)) scout_functions_.emplace(db);
+      auto added = add_functions(db, &state_.environment);
+      return added ? add_catalogs(db, &state_.environment) : added;
+    };
+    auto opened = state_.surroundings.open_session(std::move(options));
+    if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
+    scout_ = *std::move(opened);
+  }
+  if (std::exchange(scout_role_, state_.environment.role) != state_.environment.role) scout_->act_as(scout_role_);
+  if (auto chosen = scout_->migration(*state_.settings.get("ddb.migration")); !chosen)
+    return std::unexpected(sql::to_sql_error(chosen.error()));
+  scout_functions_->add_for(query);
+  return scout_.get();
+}
+
+SqlResult<void> SqlConnection::follow_role(bool in_transaction) {
+  if (std::exchange(role_version_, state_.settings.version()) == state_.settings.version()) return {};
+  std::string named = *state_.settings.get("role");
+  if (named == role_setting_) return {};
+  const auto access = state_.roles();
+  const std::string wanted = sql::equal_nocase(named, "none") ? state_.environment.login : named;
+  const sql::Role* const role = access ? access->find(wanted) : nullptr;
+  // Whoever was let in without a role of his own, for nobody has to log in, may name himself all the same.
+  const bool self = wanted == state_.environment.login && (role == nullptr || wanted != named);
+  if (const auto done = session_->execute(self ? "RESET ROLE" : "SET ROLE " + sql::quote_name(wanted)); !done) {
+    (void)state_.settings.set("role", role_setting_, in_transaction);
+    return std::unexpected(done.error());
+  }
+  state_.environment.user = wanted;
+  state_.environment.role = role == nullptr || self ? state_.login_role : role->id;
+  role_setting_ = std::move(named);
+  return {};
+}
+
+SqlResult<void> SqlConnection::follow_settings() {
+  if (told_version_ == state_.settings.version()) return {};
+  for (const auto& [name, at_first] : kept_by_session) {
+    if (state_.settings.get(name) == told_.try_emplace(name, at_first).first->second) continue;
+    if (auto told = tell_session(name); !told) return told;
+  }
+  told_version_ = state_.settings.version();
+  return {};
+}
+
+SqlResult<void> SqlConnection::isolate() {
+  if (state_.settings.isolation() == isolation_) return {};
+  if (!session_->isolation(state_.settings.isolation()))
+    return refuse("25001", "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+  isolation_ = state_.settings.isolation();
+  return {};
+}
+
+SqlResult<void> SqlConnection::tell_session(std::string_view name) {
+  const std::string wanted = *state_.settings.get(name);
+  std::string quoted;
+  for (const char c : wanted) quoted.append(c == '\'' ? 2 : 1, c);
+  auto done = session_->execute(fmt::format("PRAGMA {} = '{}'", name.substr(setting_prefix.size()), quoted));
+  if (done) {
+    told_[name] = wanted;
+    return {};
+  }
+  done.error().position.reset();
+  if (done.error().sqlstate == "HY000") done.error().sqlstate = "22023";
+  return std::unexpected(done.error());
+}
+
+SqlResult<void> SqlConnection::change_setting(const SetCommand& command, bool in_transaction) {
+  const std::string key = sql::to_lower(command.name);
+  const auto before = state_.settings.get(key);
+  if (auto done = command.value ? state_.settings.set(key, *command.value, command.local) : state_.settings.reset(key); !done)
+    return done;
+  const auto kept = std::ranges::find(kept_by_session, key, &Kept::name);
+  if (in_transaction || kept == kept_by_session.end()) return {};  // an open transaction stays what it is
+  auto told = tell_session(kept->name);
+  if (!told) (void)state_.settings.set(key, *before);
+  return told;
+}
+
+SqlResult<void> SqlConnection::learn_seen() {
+  Number seen;
+  if (auto done = session_->execute("PRAGMA seen", {}, seen); !done) return std::unexpected(done.error());
+  const std::string value = std::to_string(seen.value);
+  if (state_.settings.get(seen_name) == value) return {};
+  state_.settings.initialize(seen_name, value);
+  told_[seen_name] = value;
+  return {};
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,81 @@
+// The SQL session that runs a client's statements, and what it is told of the client's settings and role.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/session/policies.hpp"
+#include "pg/session/state.hpp"
+#include "pg/translate/command.hpp"
+#include "pg/translate/table_functions.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::pg {
+
+/// Not thread-safe. Calls may suspend the caller.
+class SqlConnection {
+ public:
+  /// What the layers above add to the session.
+  struct Extension {
+    std::function<Result<void>(sqlite3*)> add_to;
+    std::function<void(sql::TriggerPass)> begin_pass;
+  };
+
+  explicit SqlConnection(SessionState& state);
+
+  /// Before open().
+  void extend(Extension extension) { extensions_.push_back(std::move(extension)); }
+  /// Does nothing if it is open.
+  SqlResult<void> open();
+  bool is_open() const { return session_ != nullptr; }
+  /// Rolls an open transaction back.
+  void close() { scout_.reset(), session_.reset(); }
+  /// It has to be open.
+  sql::Session& session() const { return *session_; }
+  sql::Session* operator->() const { return session_.get(); }
+  Policies& policies() { return policies_; }
+  /// Before SQL is planned: see table_functions.hpp. False: there are too many.
+  bool add_table_functions(std::string_view sql) { return table_functions_->add_for(sql); }
+
+  /// Gives the session the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
+  SqlResult<void> follow_role(bool in_transaction);
+  /// Passes on the settings that the session keeps itself. Only between transactions. 22023: it refuses a value.
+  SqlResult<void> follow_settings();
+  /// Passes on transaction_isolation. 25001: the open transaction has begun with another level.
+  SqlResult<void> isolate();
+  /// SET. What the session refuses stays as it was.
+  SqlResult<void> change_setting(const SetCommand& command, bool in_transaction);
+  /// Updates ddb.seen, which rises with what the session does.
+  SqlResult<void> learn_seen();
+
+  /// A second session that is ready for `query`. It looks for rows that nobody has locked, in transactions of its own, so the rows
+  /// that it passes by may change before the client's transaction commits.
+  SqlResult<sql::Session*> open_scout(std::string_view query);
+
+ private:
+  sql::SessionOptions common_options();
+  SqlResult<void> tell_session(std::string_view name);
+
+  SessionState& state_;
+  std::vector<Extension> extensions_;
+  Policies policies_;
+  std::unique_ptr<sql::Session> session_;
+  std::optional<TableFunctions> table_functions_;  // of its connection
+  std::unique_ptr<sql::Session> scout_;
+  std::optional<TableFunctions> scout_functions_;
+  uint64_t scout_role_ = sql::everybody;
+
+  // What the session was told, and the settings' versions as of then.
+  env::Isolation isolation_ = env::Isolation::serializable;
+  std::map<std::string_view, std::string> told_;
+  std::optional<uint64_t> told_version_;
+  std::string role_setting_ = "none";
+  uint64_t role_version_ = 0;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,166 @@
+#include "pg/session/transaction.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "sql/parse/sql_error.hpp"
+#include "sql/read/as_of.hpp"
+
+namespace ddb::pg {
+
+std::unexpected<SqlError> aborted() {
+  return refuse("25P02", "current transaction is aborted, commands ignored until end of transaction block");
+}
+
+void Transaction::enter(Phase phase) {
+  phase_ = phase;
+  schemas_.set_failed(has_failed());
+}
+
+SqlResult<void> Transaction::ready_session() {
+  if (auto opened = connection_.open(); !opened) return opened;
+  if (auto followed = connection_.follow_role(is_open()); !followed) return followed;
+  if (is_open()) return mind_changed_settings(), SqlResult<void>{};
+  if (auto formed = forms_.form_keys(); !formed) return formed;
+  return connection_.follow_settings();
+}
+
+/// A transaction that only reads is as recent as the client has asked for.
+std::string Transaction::begin_of(const TransactionModes& modes) const {
+  if (!modes.read_only.value_or(state_.settings.parsed().read_only)) return "BEGIN";
+  const std::string when = *state_.settings.get("ddb.as_of_system_time");
+  return sql::recent_age(when) ? fmt::format("BEGIN AS OF SYSTEM TIME '{}'", when) : "BEGIN";
+}
+
+SqlResult<void> Transaction::begin_implicit(const TransactionModes& modes) {
+  if (is_open()) return {};
+  if (auto readied = ready_session(); !readied) return readied;
+  if (auto begun = connection_->execute(begin_of(modes)); !begun) return std::unexpected(begun.error());
+  enter(Phase::implicit);
+  state_.settings.begin();
+  schemas_.begin_transaction();
+  return connection_.isolate();  // a connection's first one is as its settings say
+}
+
+sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
+  const auto lost = state_.locks.has_lost();
+  if (!lost) return std::unexpected(sql::to_sql_error(lost.error()));
+  if (*lost)
+    return refuse("40001", "the transaction has lost its locks: the gateway was out of touch for too long",
+                  "Others may have them: run it again.");
+  if (!before_commit_.empty()) schemas_.doubt_temporaries();
+  for (const std::string& statement : std::exchange(before_commit_, {}))
+    if (auto done = connection_->execute(statement); !done) return done;
+  connection_->only_under(state_.locks.lease());  // the lease may end after has_lost()
+  mind_changed_settings();
+  auto committed = connection_->execute("COMMIT");
+  if (!committed) return committed;
+  for (std::string& warning : committed->warnings) notices_.notice(Severity::warning, "01000", std::move(warning));
+  for (const auto& action : std::exchange(after_commit_, {})) action();
+  return committed;
+}
+
+SqlResult<void> Transaction::end_implicit() {
+  if (!is_implicit()) return {};
+  enter(Phase::idle);
+  auto committed = commit_session();
+  if (!committed) connection_->rollback();
+  forget_transaction(committed.has_value());
+  if (!committed) return std::unexpected(committed.error());
+  return {};
+}
+
+void Transaction::note_statement() {
+  if (!ran_version_ && is_open()) ran_version_ = state_.settings.version();
+}
+
+/// K13: statements would be repeated with the settings and the role of now, so they are not if they have run with others.
+void Transaction::mind_changed_settings() {
+  if (ran_version_ && *ran_version_ != state_.settings.version()) connection_->note_effect();
+}
+
+void Transaction::forget_transaction(bool committed) {
+  ran_version_.reset();
+  enter(Phase::idle);
+  on_end_();
+  (void)state_.locks.end_transaction();
+  before_commit_.clear();
+  after_commit_.clear();
+  notifications_.end_transaction(committed);
+  state_.settings.end(committed);
+  if (!committed) schemas_.roll_back();
+  switches_.end_transaction(committed);
+  (void)connection_.isolate();  // no transaction is open: it cannot refuse
+}
+
+void Transaction::fail() {
+  if (in_block()) {
+    enter(Phase::failed);
+    (void)(state_.locks.tables().has_savepoint() ? state_.locks.tables().fail()
+                                                 : state_.locks.end_transaction());  // others need not wait for the ROLLBACK
+    if (connection_.is_open()) connection_->unlock_since_savepoint();
+  } else if (is_implicit()) {
+    connection_->rollback();
+    forget_transaction(false);
+  }
+}
+
+SqlResult<void> Transaction::apply(const TransactionModes& modes) {
+  if (modes.deferrable) (void)state_.settings.set("transaction_deferrable", *modes.deferrable ? "on" : "off");
+  if (modes.read_only) {
+    if (auto set = state_.settings.set("transaction_read_only", *modes.read_only ? "on" : "off"); !set) return set;
+  }
+  if (modes.isolation.empty()) return {};
+  if (auto set = state_.settings.set("transaction_isolation", modes.isolation); !set) return set;
+  return connection_.isolate();
+}
+
+SqlResult<void> Transaction::start_block(const TransactionModes& modes) {
+  if (!is_implicit()) {
+    if (auto begun = begin_implicit(modes); !begun) return begun;
+  }
+  enter(Phase::block);
+  return apply(modes);
+}
+
+Tag Transaction::begin(const BeginCommand& command) {
+  if (in_block()) {
+    notices_.notice(Severity::warning, "25001", "there is already a transaction in progress");
+  } else if (auto started = start_block(command.modes); !started) {
+    return std::unexpected(started.error());
+  }
+  return command.tag;
+}
+
+Tag Transaction::end(const EndCommand& command) {
+  const bool commit = command.commit && !has_failed();
+  if (!in_block()) {
+    notices_.notice(Severity::warning, "25P01", "there is no transaction in progress");
+    if (!is_implicit()) return commit ? "COMMIT" : "ROLLBACK";
+  }
+  const bool chains = command.chain && in_block();
+  const auto same = chains ? TransactionModes{state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation")}
+                           : TransactionModes{};
+  auto committed = commit ? commit_session() : sql::SqlResult<sql::StatementResult>{};
+  if (!commit || !committed) connection_->rollback();  // a deferred constraint that fails ends the transaction
+  forget_transaction(commit && committed);
+  if (!committed) return std::unexpected(committed.error());
+  if (chains) {
+    if (auto started = start_block(same); !started) return std::unexpected(started.error());
+  }
+  return commit ? "COMMIT" : "ROLLBACK";
+}
+
+void Transaction::follow_savepoint(const Statement& statement) {
+  const std::string name = sql::parse_statement(statement.sql()).head.transaction.savepoint;
+  if (statement.kind == sql::StatementKind::savepoint)
+    return state_.locks.tables().savepoint(name), state_.settings.savepoint(name);
+  if (statement.kind == sql::StatementKind::release) return state_.locks.tables().release(name), state_.settings.release(name);
+  (void)state_.locks.tables().roll_back_to(name);
+  state_.settings.roll_back_to(name);
+  enter(Phase::block);
+  schemas_.doubt_temporaries();
+}
+
+}  // namespace ddb::pg

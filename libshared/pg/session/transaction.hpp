@@ -1,0 +1,96 @@
+// Transaction blocks, and the implicit transactions between them.
+//
+//   idle -a statement that is not alone-> implicit -end of the Query, Sync, an error-> idle
+//   idle, implicit -BEGIN-> block -COMMIT, ROLLBACK-> idle
+//   block -an error-> failed -ROLLBACK TO-> block
+//   failed -COMMIT, ROLLBACK-> idle
+//
+// TB1. Outside BEGIN, what stands between two Syncs, or in one Query, is one transaction: the implicit one.
+// TB2. A statement that is all there is between two Syncs, or in a Query, is a transaction of the SQL session's own, which that may
+//      restart after a conflict. So an Execute waits until the message behind it has come.
+// TB3. After an error in a transaction block nothing but its end, or ROLLBACK TO a savepoint, is done (25P02).
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "pg/session/key_forms.hpp"
+#include "pg/session/notifications.hpp"
+#include "pg/session/schema_view.hpp"
+#include "pg/session/trigger_switches.hpp"
+#include "pg/translate/statement.hpp"
+
+namespace ddb::pg {
+
+/// TB3.
+std::unexpected<SqlError> aborted();
+
+/// Of one session. Not thread-safe; calls may suspend the caller.
+class Transaction {
+ public:
+  Transaction(SessionState& state, SqlConnection& connection, SchemaView& schemas, KeyForms& forms, TriggerSwitches& switches,
+              Notifications& notifications, Notices& notices)
+      : state_{state},
+        connection_{connection},
+        schemas_{schemas},
+        forms_{forms},
+        switches_{switches},
+        notifications_{notifications},
+        notices_{notices} {}
+
+  bool is_open() const { return phase_ != Phase::idle; }
+  bool is_implicit() const { return phase_ == Phase::implicit; }
+  bool in_block() const { return phase_ == Phase::block || has_failed(); }
+  bool has_failed() const { return phase_ == Phase::failed; }
+
+  /// Opens the SQL session and, between transactions, tells it of the settings.
+  SqlResult<void> ready_session();
+  /// TB1. Does nothing if a transaction is open.
+  SqlResult<void> begin_implicit(const TransactionModes& modes = {});
+  /// Commits; does nothing unless the transaction is the implicit one.
+  SqlResult<void> end_implicit();
+  Tag begin(const BeginCommand& command);
+  Tag end(const EndCommand& command);
+  /// SET TRANSACTION.
+  SqlResult<void> apply(const TransactionModes& modes);
+  /// After the session has run SAVEPOINT, RELEASE or ROLLBACK TO.
+  void follow_savepoint(const Statement& statement);
+  /// A query or a change is about to run.
+  void note_statement();
+  /// A statement has failed: the block has too, and the implicit transaction is rolled back.
+  void fail();
+
+  /// Runs this SQL just before the commit.
+  void before_commit(std::string sql) { before_commit_.push_back(std::move(sql)); }
+  /// Calls this once the commit has succeeded, before locks are released.
+  void after_commit(std::function<void()> action) { after_commit_.push_back(std::move(action)); }
+  /// Calls this whenever a transaction has ended.
+  void on_end(std::function<void()> action) { on_end_ = std::move(action); }
+
+ private:
+  enum class Phase : uint8_t { idle, implicit, block, failed };
+
+  void enter(Phase phase);
+  std::string begin_of(const TransactionModes& modes) const;
+  SqlResult<void> start_block(const TransactionModes& modes);
+  SqlResult<sql::StatementResult> commit_session();
+  void mind_changed_settings();
+  void forget_transaction(bool committed);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  KeyForms& forms_;
+  TriggerSwitches& switches_;
+  Notifications& notifications_;
+  Notices& notices_;
+  Phase phase_ = Phase::idle;
+  std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
+  std::vector<std::string> before_commit_;
+  std::vector<std::function<void()>> after_commit_;
+  std::function<void()> on_end_ = [] {};
+};
+
+}  // namespace ddb::pg

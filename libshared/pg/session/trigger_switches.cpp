@@ -1,0 +1,42 @@
+#include "pg/session/trigger_switches.hpp"
+
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::pg {
+
+void TriggerSwitches::set(std::string_view table, DisableTriggers disabled, bool in_transaction) {
+  if (!at_begin_ && in_transaction) at_begin_ = tables_;
+  if (disabled.of_triggers) tables_[sql::to_lower(table)] = disabled;
+  else tables_.erase(sql::to_lower(table));
+}
+
+void TriggerSwitches::end_transaction(bool committed) {
+  if (at_begin_ && !committed) tables_ = *std::move(at_begin_);
+  at_begin_.reset();
+}
+
+bool TriggerSwitches::any() {
+  if (version_ != settings_.version()) {
+    version_ = settings_.version();
+    replica_ = settings_.get("session_replication_role") == "replica";
+  }
+  return replica_ || !tables_.empty() || told_.of_keys || told_.of_triggers;
+}
+
+SqlResult<void> TriggerSwitches::mind(std::string_view table) {
+  const auto found = tables_.find(sql::to_lower(table));
+  const DisableTriggers wanted = replica_                 ? DisableTriggers{true, true}
+                                 : found == tables_.end() ? DisableTriggers{}
+                                                          : found->second;
+  if (wanted.of_keys == told_.of_keys && wanted.of_triggers == told_.of_triggers) return {};
+  return tell_session(wanted);
+}
+
+SqlResult<void> TriggerSwitches::tell_session(DisableTriggers wanted) {
+  if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers); !minded)
+    return std::unexpected(sql::to_sql_error(minded.error()));
+  told_ = wanted;
+  return {};
+}
+
+}  // namespace ddb::pg
