@@ -1,11 +1,9 @@
 #include "net/metrics_server.hpp"
 
-#include <map>
 #include <utility>
 #include <vector>
 
-#include "net/connection.hpp"
-#include "net/http.hpp"
+#include "net/http_server.hpp"
 #include "net/process_metrics.hpp"
 
 namespace ddb::net {
@@ -16,64 +14,43 @@ class MetricsServer::Impl : public std::enable_shared_from_this<Impl> {
       : loop_{loop}, options_{std::move(options)}, source_{std::move(source)} {}
 
   Result<void> listen(bool insecure) {
-    const ListenOptions with{
-        .insecure = insecure, .connection = {.framed = false}, .opening = Opening::asking, .refused = source_.refused};
-    auto listener = Listener::open(loop_, options_.listen, with, [this](ConnectionPtr one) { accept(std::move(one)); });
-    if (!listener) return std::unexpected(listener.error());
-    listener_ = *std::move(listener);
+    auto server = HttpServer::open(
+        loop_,
+        {.listen = options_.listen,
+         .insecure = insecure,
+         .refused = source_.refused,
+         .body_bytes_max = http_head_bytes_max,
+         .connections_max = 64,
+         .patience = std::chrono::seconds{10},
+         .keep_alive = false},
+        [this](const HttpRequest& request, const Connection&, const HttpReply& reply) { handle(request, reply); });
+    if (!server) return std::unexpected(server.error());
+    server_ = *std::move(server);
     return {};
   }
-  const Address& address() const { return listener_->address(); }
+  const Address& address() const { return server_->address(); }
 
  private:
-  static constexpr size_t clients_max = 64;  // more: the oldest is closed
-  static constexpr Duration patience = std::chrono::seconds{10};
-
-  struct Client {
-    ConnectionPtr connection;
-    Timer deadline;
-    std::string received{};
-    std::optional<HttpRequest> request{};
-  };
-
-  void accept(ConnectionPtr connection) {
-    if (clients_.size() == clients_max) clients_.erase(clients_.begin());
-    const uint64_t id = ++last_client_;
-    Client& client = clients_.emplace(id, Client{std::move(connection), Timer{loop_}}).first->second;
-    client.deadline.after(patience, [this, id] { clients_.erase(id); });
-    client.connection->start({.frame = [this, id](BytesView bytes) { receive(id, bytes); },
-                              .closed = [this, id](const Error&) { clients_.erase(id); }});
+  static HttpResponse text(int status, std::string body) {
+    return {status, "text/plain; version=0.0.4; charset=utf-8", std::move(body), {{"Allow", "GET, HEAD"}}};
   }
 
-  void receive(uint64_t id, BytesView bytes) {
-    Client& client = clients_.at(id);
-    if (client.request) return;
-    client.received += bytes.substr(0, http_head_bytes_max);
-    const auto request = parse_http_request(client.received);
-    if (!request) return respond(id, "400 Bad Request", request.error().message + "\n");
-    if (!*request) return;
-    client.request = *request;
-    client.connection->pause(true);  // a client that has closed its own half still gets the answer
-    const auto& [method, path] = **request;
-    if (method != "GET" && method != "HEAD") return respond(id, "405 Method Not Allowed", "use GET\n");
-    if (path == "/healthz") return respond(id, "200 OK", "ok\n");
-    if (path != "/readyz" && path != "/metrics") return respond(id, "404 Not Found", "try /metrics, /healthz or /readyz\n");
-    if (std::exchange(checking_, true)) return;
+  void handle(const HttpRequest& request, const HttpReply& reply) {
+    const std::string& path = request.path;
+    if (request.method != "GET" && request.method != "HEAD") return reply.send(text(405, "use GET\n"));
+    if (path == "/healthz") return reply.send(text(200, "ok\n"));
+    if (path != "/readyz" && path != "/metrics") return reply.send(text(404, "try /metrics, /healthz or /readyz\n"));
+    waiting_.emplace_back(path, reply);
+    if (waiting_.size() > 1) return;
     source_.check([self = weak_from_this()](const Result<void>& ready) {
       if (const auto server = self.lock()) server->checked(ready);
     });
   }
 
-  /// Answers all clients that have a request: the others of these were answered at once.
   void checked(const Result<void>& ready) {
-    checking_ = false;
-    std::vector<uint64_t> waiting;
-    for (const auto& [id, client] : clients_)
-      if (client.request) waiting.push_back(id);
-    for (const uint64_t id : waiting) {
-      if (clients_.at(id).request->path == "/metrics") respond(id, "200 OK", scrape(ready.has_value()));
-      else if (ready) respond(id, "200 OK", "ok\n");
-      else respond(id, "503 Service Unavailable", ready.error().message + "\n");
+    for (const auto& [path, reply] : std::exchange(waiting_, {})) {
+      if (path == "/metrics") reply.send(text(200, scrape(ready.has_value())));
+      else reply.send(ready ? text(200, "ok\n") : text(503, ready.error().message + "\n"));
     }
   }
 
@@ -87,21 +64,11 @@ class MetricsServer::Impl : public std::enable_shared_from_this<Impl> {
     return out.text();
   }
 
-  void respond(uint64_t id, std::string_view status, const std::string& body) {
-    const Client& client = clients_.at(id);
-    client.connection->send(http_response_head(status, body.size()));
-    if (!client.request || client.request->method != "HEAD") client.connection->send(body);
-    client.connection->finish();
-    clients_.erase(id);
-  }
-
   Loop& loop_;
   const MetricsOptions options_;
   const Source source_;
-  std::map<uint64_t, Client> clients_;  // oldest first
-  uint64_t last_client_ = 0;
-  bool checking_ = false;
-  std::unique_ptr<Listener> listener_;
+  std::vector<std::pair<std::string, HttpReply>> waiting_;  // for the check that is under way, with their paths
+  std::unique_ptr<HttpServer> server_;
 };
 
 Result<std::unique_ptr<MetricsServer>> MetricsServer::open(Loop& loop, const MetricsOptions& options, bool insecure,

@@ -2,7 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include "net/http.hpp"
 #include "net/log_pairs.hpp"
 
 using namespace ddb;
@@ -18,15 +17,6 @@ TEST_CASE("buckets are cumulative and include their bounds, and labels are escap
        {"# TYPE t_seconds histogram\n", "t_seconds_bucket{kind=\"a\\\"\\\\\\n\",le=\"0.0001\"} 1\n", "le=\"0.00025\"} 2\n",
         "le=\"60\"} 2\n", "le=\"+Inf\"} 3\n", "\"} 61.000201\nt_seconds_count{", "\nlarge 1798000000123\n"})
     CHECK_MESSAGE(out.text().contains(line), line);
-}
-
-TEST_CASE("an HTTP request counts once its head is complete, and other protocols are refused at once") {
-  const std::string request = "GET /metrics?a=b HTTP/1.1\r\nHost: x\r\n\r\n";
-  for (size_t size = 0; size < request.size(); ++size) CHECK(!net::parse_http_request(request.substr(0, size)).value());
-  CHECK(net::parse_http_request(request).value() == net::HttpRequest{"GET", "/metrics"});
-  for (const char* bad : {"\x16\x03", "GET\r\n\r\n", "GET metrics HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\n"})
-    CHECK(net::parse_http_request(bad).error().code == Code::bad_data);
-  CHECK(net::parse_http_request(std::string(net::http_head_bytes_max, 'A')).error().code == Code::too_long);
 }
 
 TEST_CASE("refusals of one client are equal lines") {
