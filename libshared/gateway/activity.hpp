@@ -13,8 +13,10 @@
 namespace ddb::gateway {
 
 /// The protocol of a client, which also decides how its SQL is read.
-enum class Protocol : uint8_t { postgresql, rpc };
-constexpr std::string_view name_of(Protocol protocol) { return protocol == Protocol::rpc ? "rpc" : "postgresql"; }
+enum class Protocol : uint8_t { postgresql, rpc, http };
+constexpr std::string_view name_of(Protocol protocol) {
+  return protocol == Protocol::postgresql ? "postgresql" : protocol == Protocol::rpc ? "rpc" : "http";
+}
 
 /// The lock that a session waits for.
 enum class Awaits : uint8_t { nothing, row, table, advisory };

@@ -78,6 +78,26 @@ std::optional<Authenticator::HashChallenge> Authenticator::hash_challenge(const 
   return HashChallenge{std::move(drawn), std::move(answer)};
 }
 
+bool Authenticator::is_password(const std::string& name, std::string_view password) {
+  if (password.size() > sql::password_bytes_max) return false;
+  const auto access = room_.access();
+  const sql::Role* const role = access ? access->find(name) : nullptr;
+  const std::string stored = role == nullptr ? "" : role->verifier;
+  if (digest_salt_.empty()) digest_salt_ = room_.random(nonce_bytes);
+  const auto digest = [&](const std::string& text) { return sql::verifier_of(text, digest_salt_, 1).stored_key; };
+  const Bytes claimed = digest(stored + std::string{password});
+  if (const auto known = accepted_.find(name); known != accepted_.end() && known->second == claimed) return true;
+
+  // Comparing salted digests reveals nothing by the time that it takes.
+  const sql::Verifier verifier = sql::parse_verifier(stored).value_or(sql::mock_verifier(digest_salt_, name));
+  const std::string computed = sql::is_md5_verifier(stored)
+                                   ? sql::md5_verifier(password, name)
+                                   : to_text(sql::verifier_of(sql::prepared(password), verifier.salt, verifier.iterations));
+  if (digest(computed) != digest(stored)) return false;
+  accepted_[name] = claimed;
+  return true;
+}
+
 Result<uint64_t> Authenticator::admit(const LoginAttempt& who) const {
   const auto access = room_.access();
   const sql::Role* const role = access ? access->find(who.role) : nullptr;

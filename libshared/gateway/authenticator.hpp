@@ -76,6 +76,9 @@ class Authenticator {
     std::string answer;  // the correct response
   };
   std::optional<HashChallenge> hash_challenge(const LoginAttempt& who) const;
+  /// For protocols that send the password itself. It takes milliseconds, for a missing role too (SE11), unless the same password
+  /// has just been found right: HTTP clients send theirs with each request.
+  bool is_password(const std::string& role, std::string_view password);
   /// Returns the role's id once the challenge is passed. Errors: refused, with the message of a wrong password.
   Result<uint64_t> admit(const LoginAttempt& who) const;
   /// The error of every failed login, whatever its cause.
@@ -83,6 +86,8 @@ class Authenticator {
 
  private:
   const Room room_;
+  Bytes digest_salt_;
+  std::map<std::string, Bytes> accepted_;  // by role: a salted digest of the verifier and the password that matched it
 };
 
 }  // namespace ddb::gateway

@@ -1,4 +1,4 @@
-// Makes statements of both protocols wait, run or fail as txn::Admission decides.
+// Makes statements of all protocols wait, run or fail as txn::Admission decides.
 #pragma once
 
 #include <map>

@@ -12,7 +12,7 @@ void add_session_metrics(net::Exposition& out, const Sessions& sessions) {
     return one.state.starts_with("idle in") ? "idle_in_transaction" : std::string_view{one.state};
   };
   out.family(net::Exposition::Type::gauge, "ddb_sessions", "Sessions of clients.");
-  for (const Protocol protocol : {Protocol::postgresql, Protocol::rpc}) {
+  for (const Protocol protocol : {Protocol::postgresql, Protocol::rpc, Protocol::http}) {
     for (const std::string_view state : {"active", "waiting", "idle", "idle_in_transaction"}) {
       const auto fits = [&](const Activity& one) { return one.protocol == protocol && state_of(one) == state; };
       out.sample({{"protocol", name_of(protocol)}, {"state", state}}, std::ranges::count_if(all, fits));

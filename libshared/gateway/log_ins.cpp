@@ -33,4 +33,13 @@ Result<uint64_t> LogIns::judge(const LoginAttempt& who, const Result<std::string
   return admitted;
 }
 
+Result<uint64_t> LogIns::log_in(const LoginAttempt& who, const std::optional<std::string>& password) {
+  const auto known = recognize(who);
+  if (!known) return std::unexpected(known.error());
+  if (*known) return **known;
+  if (!password) return fail(Code::refused, "this gateway needs a role and its password");
+  if (!door_.is_password(who.role, *password)) return judge(who, std::unexpected(Authenticator::turned_away(who.role)));
+  return judge(who, std::string{});
+}
+
 }  // namespace ddb::gateway

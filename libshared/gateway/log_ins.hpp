@@ -32,6 +32,9 @@ class LogIns {
   std::optional<Authenticator::HashChallenge> hash_challenge(const LoginAttempt& who) const { return door_.hash_challenge(who); }
   /// The end of a log-in: `proof` is what ScramServer::last() has said, or any text, if his answer was the right one. May suspend the caller. refused: he does not come in.
   Result<uint64_t> judge(const LoginAttempt& who, const Result<std::string>& proof);
+  /// A whole log-in, for protocols that send the password itself; it is needed only if recognize() does not know the client.
+  /// May suspend the caller. Errors: refused.
+  Result<uint64_t> log_in(const LoginAttempt& who, const std::optional<std::string>& password);
 
   uint64_t failed() const { return failed_; }
   /// For the session of somebody who came in; he is copied.
@@ -48,7 +51,7 @@ class LogIns {
   }
 
   const Room room_;
-  const Authenticator door_;
+  Authenticator door_;
   Failures failures_;
   uint64_t failed_ = 0;
 };

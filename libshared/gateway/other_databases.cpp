@@ -1,5 +1,6 @@
 #include "gateway/other_databases.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "client/kv_client.hpp"
@@ -23,7 +24,7 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   if (found->record.kind == sql::DatabaseKind::main) return nullptr;
   const uint64_t number = found->record.number;
   if (const auto held = open_.find(number); held != open_.end()) {
-    held->second.used = net::Loop::now();
+    held->second.used = held->second.named = net::Loop::now();
     return held->second.database;
   }
   auto meta = std::make_unique<sql::DatabaseMeta>(room_.meta, number);
@@ -31,9 +32,25 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   const Bytes version_key = own->outside(sql::SchemaStore::version_key);
   auto database = std::make_shared<OpenDatabase>(room_.cluster, room_.fibers, std::move(meta), version_key, room_.trouble);
   if (auto opened = database->open(room_.kv, room_.options()); !opened) return std::unexpected(opened.error());
-  const auto [held, is_first] = open_.try_emplace(number, Held{database, own, net::Loop::now(), net::Loop::now()});
+  const auto [held, is_first] =
+      open_.try_emplace(number, Held{database, own, net::Loop::now(), net::Loop::now(), name, net::Loop::now()});
   if (!is_first) database->close();  // another client was faster
   return held->second.database;
+}
+
+Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find_listed(const std::string& name) {
+  // Nobody can drop a database that is open here, unless this gateway has lost its lease.
+  for (auto& [number, held] : open_) {
+    if (held.name != name || net::Loop::now() - held.named >= keep_open) continue;
+    held.used = net::Loop::now();
+    return held.database;
+  }
+  const auto all = list();
+  if (!all) return std::unexpected(all.error());
+  if (std::ranges::find(*all, name, &sql::NamedDatabase::name) == all->end())
+    return fail(Code::not_found, "there is no database " + name, "leave out the name for the main one");
+  bool is_new = false;
+  return find(name, is_new);
 }
 
 void OtherDatabases::close_unused(Duration for_so_long) {

@@ -27,6 +27,8 @@ class OtherDatabases {
 
   /// Of a client that asks for it by name. nullptr: it works in the main one. Errors: of sql::Databases::find().
   Result<std::shared_ptr<OpenDatabase>> find(const std::string& name, bool& is_new);
+  /// The same, but a name that list() does not have is not_found.
+  Result<std::shared_ptr<OpenDatabase>> find_listed(const std::string& name);
   /// As sql::Databases. drop() waits a little for clients that have just gone.
   Result<void> create(const std::string& name) { return databases_.create(name); }
   Result<void> drop(const std::string& name);
@@ -42,6 +44,8 @@ class OtherDatabases {
     sql::DatabaseMeta* meta;  // the same's
     Instant used;
     Instant handed_over;  // what was dropped
+    std::string name;
+    Instant named;  // when the name was last found to mean it
   };
   void close_unused(Duration for_so_long);
   void hand_over(const Held& held);

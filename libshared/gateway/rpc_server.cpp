@@ -4,9 +4,9 @@
 #include <deque>
 #include <utility>
 
-#include "cli/text.hpp"
 #include "gateway/clients.hpp"
 #include "gateway/rpc_message.hpp"
+#include "gateway/served_session.hpp"
 #include "gateway/unread.hpp"
 
 namespace ddb::gateway {
@@ -31,6 +31,7 @@ struct RpcServer::Impl : std::enable_shared_from_this<Impl> {
 
   net::Loop& loop;
   RpcServerOptions options;
+  const SessionContext context{loop, options.sleep, options.statements, options.log_ins, options.gate};
   std::unique_ptr<net::Listener> listener;
   Clients<uint32_t, Client> clients{loop};
   uint64_t statements = 0;
@@ -76,45 +77,19 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   void close() {
     if (std::exchange(closed_, true)) return;
     waiting_.clear();
-    interrupt();
+    session_.abandon();
     if (!working_) work();  // to end the session where it has run
   }
 
  private:
-  bool in_transaction() const { return session_ && session_->in_transaction(); }
+  bool in_transaction() const { return session_.in_transaction(); }
+  void interrupt() { session_.interrupt(); }
 
-  void interrupt() {
-    pass_.interrupt();
-    if (session_) session_->interrupt();
-  }
-
-  /// The timer is not reset for each statement: deadlines only rise while the timeout is the same.
-  void watch_deadline() {
-    if (alarm_.pending() || !executing_ || timeout_ == Duration{}) return;
-    alarm_.after(std::max(arrived_ + timeout_ - net::Loop::now(), Duration{}), [this] { is_late() ? interrupt() : watch_deadline(); });
-  }
-
-  bool is_late() const { return executing_ && timeout_ > Duration{} && net::Loop::now() >= arrived_ + timeout_; }
-
-  std::optional<Activity> activity() const {
-    if (!role_ && !session_) return std::nullopt;
-    return Activity{.process = id_,
-                    .role = role_.value_or(sql::everybody),
-                    .user = cli::valid_utf8(newcomer_.role),
-                    .database = rpc_database,
-                    .address = newcomer_.address,
-                    .state = executing_ ? "active" : in_transaction() ? "idle in transaction" : "idle",
-                    .statement = cli::valid_utf8(statement_),
-                    .connected_at = connected_at_,
-                    .transaction_at = executing_ || in_transaction() ? transaction_at_ : 0,
-                    .statement_at = statement_at_,
-                    .awaits = session_ && session_->waits_for_lock() ? Awaits::row : Awaits::nothing,
-                    .protocol = Protocol::rpc};
-  }
+  std::optional<Activity> activity() const { return role_ || session_.is_open() ? session_.activity() : std::nullopt; }
 
   void signal(bool ends) {
     if (ends) close();
-    else if (executing_) interrupt();
+    else if (session_.is_executing()) interrupt();
   }
 
   void received(BytesView bytes) {
@@ -213,7 +188,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   /// SE6. The answer to the role alone: what to go on with, or nothing, if he is in.
   Result<std::string> log_in(const LoginCall& call) {
-    if (session_) return fail(Code::usage, "a session has begun: log in before the first statement");
+    if (session_.is_open()) return fail(Code::usage, "a session has begun: log in before the first statement");
     if (server_.options.log_ins == nullptr) return std::string{};
     LogIns& log_ins = *server_.options.log_ins;
     if (call.mechanism.empty()) {
@@ -253,12 +228,12 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   void run(const Request& request) {
     if (const auto* login = std::get_if<LoginCall>(&*request.call)) {
       const auto answered = log_in(*login);
+      if (role_) (void)open_account();
       return answer(request.id, [&](uint32_t id) { return answered ? encode_text(id, *answered) : encode_error(id, sql_error(answered.error())); });
     }
     if (const auto* ask = std::get_if<AskCall>(&*request.call)) return answer_question(request.id, *ask);
     if (const auto* setting = std::get_if<TimeoutCall>(&*request.call)) {
-      timeout_ = setting->timeout;
-      alarm_.cancel();
+      session_.set_timeout(setting->timeout);
       return answer(request.id, [](uint32_t id) { return encode_done(id, true); });
     }
     arrived_ = request.arrived;
@@ -280,24 +255,25 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     auto result = execute(call, rows);
     if (const auto sent = result ? rows.flush() : Result<void>{}; !sent) result = std::unexpected(sql_error(sent.error()));
     if (!result) ++server_.errors;
-    const bool open = session_ && session_->in_transaction();
+    const bool open = in_transaction();
     connection_->send(result ? StreamedRows::encode(id, *result, open) : encode_error(id, result.error(), open));
   }
 
   void answer_question(std::optional<uint32_t> asked, const AskCall& ask) {
     const uint32_t id = asked.value_or(0);
-    auto ready = open_account();
-    if (ready) ready = open_session();
+    const auto ready = open_account();
     const auto reply = [&]() -> sql::SqlResult<Bytes> {
       if (!ready) return std::unexpected(ready.error());
+      const auto session = session_.open();
+      if (!session) return std::unexpected(session.error());
       if (ask.what == AskCall::What::describe) {
-        const auto described = session_->describe(ask.sql);
+        const auto described = (*session)->describe(ask.sql);
         return described ? sql::SqlResult<Bytes>{encode_description(id, *described)} : std::unexpected(described.error());
       }
       if (ask.what == AskCall::What::schema) {
-        const auto schema = session_->schema();
+        const auto schema = (*session)->schema();
         if (!schema) return std::unexpected(sql_error(schema.error()));
-        const auto hidden = session_->hidden();
+        const auto hidden = (*session)->hidden();
         return encode_schema(id, **schema, hidden ? *hidden : std::set<std::string>{});
       }
       const auto now = server_.options.now ? server_.options.now() : fail(Code::refused, "this gateway does not tell the time");
@@ -307,69 +283,20 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   }
 
   sql::SqlResult<void> open_account() {
-    if (session_) return {};
+    if (session_.is_open()) return {};
     const auto as = role();
     if (!as) return std::unexpected(sql_error(as.error()));
-    account_.emplace(id_, Protocol::rpc, *as, cli::valid_utf8(newcomer_.role), rpc_database, [this] { return session_ && session_->waits_for_lock(); });
+    session_.log_in(*as, newcomer_, rpc_database, server_.options.open_session);
     return {};
   }
-
-  /// After open_account().
-  sql::SqlResult<void> open_session() {
-    if (!session_) {
-      sql::SessionOptions with;
-      with.role = account_->role;
-      if (server_.options.log_ins != nullptr) with.audit = server_.options.log_ins->audit_of(newcomer_);
-      auto session = server_.options.open_session(std::move(with));
-      if (!session) return std::unexpected(sql_error(session.error()));
-      session_ = *std::move(session);
-      session_->identify(id_);
-    }
-    return {};
-  }
-
-  /// A session costs more than a short statement. It is opened after admission, or clients that time out and connect again would keep the gateway busy.
-  sql::SqlResult<sql::StatementResult> admit_and_execute(const ExecuteCall& call, sql::RowSink& rows) {
-    if (!session_ && timeout_ > Duration{}) {
-      server_.options.sleep(std::chrono::milliseconds{1});  // so that a close behind the request is seen
-      if (closed_) arrived_ -= timeout_;                    // its time has passed in the listener's backlog
-    }
-    if (auto admitted = pass_.enter(*account_, call.sql, arrived_, timeout_, in_transaction()); !admitted) return std::unexpected(admitted.error());
-    auto ready = open_session();
-    if (closed_) ready = std::unexpected(sql_error(interrupted));
-    auto result = ready ? session_->execute(call.sql, call.parameters, rows) : std::unexpected(ready.error());
-    pass_.leave(*account_, call.sql, result.has_value());
-    return result;
-  }
-
-  uint64_t rows_examined() const { return session_ ? session_->rows_examined() : 0; }
 
   sql::SqlResult<sql::StatementResult> execute(const ExecuteCall& call, sql::RowSink& rows) {
     if (auto opened = open_account(); !opened) return std::unexpected(opened.error());
-    if (closed_) return std::unexpected(sql_error(interrupted));
-    statement_ = shown_part(std::string_view{call.sql}.substr(std::min(call.sql.find_first_not_of(" \t\r\n"), call.sql.size())));
-    statement_at_ = unix_microseconds();
-    if (!in_transaction()) transaction_at_ = statement_at_;
-    Statements::Run measured{server_.options.statements, *account_};
-    const uint64_t before = rows_examined();
-    executing_ = true;
-    watch_deadline();
-    auto result = admit_and_execute(call, rows);
-    if (!result && is_late() && result.error().error.message == interrupted.message)
-      result.error() = {{Code::failed, "the statement has timed out", "allow more time, or try again later", {}}, "57014", {}};
-    executing_ = false;
-    const uint64_t examined = rows_examined() - before;
-    if (result) {
-      measured.end({.text = call.sql, .rows = std::max<uint64_t>(result->rows, result->changes), .examined = examined});
-    } else {
-      measured.end({.text = call.sql, .sqlstate = result.error().sqlstate, .examined = examined});
-      server_.options.statements.add_error(result.error().sqlstate);
-    }
-    return result;
+    return session_.execute(call.sql, call.parameters, rows, arrived_);
   }
 
   void end() {
-    session_.reset();
+    session_.close();
     connection_->finish();
     server_.options.sessions.remove(id_);
     server_.clients.remove(id_);
@@ -379,23 +306,14 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   const uint32_t id_;
   net::ConnectionPtr connection_;
   net::Timer greeting_{server_.loop};
-  net::Timer alarm_{server_.loop};
-  Duration timeout_{};  // of each statement; zero: none
-  Instant arrived_{};   // the running one
-  Gate::Pass pass_{server_.options.gate};
+  Instant arrived_{};  // the running statement
   RequestReader reader_;
   std::deque<Request> waiting_;  // at most requests_waiting_max
   std::optional<uint32_t> running_;
-  std::unique_ptr<sql::Session> session_;
+  ServedSession session_{server_.context, id_, Protocol::rpc};
   LoginAttempt newcomer_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come
   std::optional<uint64_t> role_;
-  std::optional<Account> account_;  // from the first statement on
-  std::string statement_;           // the last one
-  const int64_t connected_at_ = unix_microseconds();
-  int64_t transaction_at_ = 0;
-  int64_t statement_at_ = 0;
-  bool executing_ = false;
   bool working_ = false;  // a fiber is
   bool draining_ = false;
   bool leaving_ = false;

@@ -1,4 +1,4 @@
-// The registry of a gateway's sessions of both protocols, by session id.
+// The registry of a gateway's sessions of all protocols, by session id.
 #pragma once
 
 #include <cstdint>

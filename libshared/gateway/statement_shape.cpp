@@ -27,7 +27,7 @@ bool begins_word(char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z')
 /// Cuts tokens of both dialects. It is not the lexer of either: it has to find where values end, and may take the rest as it comes.
 class ShapeScanner {
  public:
-  ShapeScanner(std::string_view text, Protocol protocol) : text_{text}, sqlite_{protocol == Protocol::rpc} {}
+  ShapeScanner(std::string_view text, Protocol protocol) : text_{text}, sqlite_{protocol != Protocol::postgresql} {}
 
   /// An empty text: the end.
   ShapeToken next() {
