@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway shell backup sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/plpgsql pg/definer pg/wire pg/protocol pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/plpgsql pg/definer pg/wire pg/protocol pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -78,6 +78,7 @@ needs_migrate := $(needs_sql) migrate
 needs_cli    := $(needs_net) cli
 needs_bench  := $(needs_check) bench
 needs_gateway := $(needs_client) sql cli gateway
+needs_hrana  := $(needs_gateway) hrana
 needs_shell  := $(needs_gateway) shell
 needs_backup := $(needs_shell) $(needs_range) $(needs_lmdb) oracle server backup
 needs_sqlite := $(needs_shell) sqlite
@@ -158,13 +159,13 @@ $(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(TUNED)) scripts/tune | all
 # The client with which ddb and PostgreSQL are measured alike.
 $(BIN)/ddb-bench: PROGRAM_LIBS += -lpq
 
-# What `ddb-sqlite run` preloads into programs. They keep their own allocator.
+# What `ddb-sqlite run` preloads into programs, and what they link as libddb-sqlite. They keep their own allocator.
 LIBRARIES := $(BUILD)/lib/ddb-sqlite.so $(BUILD)/lib/ddb-sqlite-engine.so
 all: $(LIBRARIES)
 
 $(BUILD)/lib/ddb-sqlite.so: $(call objects,tools/sqlite-preload)
 	@mkdir -p $(@D)
-	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -nodefaultlibs -o $@ $^ -lc
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -nodefaultlibs -Wl,-soname,libddb-sqlite.so.0 -o $@ $^ -lc
 
 # Boost.Context is linked in, because PHP exports other functions under the same names, which would be found first.
 $(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine) $(call layers,$(needs_sqlite) pg) tools/sqlite-engine/exports
@@ -255,6 +256,7 @@ run-fuzzers: $(FUZZERS)
 
 bindir         := $(DESTDIR)$(PREFIX)/bin
 libdir         := $(DESTDIR)$(PREFIX)/lib/ddb
+pkgconfigdir   := $(DESTDIR)$(PREFIX)/lib/pkgconfig
 mandir         := $(DESTDIR)$(PREFIX)/share/man
 monitoringdir  := $(DESTDIR)$(PREFIX)/share/ddb/monitoring
 completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
@@ -262,11 +264,16 @@ COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
 # bash-completion looks for a file with the command's name. GNU strip would break a tuned program.
 install: all $(filter tuned sqlite,$(MAKECMDGOALS))
-	install -d $(bindir) $(libdir) $(mandir)/man1 $(mandir)/man5 $(mandir)/man7 $(completionsdir)
+	install -d $(bindir) $(libdir)/link $(pkgconfigdir) $(mandir)/man1 $(mandir)/man5 $(mandir)/man7 $(completionsdir)
 	set -e; for tool in $(addprefix bin/,$(TOOLS)); do \
 	  install $$(readelf -SW $$tool | grep -q bolt_info || echo -s) -m 755 $$tool $(bindir); done
 	install -m 755 scripts/ddb-* $(bindir)
 	install -s -m 644 build/lib/*.so* $(libdir)
+	ln -sf ddb/ddb-sqlite.so $(dir $(libdir))libddb-sqlite.so.0
+	ln -sf libddb-sqlite.so.0 $(dir $(libdir))libddb-sqlite.so
+	ln -sf ../ddb-sqlite.so $(libdir)/link/libddb-sqlite.so.0
+	install -m 644 tools/sqlite-preload/libsqlite3.ld $(libdir)/link/libsqlite3.so
+	sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' tools/sqlite-preload/ddb-sqlite.pc | install -m 644 /dev/stdin $(pkgconfigdir)/ddb-sqlite.pc
 	for s in 1 5 7; do install -m 644 man/*.$$s $(mandir)/man$$s; done
 	install -D -m 644 -t $(monitoringdir) scripts/monitoring/*
 	install -m 644 scripts/completion.bash $(completionsdir)/ddb
@@ -301,6 +308,7 @@ deb: all $(filter tuned sqlite,$(MAKECMDGOALS))
 
 uninstall:
 	rm -rf $(libdir) $(monitoringdir)
+	rm -f $(dir $(libdir))libddb-sqlite.so $(dir $(libdir))libddb-sqlite.so.0 $(pkgconfigdir)/ddb-sqlite.pc
 	rm -f $(addprefix $(bindir)/,$(COMMANDS)) $(addprefix $(completionsdir)/,ddb $(COMMANDS))
 	for s in 1 5 7; do for page in man/*.$$s; do rm -f $(mandir)/man$$s/$${page#man/}; done; done
 

@@ -32,7 +32,8 @@ listen() {
 test_expect_success 'packages are built, and hold programs, pages and units' '
 	DPKG_DEB_COMPRESSOR_TYPE=none make -s -C "$top" -o all BUILD="$trash/build" deb >deb.log 2>&1 || { tail deb.log; return 1; }
 	for package in build/*.deb; do dpkg-deb -x "$package" root || return; done && ls build/*.deb | wc -l | grep -x 2 &&
-	root/usr/bin/ddb-node --version && test -e root/usr/share/man/man7/ddb.7.gz && test -e root/usr/share/bash-completion/completions/ddb-route
+	root/usr/bin/ddb-node --version && test -e root/usr/share/man/man7/ddb.7.gz && test -e root/usr/share/bash-completion/completions/ddb-route &&
+	test -s root/usr/lib/libddb-sqlite.so && grep -x prefix=/usr root/usr/lib/pkgconfig/ddb-sqlite.pc
 '
 
 test_expect_success 'systemd knows all that the units say' '

@@ -52,6 +52,15 @@ test_expect_success 'a SQLite file is adopted' '
 	ddb-sqlite adopt app.db
 '
 
+if command -v cc >/dev/null && pkg-config --exists sqlite3 2>/dev/null; then
+	test_expect_success 'a program is linked to its library' '
+		ddb-route --data linked -c "CREATE TABLE visit (name)" && ddb-dump --data linked --sqlite linked.db && ddb-sqlite adopt linked.db &&
+		cc -o app "$top/t/link/app.c" $(PKG_CONFIG_PATH=$ddb/lib/pkgconfig pkg-config --libs ddb-sqlite) && test "$(./app linked.db)" = 1
+	'
+else
+	test_skip 'a program is linked to its library' 'no cc, pkg-config or libsqlite3-dev'
+fi
+
 if command -v sqlite3 >/dev/null && command -v python3 >/dev/null && command -v psql >/dev/null; then
 	test_expect_success 'programs use it, and keep their own libraries' '
 		ddb-sqlite run -- sqlite3 app.db "INSERT INTO t VALUES (2)" && python3 -c "import ssl; print(3, ssl.OPENSSL_VERSION)" >expected &&

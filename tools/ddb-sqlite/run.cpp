@@ -5,10 +5,28 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <sstream>
 
 #include "sqlite/directory_server.hpp"
+#include "sqlite/own_copy.hpp"
 
 namespace ddb::sqlite {
+
+namespace {
+
+/// The file that execvp() will run.
+std::string program_file(const std::string& name) {
+  const char* const path = std::getenv("PATH");
+  if (name.contains('/') || path == nullptr) return name;
+  std::istringstream directories{path};
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    std::string file = (directory.empty() ? "." : directory) + "/" + name;
+    if (::access(file.c_str(), X_OK) == 0) return file;
+  }
+  return name;
+}
+
+}  // namespace
 
 Result<void> run(cli::Context& context, const std::vector<std::string>& command) {
   if (command.front() == "--help" || command.front() == "-h") {
@@ -24,6 +42,7 @@ Result<void> run(cli::Context& context, const std::vector<std::string>& command)
   // The loader cuts LD_PRELOAD at spaces and colons.
   if (library.find_first_of(" :") != std::string::npos)
     return fail(Code::usage, "no library can be preloaded from " + library, "install ddb under a path without spaces and colons");
+  warn_of_own_copy(program_file(command.front()).c_str());
   const char* const others = std::getenv("LD_PRELOAD");
   const std::string preloaded = others == nullptr || *others == '\0' ? library : library + ":" + others;
   ::setenv("LD_PRELOAD", preloaded.c_str(), 1);

@@ -1,8 +1,9 @@
-// What LD_PRELOAD brings into a program that uses SQLite: it passes every call on to SQLite, until the program opens an adopted file. Then
-// it loads the library proper, which answers from then on. So most processes, which open none, load nothing but this, and this needs
+// What LD_PRELOAD or the linker brings into a program that uses SQLite: it passes every call on, until the program opens an adopted file.
+// Then it loads the library proper, which answers from then on. So most processes, which open none, load nothing but this, and this needs
 // nothing but the C library.
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "sqlite/calls.hpp"
+#include "sqlite/own_copy.hpp"
 
 namespace {
 
@@ -46,14 +48,14 @@ const Calls* present() {
   return now != nullptr ? now : find_calls();
 }
 
-/// Beside this file.
+/// Beside this file, which a linked program knows by a symbolic link.
 void* load_engine() {
   Dl_info about;
-  char path[4096];
+  constexpr char engine[] = "ddb-sqlite-engine.so";
+  char path[PATH_MAX + sizeof engine];
   if (dladdr(reinterpret_cast<void*>(&load_engine), &about) == 0) return nullptr;
-  const char* const end = strrchr(about.dli_fname, '/');
-  snprintf(path, sizeof path, "%.*s/ddb-sqlite-engine.so", end != nullptr ? static_cast<int>(end - about.dli_fname) : 1,
-           end != nullptr ? about.dli_fname : ".");
+  if (realpath(about.dli_fname, path) == nullptr) return nullptr;
+  memcpy(strrchr(path, '/') + 1, engine, sizeof engine);
   return dlopen(path, RTLD_NOW | RTLD_LOCAL);
 }
 
@@ -67,7 +69,8 @@ bool attach() {
     auto* const attach_to =
         engine != nullptr ? reinterpret_cast<ddb::sqlite::Attach*>(dlsym(engine, ddb::sqlite::attach_name)) : nullptr;
     if (attach_to != nullptr) __atomic_store_n(&calls, attach_to(&found), __ATOMIC_RELEASE);
-    else fprintf(stderr, "ddb-sqlite: %s\n", dlerror());
+    else if (const char* const why = dlerror()) fprintf(stderr, "ddb-sqlite: %s\n", why);
+    else perror("ddb-sqlite: cannot find ddb-sqlite-engine.so");
     __atomic_store_n(&state, attach_to != nullptr ? 2 : 3, __ATOMIC_RELEASE);
   }
   while ((fresh = __atomic_load_n(&state, __ATOMIC_ACQUIRE)) == 1) usleep(1000);
@@ -87,6 +90,12 @@ bool may_be_adopted(const char* name) {
   const ssize_t size = read(file, head, sizeof head);
   close(file);
   return size == sizeof head && memcmp(head, "ddb-sqlite 1\n", sizeof head) == 0;
+}
+
+/// A module with "sqlite" in its name, such as an interpreter's driver.
+[[gnu::noinline]] int flags_for_driver(const char* file, int flags) {
+  if (strchr(file, '/') != nullptr && strstr(file, "/libsqlite3.so") == nullptr) ddb::sqlite::warn_of_own_copy(file);
+  return flags & ~RTLD_DEEPBIND;
 }
 
 /// SQLite alone would say that the file is no database.
@@ -112,12 +121,14 @@ DDB_SQLITE_EXPORT int sqlite3_open16(const void* name, sqlite3** db) {
 
 /// PHP loads its modules with RTLD_DEEPBIND, which binds their calls to SQLite and passes this library by. So a module with "sqlite" in its
 /// name is loaded without that flag. The last call must be a jump: the C library finds the search path by the address of its caller.
+/// It has another name here, because dlopen() is noexcept, which would need the C++ library.
+DDB_SQLITE_EXPORT void* load_module(const char* file, int flags) __asm__("dlopen");
 // NOLINTNEXTLINE(clang-diagnostic-unknown-attributes)
-DDB_SQLITE_EXPORT __attribute__((optimize("O2"))) void* dlopen(const char* file, int flags) noexcept {
+__attribute__((optimize("O2"))) void* load_module(const char* file, int flags) {
   static void* next = nullptr;
   if (__atomic_load_n(&next, __ATOMIC_RELAXED) == nullptr) __atomic_store_n(&next, dlsym(RTLD_NEXT, "dlopen"), __ATOMIC_RELAXED);
   const char* const slash = file != nullptr ? strrchr(file, '/') : nullptr;
-  if (file != nullptr && strstr(slash != nullptr ? slash : file, "sqlite") != nullptr) flags &= ~RTLD_DEEPBIND;
+  if (file != nullptr && strstr(slash != nullptr ? slash : file, "sqlite") != nullptr) flags = flags_for_driver(file, flags);
   return reinterpret_cast<decltype(&dlopen)>(__atomic_load_n(&next, __ATOMIC_RELAXED))(file, flags);
 }
 
@@ -142,6 +153,14 @@ DDB_SQLITE_EXPORT int sqlite3_db_config(sqlite3* db, int option, ...) {
   }
   va_end(arguments);
   return code;
+}
+
+/// What a program calls that is linked with --wrap=sqlite3_open_v2: it was written for a SQLite that has foreign keys on.
+DDB_SQLITE_EXPORT int open_with_foreign_keys(const char* name, sqlite3** db, int flags,
+                                             const char* vfs) __asm__("__wrap_sqlite3_open_v2");
+int open_with_foreign_keys(const char* name, sqlite3** db, int flags, const char* vfs) {
+  const int code = sqlite3_open_v2(name, db, flags, vfs);
+  return code == SQLITE_OK ? sqlite3_db_config(*db, SQLITE_DBCONFIG_ENABLE_FKEY, 1, static_cast<int*>(nullptr)) : code;
 }
 
 #define DDB_SQLITE_PASS(result, name, parameters, arguments) \

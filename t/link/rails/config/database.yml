@@ -1,0 +1,4 @@
+development:
+  adapter: sqlite3
+  database: ../app.db
+  timeout: 60000
