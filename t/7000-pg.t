@@ -199,7 +199,7 @@ else
 fi
 
 test_expect_success '--pg is for servers, and refuses the network without --insecure' '
-	test_expect_code 64 ddb-route --pg 127.0.0.1:0 -c "SELECT 1" 2>err && grep -e "--listen and --pg serve programs" err &&
+	test_expect_code 64 ddb-route --pg 127.0.0.1:0 -c "SELECT 1" 2>err && grep -e "--listen, --pg and --http serve programs" err &&
 	test_expect_code 77 ddb-route --pg 0.0.0.0:0 2>err && grep "without TLS" err
 '
 

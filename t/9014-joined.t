@@ -35,7 +35,7 @@ test_expect_success 'its directory is that of any node' '
 
 test_expect_success 'what is refused' '
 	test_expect_code 64 ddb-up -j "$cluster" 2>err && grep "leave out -j" err &&
-	test_expect_code 64 ddb-route --node new -c "SELECT 1" 2>err && grep "add --listen or --pg" err &&
+	test_expect_code 64 ddb-route --node new -c "SELECT 1" 2>err && grep "add --listen, --pg or --http" err &&
 	test_expect_code 64 ddb-route --node new --data other --pg 127.0.0.1:0 2>err && grep "has a node already" err &&
 	test_expect_code 64 ddb-route --node-listen 127.0.0.1:1 --pg 127.0.0.1:0 2>err && grep "add --node" err && test ! -e new &&
 	test_expect_code 77 ddb-route --node "$cluster/node-1/data" --pg 127.0.0.1:0 2>err && grep "in use" err && cluster_down

@@ -88,7 +88,7 @@ ddb::Result<void> check_node(const ddb::server::NodeServerOptions& node, const W
   if (node.directory.empty() && is_described)
     return ddb::fail(Code::usage, "--node-listen, --node-advertise and --node-metrics are for --node", "add --node DIR");
   if (node.directory.empty()) return {};
-  if (!serves) return ddb::fail(Code::usage, "--node is for servers", "add --listen or --pg");
+  if (!serves) return ddb::fail(Code::usage, "--node is for servers", "add --listen, --pg or --http");
   if (!where.directory.empty()) return ddb::fail(Code::usage, "--data has a node already", "leave out --node");
   return {};
 }
@@ -98,7 +98,7 @@ ddb::Result<void> check_node(const ddb::server::NodeServerOptions& node, const W
 int main(int argc, char** argv) {
   using namespace ddb;
   pg::share_functions();
-  cli::Tool tool{"ddb-route", "run SQL against a ddb cluster, from -c, files or the standard input, or serve clients with --listen and --pg"};
+  cli::Tool tool{"ddb-route", "run SQL against a ddb cluster, from -c, files or the standard input, or serve clients with --listen, --pg and --http"};
 
   route::FilterOptions filter;
   route::ServeOptions serve;
@@ -117,8 +117,10 @@ int main(int argc, char** argv) {
       .option("--locality", where.locality, "where this program runs, such as region=eu,zone=a; the past is read from nearby nodes")
       .option("--listen", serve.listen, "serve MessagePack-RPC clients at this address, see ddb-rpc(5); port 0: any")
       .option("--pg", serve.pg, "serve PostgreSQL clients at this address, see ddb-pg(7); port 0: any")
+      .option("--http", serve.http, "serve SQL over HTTP, for libSQL's clients and curl, at this address, see ddb-http(7); port 0: any")
+      .option("--http-idle", serve.http_idle, "for --http: close a stream after this long without a request, and roll its transaction back")
       .option("--isolation", serve.isolation, "for --pg: isolation level of sessions that ask for none; default: serializable").one_of({"serializable", "repeatable read", "read committed"})
-      .option("--threads", serve.threads, "for --pg: number of threads that serve clients").between(1, 256)
+      .option("--threads", serve.threads, "for --pg and --http: number of threads that serve clients").between(1, 256)
       .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
       .option("--audit", serve.audit, "for servers: file that records logins, definitions, grants, and the use of audited tables")
       .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
@@ -212,14 +214,17 @@ int main(int argc, char** argv) {
     if (!context.names_oracle() && where.directory.empty() && where.gateway.host.empty()) take_database(where, filter);
     if (filter.read_only && !where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
       return fail(Code::not_found, "there is no database in " + where.directory);
-    const bool serves = !serve.listen.host.empty() || !serve.pg.host.empty();
+    const bool serves = !serve.listen.host.empty() || !serve.pg.host.empty() || !serve.http.host.empty();
     if (serves && (!filter.commands.empty() || !filter.files.empty() || filter.txn_id || !filter.database.empty()))
-      return fail(Code::usage, "--listen and --pg serve programs", "leave out -c, --txn-id, --database and files");
+      return fail(Code::usage, "--listen, --pg and --http serve programs", "leave out -c, --txn-id, --database and files");
     if (!serve.isolation.empty() && serve.pg.host.empty()) return fail(Code::usage, "--isolation is for --pg", "PRAGMA transaction_isolation sets it otherwise");
-    if (serve.threads > 1 && serve.pg.host.empty()) return fail(Code::usage, "--threads is for --pg", "add --pg, or leave it out");
+    if (serve.threads > 1 && serve.pg.host.empty() && serve.http.host.empty())
+      return fail(Code::usage, "--threads is for --pg and --http", "add one of them, or leave it out");
+    if (serve.http_idle != hrana::default_idle_timeout && serve.http.host.empty()) return fail(Code::usage, "--http-idle is for --http", "add --http, or leave it out");
+    if (serve.http_idle <= Duration::zero()) return fail(Code::usage, "--http-idle must be longer than zero", "give a time such as 10s");
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
-      return fail(Code::usage, "--metrics and --slow are for servers", "add --listen or --pg");
-    if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen and --pg serve a cluster", "leave out -r");
+      return fail(Code::usage, "--metrics and --slow are for servers", "add --listen, --pg or --http");
+    if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen, --pg and --http serve a cluster", "leave out -r");
     if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
     serve.node.locality = where.locality;
     if (serves) {

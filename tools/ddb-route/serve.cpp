@@ -10,12 +10,14 @@
 #include <array>
 #include <bit>
 
+#include "base/assert.hpp"
 #include "cli/daemon.hpp"
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
 #include "client/oracle_check.hpp"
 #include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
+#include "gateway/database_lock.hpp"
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
@@ -38,6 +40,12 @@ constexpr Duration stop_patience = std::chrono::seconds{1};  // with a cluster t
 uint32_t secret() {
   uint32_t drawn = 0;
   (void)!getrandom(&drawn, sizeof drawn, 0);  // so few bytes never fail, once the kernel has any
+  return drawn;
+}
+
+Bytes random_bytes(size_t count) {
+  Bytes drawn(count, '\0');
+  DDB_ASSERT(getrandom(drawn.data(), count, 0) == static_cast<ssize_t>(count));
   return drawn;
 }
 
@@ -66,7 +74,7 @@ client::Figures sum_of(const client::Figures& one, const client::Figures& other)
 }
 
 /// From an empty process to a serving gateway, and back. With --threads each further thread has one too, which is another gateway to the
-/// cluster, and serves a share of PostgreSQL's clients.
+/// cluster, and serves a share of the clients of PostgreSQL and HTTP.
 class Daemon {
  public:
   /// `first`: that of the first thread; null: this is it.
@@ -113,7 +121,7 @@ class Daemon {
                 [](Daemon& other) {
                   const auto served = other.open_and_serve();
                   if (!served) other.tell_trouble(served.error());
-                  if (!other.pg_) other.report_to_first();
+                  if (!other.serves_) other.report_to_first();
                 });
     loop_.run_until([this] { return reported_ == crew_.size() || stopping_; });
   }
@@ -165,7 +173,7 @@ class Daemon {
 
   /// ddb-status tells gateways apart by it, so it is no wildcard.
   std::string registered_address() const {
-    const net::Address& listen = options_.pg.host.empty() ? options_.listen : options_.pg;
+    const net::Address& listen = !options_.pg.host.empty() ? options_.pg : !options_.listen.host.empty() ? options_.listen : options_.http;
     const auto routed = net::advertised_address(listen, {}, cluster_.oracles);
     return shown_address(routed && !net::is_loopback(*routed) ? *routed : listen);
   }
@@ -188,7 +196,7 @@ class Daemon {
   Result<gateway::Method> choose_method() const {
     if (!options_.auth.empty() && options_.auth != "trust") return method_of(options_.auth);
     const auto is_near = [](const net::Address& address) { return address.host.empty() || net::is_loopback(address); };
-    const bool open = !is_near(options_.listen) || !is_near(options_.pg);
+    const bool open = !is_near(options_.listen) || !is_near(options_.pg) || !is_near(options_.http);
     if (!open || options_.insecure) return gateway::Method::trust;
     if (options_.auth.empty()) return gateway::Method::password;
     return fail(Code::refused, "refuses to trust every client that reaches this machine", "give --auth password or certificate, or --insecure on a network that you trust");
@@ -199,11 +207,7 @@ class Daemon {
   gateway::LogIns::Room room(gateway::Method method) {
     return {.door = {.method = method,
                      .access = [this] { return access(); },
-                     .random = [](size_t count) {
-                       Bytes drawn(count, '\0');
-                       (void)!getrandom(drawn.data(), count, 0);
-                       return drawn;
-                     },
+                     .random = random_bytes,
                      .unix_seconds = [] { return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count(); }},
             .now = net::Loop::now,
             .sleep = [this](Duration time) { gateway_.sleep(time); },
@@ -270,11 +274,27 @@ class Daemon {
       if (!server) return std::unexpected(server.error());
       pg_ = *std::move(server);
     }
-    sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_->address()));
+    if (!options_.http.host.empty()) {
+      auto server = hrana::Server::open({.listen = options_.http,
+                                         .insecure = options_.insecure,
+                                         .idle_timeout = options_.http_idle,
+                                         .context = {loop_, sleep, statements_, &*log_ins_, &gate_},
+                                         .sessions = sessions_,
+                                         .spawn = spawn,
+                                         .random = random_bytes,
+                                         .find_database = [this](const std::string& name) { return find_database(name); },
+                                         .refused = refused,
+                                         .group = first_.http_group_});
+      if (!server) return std::unexpected(server.error());
+      http_ = *std::move(server);
+    }
+    serves_ = true;
+    sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_ ? rpc_->address() : http_->address()));
     gateways_.serve({gateway_.catalog().gateway_name(), sessions_, statements_, spawn, watch_in(gateway_.main())});
     if (is_first()) {
       start_threads();
       if (pg_) tell_serving("serves PostgreSQL clients on", pg_->address());
+      if (http_) tell_serving("serves HTTP clients on", http_->address());
       cli::tell_started(log_);
       cli::tell_ready();
     } else {
@@ -321,6 +341,18 @@ class Daemon {
             }};
   }
 
+  /// Unlike a client of PostgreSQL, one of HTTP cannot make a new name mean the main database (DB1).
+  Result<hrana::Database> find_database(const std::string& name) {
+    const auto database = name.empty() ? nullptr : gateway_.others().find_listed(name);
+    if (!database) return std::unexpected(database.error());
+    return hrana::Database{.open_session = [this, other = *database](sql::SessionOptions with) {
+                             return other ? gateway_.session_in(*other, std::move(with)) : gateway_.session(std::move(with));
+                           },
+                           .lock = [this, key = *database ? name : ""](Duration wait, const std::atomic<bool>& interrupted) {
+                             return gateway::lock_database(gateway_.kv(), key, wait, interrupted);
+                           }};
+  }
+
   // --- Metrics ---
 
   Result<void> serve_metrics() {
@@ -337,7 +369,7 @@ class Daemon {
 
   void check_ready(net::MetricsServer::Checked done) {
     if (stopping_) return done(fail(Code::unavailable, "stopping"));
-    if (!rpc_ && !pg_) return done(fail(Code::unavailable, "starting: waiting for the cluster"));
+    if (!serves_) return done(fail(Code::unavailable, "starting: waiting for the cluster"));
     client::check_oracle(gateway_.oracle(), net::readiness_timeout, std::move(done));
   }
 
@@ -377,6 +409,7 @@ class Daemon {
     crew_.tell(&Daemon::drain);
     dismiss(rpc_, &gateway::RpcServer::drain);
     dismiss(pg_, &pg::Server::drain);
+    dismiss(http_, &hrana::Server::drain);
     if (leaving_.empty()) return lose_patience();
     patience_.after(options_.drain, [this] {
       log_.warning(fmt::format("event=drain_timeout sessions={}", sessions_.list().size()));
@@ -387,6 +420,7 @@ class Daemon {
   void stop() {
     dismiss(rpc_, &gateway::RpcServer::stop);
     dismiss(pg_, &pg::Server::stop);
+    dismiss(http_, &hrana::Server::stop);
     lose_patience();
   }
 
@@ -408,6 +442,7 @@ class Daemon {
   // Of the first thread, for all.
   cli::Log audit_;
   const std::shared_ptr<net::SharedPort> port_ = options_.threads > 1 ? std::make_shared<net::SharedPort>() : nullptr;
+  const std::shared_ptr<hrana::ServerGroup> http_group_ = hrana::make_server_group();
   uint32_t threads_ = 0;  // made so far
   size_t reported_ = 0;   // of the others: they serve, or have given up
 
@@ -422,11 +457,13 @@ class Daemon {
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
   std::unique_ptr<pg::Server> pg_;
+  std::unique_ptr<hrana::Server> http_;
   std::unique_ptr<net::MetricsServer> metrics_;
   net::Timer patience_;
   net::Timer decay_{loop_};
   uint64_t refused_ = 0;  // connections
   bool answering_ = true;  // other gateways
+  bool serves_ = false;
   bool stopping_ = false;
   std::set<const void*> leaving_;  // servers that are being stopped
   GatewayThreads<Daemon> crew_{loop_};       // the first thread's; it goes first, because the others use what is above

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "cli/log.hpp"
+#include "hrana/server.hpp"
 #include "server/cluster.hpp"
 #include "server/node_server.hpp"
 #include "net/address.hpp"
@@ -15,7 +16,9 @@ struct ServeOptions {
   net::Address listen;  // MessagePack-RPC; without a host: not served
   net::Address pg;      // PostgreSQL's protocol; likewise
   std::string isolation;  // of its sessions; empty: serializable
-  uint32_t threads = 1;   // that serve these
+  net::Address http;      // Hrana; likewise
+  Duration http_idle = hrana::default_idle_timeout;  // after which its streams are closed
+  uint32_t threads = 1;   // that serve `pg` and `http`
   std::string log;
   bool insecure = false;
   std::string auth;   // trust, password or certificate; empty: trust on loopback, else password

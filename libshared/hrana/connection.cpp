@@ -1,0 +1,130 @@
+#include "hrana/connection.hpp"
+
+#include <utility>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::hrana {
+
+namespace {
+
+/// Longer than an abandoned stream keeps the lock by default.
+constexpr Duration lock_patience = std::chrono::seconds{30};
+
+struct Switch final : sql::RowSink {
+  Result<void> columns(std::span<const sql::ColumnInfo> /*columns*/) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    is_on = values.front() == sql::ValueView{int64_t{1}};
+    return {};
+  }
+  bool is_on = false;
+};
+
+/// SQLite ends a transaction after such an error too: ON CONFLICT ROLLBACK, RAISE(ROLLBACK), or a COMMIT that fails.
+bool ends_as_in_sqlite(std::string_view text, const sql::SqlError& error) {
+  return error.sqlstate.starts_with("23") || sql::parse_statement(text).head.kind == sql::StatementKind::commit;
+}
+
+}  // namespace
+
+void Connection::log_in(uint64_t role, const gateway::LoginAttempt& who, const std::string& name, Database database) {
+  locker_ = std::move(database.lock);
+  session_.log_in(role, who, name, std::move(database.open_session));
+}
+
+void Connection::set_timeout(Duration timeout) { session_.set_timeout(timeout_ = timeout); }
+
+sql::SqlResult<sql::StatementResult> Connection::execute(std::string_view text, std::span<const sql::Parameter> parameters,
+                                                         sql::RowSink& rows, Instant arrived) {
+  if (lost_) return execute_in_lost(text, *lost_);
+  const bool was_open = session_.in_transaction();
+  interrupted_ = false;
+  auto result = session_.execute(text, parameters, rows, arrived);
+  if (result && result->kind == sql::StatementKind::begin) {
+    if (auto ready = begun(text); !ready) {
+      (*session_.open())->rollback();
+      return std::unexpected(ready.error());
+    }
+  }
+  if (!was_open || session_.in_transaction()) return result;
+  if (!result && !ends_as_in_sqlite(text, result.error())) lost_ = result.error();
+  transaction_ended();
+  return result;
+}
+
+sql::SqlResult<void> Connection::begun(std::string_view text) {
+  const sql::ParsedStatement statement = sql::parse_statement(text);
+  if (statement.is(statement.tokens.size() - 1, "READONLY")) return forbid_changes();
+  if (statement.is(1, "IMMEDIATE") || statement.is(1, "EXCLUSIVE")) return lock_database();
+  return {};
+}
+
+/// The session has read nothing yet, so it will see what the last holder has committed.
+sql::SqlResult<void> Connection::lock_database() {
+  awaits_lock_ = true;
+  auto locked = locker_(timeout_ > Duration{} ? timeout_ : lock_patience, interrupted_);
+  awaits_lock_ = false;
+  if (locked) {
+    lock_ = *std::move(locked);
+    return {};
+  }
+  if (locked.error().code == Code::busy)
+    locked.error() = {Code::busy, "database is locked", "ddb-route sessions shows who has begun an immediate transaction", {}};
+  return std::unexpected(sql::to_sql_error(locked.error()));
+}
+
+sql::SqlResult<void> Connection::forbid_changes() {
+  sql::Session& session = **session_.open();
+  Switch query_only;
+  auto done = session.execute("PRAGMA query_only", {}, query_only);
+  if (done && !query_only.is_on) done = session.execute("PRAGMA query_only = ON");
+  if (!done) return std::unexpected(done.error());
+  forbids_changes_ = !query_only.is_on;
+  return {};
+}
+
+void Connection::transaction_ended() {
+  lock_.reset();
+  if (std::exchange(forbids_changes_, false)) (void)(*session_.open())->execute("PRAGMA query_only = OFF");
+}
+
+sql::SqlResult<sql::StatementResult> Connection::execute_in_lost(std::string_view text, const sql::SqlError& cause) {
+  const sql::Head head = sql::parse_statement(text).head;
+  sql::SqlError error = cause;
+  error.error.message.insert(0, "the transaction was rolled back: ");
+  error.error.hint = "say ROLLBACK, and run it again";
+  if (head.kind == sql::StatementKind::rollback || head.kind == sql::StatementKind::commit) lost_.reset();
+  if (head.kind == sql::StatementKind::rollback) return sql::StatementResult{.kind = head.kind, .tag = head.tag};
+  return std::unexpected(std::move(error));
+}
+
+sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view text) {
+  const auto session = session_.open();
+  return session ? (*session)->describe(text) : std::unexpected(session.error());
+}
+
+void Connection::interrupt() {
+  interrupted_ = true;
+  if (session_.is_executing()) session_.interrupt();
+}
+
+void Connection::abandon() {
+  interrupted_ = true;
+  session_.abandon();
+}
+
+void Connection::close() {
+  session_.close();
+  lock_.reset();
+  lost_.reset();
+}
+
+std::optional<gateway::Activity> Connection::activity() const {
+  auto activity = session_.activity();
+  if (activity && lost_) activity->state = "idle in transaction (aborted)";
+  if (activity && awaits_lock_) activity->state = "active", activity->awaits = gateway::Awaits::row;
+  return activity;
+}
+
+}  // namespace ddb::hrana

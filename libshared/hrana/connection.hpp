@@ -1,0 +1,62 @@
+// Gives a session the transactions that clients of libSQL expect from a connection to a SQLite file.
+//
+// HR1. BEGIN IMMEDIATE and EXCLUSIVE take the database's lock. Clients begin so by default, and do not expect conflicts then.
+// HR2. A transaction that the cluster has ended, as by a conflict, stays open for the client until it says ROLLBACK or COMMIT, and
+//      refuses all statements. Otherwise the rest of a pipeline would commit statement by statement.
+// HR3. BEGIN TRANSACTION READONLY refuses changes. SQLite takes READONLY for the transaction's name.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "gateway/served_session.hpp"
+
+namespace ddb::hrana {
+
+/// As gateway::lock_database(), for one database.
+using DatabaseLocker = std::function<Result<std::unique_ptr<env::KvTxn>>(Duration wait, const std::atomic<bool>& interrupted)>;
+
+struct Database {
+  gateway::SessionOpener open_session;
+  DatabaseLocker lock;
+};
+
+/// Used on its loop's thread. The calls are those of gateway::ServedSession.
+class Connection {
+ public:
+  Connection(const gateway::SessionContext& context, uint32_t id) : session_{context, id, gateway::Protocol::http} {}
+
+  void log_in(uint64_t role, const gateway::LoginAttempt& who, const std::string& name, Database database);
+  void set_timeout(Duration timeout);
+
+  sql::SqlResult<sql::StatementResult> execute(std::string_view text, std::span<const sql::Parameter> parameters,
+                                               sql::RowSink& rows, Instant arrived);
+  sql::SqlResult<sql::Session::Description> describe(std::string_view text);
+  void interrupt();
+  void abandon();
+  void close();
+
+  bool in_transaction() const { return lost_ || session_.in_transaction(); }
+  uint64_t rows_examined() const { return session_.rows_examined(); }
+  std::optional<gateway::Activity> activity() const;
+
+ private:
+  sql::SqlResult<void> begun(std::string_view text);
+  sql::SqlResult<void> lock_database();
+  sql::SqlResult<void> forbid_changes();
+  sql::SqlResult<sql::StatementResult> execute_in_lost(std::string_view text, const sql::SqlError& cause);
+  void transaction_ended();
+
+  gateway::ServedSession session_;
+  DatabaseLocker locker_;
+  Duration timeout_{};
+  std::unique_ptr<env::KvTxn> lock_;  // HR1
+  bool awaits_lock_ = false;
+  std::atomic<bool> interrupted_ = false;  // ends that wait
+  std::optional<sql::SqlError> lost_;      // HR2: the error that has ended the transaction
+  bool forbids_changes_ = false;           // HR3: PRAGMA query_only is on for this transaction alone
+};
+
+}  // namespace ddb::hrana
