@@ -950,6 +950,8 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
   if (plan.claims && !plan.on_view && plan.kind == StatementKind::insert) {
     if (auto loaded = load_all(plan.table); !loaded) return loaded;
     random_.record();
+    const bool checks_now = foreign_keys && !defer_foreign_keys && options_.unique_check != UniqueCheck::at_commit;
+    if (checks_now && read_tables_->mechanisms().has(Mechanism::batch_checks)) stages_.expect_parents(plan.proposed);
     stages_.set_pass(Stages::Pass::dry);
     if (options_.triggers_run) options_.triggers_run(TriggerPass::looks);
     for (size_t run = 0; run < bound.runs; ++run) {

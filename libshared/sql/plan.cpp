@@ -10,6 +10,7 @@
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
 #include "sql/write/new_values.hpp"
 #include "sql/write/pieces.hpp"
@@ -255,6 +256,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
   plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : find_word(s, head.dml.upsert, "UPDATE") == head.dml.upsert.last;
+  if (schema_->triggers_of(table.name).empty()) plan.proposed = columns_set_as_proposed(s, head.dml, table);
   plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
   plan.one_row = head.dml.rows.size() == 1;
   plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");

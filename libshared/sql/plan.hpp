@@ -47,6 +47,7 @@ struct Plan {
   std::string row_text;
   bool claims = false;                  // conflicting rows are looked up first
   bool only_ignores = false;  // it leaves the rows that are in its way as they are
+  std::vector<size_t> proposed;         // of an upsert: columns_set_as_proposed()
   bool one_row = false;                 // INSERT of one row of VALUES
   bool on_view = false;                 // its triggers do the work
   OnConflict on_conflict = OnConflict::none;

@@ -284,6 +284,25 @@ Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
   return done;
 }
 
+std::vector<size_t> ForeignKeyChecks::child_columns(uint64_t table) {
+  std::vector<size_t> columns;
+  if (!involves(table)) return columns;
+  for (const KeyId& id : by_table_[0].at(table).as_child) std::ranges::copy(keys_.at(id).child_columns, std::back_inserter(columns));
+  return columns;
+}
+
+void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::span<const size_t> columns, std::vector<Bytes>& keys) {
+  if (!involves(table)) return;
+  const auto is_known = [&](size_t column) { return std::ranges::find(columns, column) != columns.end(); };
+  for (const KeyId& id : by_table_[0].at(table).as_child) {
+    const ForeignKey& key = keys_.at(id);
+    if (key.deferred || (key.deferrable && defers_) || !std::ranges::all_of(key.child_columns, is_known)) continue;
+    const auto values = pick(row, key.child_columns);
+    auto parent = any_null(values) ? std::nullopt : parent_key(key, values);
+    if (parent && refers_to_rows(key)) keys.push_back(*std::move(parent));
+  }
+}
+
 bool ForeignKeyChecks::involves(uint64_t table) {
   read_keys();
   return by_table_[0].contains(table);

@@ -59,6 +59,10 @@ class ForeignKeyChecks {
 
   /// False: on_change() ignores the table.
   bool involves(uint64_t table);
+  /// The positions of the table's columns that refer to parents.
+  std::vector<size_t> child_columns(uint64_t table);
+  /// Adds the keys of the rows that `row` refers to by immediate constraints within `columns`, as far as they follow from its values.
+  void add_parent_rows(uint64_t table, const RowView& row, std::span<const size_t> columns, std::vector<Bytes>& keys);
 
   /// Rows of this parent show when its children follow (key_order.hpp): act_now() is due behind each that has changed.
   bool acts_at_once(uint64_t parent);

@@ -1,6 +1,7 @@
 #include "sql/row/reader.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -12,6 +13,7 @@ namespace {
 
 constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
 constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
+constexpr size_t together_max = 2'048;  // rows and their parents in one round trip
 
 /// Merges own writes into snapshot rows, both in scan order.
 template <class Iterator, class Before>
@@ -123,6 +125,35 @@ Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Byt
   return values;
 }
 
+Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Bytes> keys, env::Lock how,
+                                                             std::vector<Bytes> parents) {
+  const auto distinct = [](std::vector<Bytes> some) {
+    std::ranges::sort(some);
+    some.erase(std::ranges::unique(some).begin(), some.end());
+    return some;
+  };
+  const auto is_own = [&](const Bytes& key) { return knows(key); };
+  if (parents.empty() || keys.size() + parents.size() > together_max || claimed_ + keys.size() > claimed_max ||
+      std::ranges::any_of(keys, is_own))
+    return get_locked(keys, how);
+  std::array<env::KeyGroup, 2> groups{{{.keys = distinct({keys.begin(), keys.end()}), .lock = how},
+                                       {.keys = distinct(std::move(parents)), .lock = env::LockMode::key_share, .validated = true}}};
+  auto& [rows, referred] = groups;
+  std::erase_if(referred.keys, [&](const Bytes& key) { return knows(key) || std::ranges::binary_search(rows.keys, key); });
+  const env::LockMark mark = txn_.lock_mark();
+  ++requests_;
+  const auto is_read = txn_.get_together(groups);
+  if (!is_read || !*is_read) txn_.unlock_since(mark);
+  if (!is_read) return std::unexpected(is_read.error());
+  if (!*is_read) return get_locked(keys, how);
+  claimed_ += rows.keys.size();
+  for (size_t i = 0; i < referred.keys.size(); ++i)
+    if (referred.values[i]) parents_.insert(std::move(referred.keys[i]));
+  std::vector<std::optional<Bytes>> values;
+  for (const Bytes& key : keys) values.push_back(rows.values[static_cast<size_t>(std::ranges::lower_bound(rows.keys, key) - rows.keys.begin())]);
+  return values;
+}
+
 void Reader::note_locked(const Bytes& key, env::LockMode mode) {
   if (locked_.size() >= locked_max) return;
   const auto [at, fresh] = locked_.try_emplace(key, mode);
@@ -140,6 +171,7 @@ Result<void> Reader::lock_together(std::span<const Bytes> keys, env::Lock how, c
     if (taken || taken.error().code != Code::busy) return taken;
     txn_.unlock_since(mark);
     claimed_ = claimed;
+    forget_parents();
     const Bytes& busy = taken.error().detail;
     if (busy.empty()) break;
     const bool is_holder = std::ranges::count(keys, busy) == 0;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -29,6 +30,11 @@ class Reader {
   Result<std::optional<Bytes>> get_locked(const Bytes& key, env::LockMode mode = env::LockMode::no_key_update);
   /// The same of keys that an INSERT has to look at, all of one table. After many thousands they are only read.
   Result<std::vector<std::optional<Bytes>>> get_locked(std::span<const Bytes> keys, env::Lock how);
+  /// K18: the same, and in that round trip `parents` are locked and read as a reference needs, unless something has to be waited for.
+  Result<std::vector<std::optional<Bytes>>> get_locked(std::span<const Bytes> keys, env::Lock how, std::vector<Bytes> parents);
+  /// Whether that has found this parent in the snapshot, since forget_parents().
+  bool has_parent(const Bytes& key) const { return parents_.contains(key); }
+  void forget_parents() { parents_.clear(); }
   /// Locks rows that a statement has come to; of many thousands only the first (K5). Where one of them has changed since they were read, what
   /// the statement has read is looked at again: conflict, if it would be otherwise by now (K6).
   /// `written`: also rows that the transaction has changed, which may be locked in a weaker mode.
@@ -39,6 +45,7 @@ class Reader {
   /// Some of its locks were given back.
   void forget_locks() {
     locked_.clear();
+    forget_parents();
     drop_prefetched();
   }
   /// They are to be as they were read when the transaction commits: as env::KvTxn::keep().
@@ -97,6 +104,7 @@ class Reader {
   void note_locked(const Bytes& key, env::LockMode mode);
 
   std::map<Bytes, env::LockMode, std::less<>> locked_;  // the statement may not want that row in the end
+  std::set<Bytes> parents_;                             // see has_parent()
   size_t claimed_ = 0;                                  // keys
   bool refers_ = false;
   bool keeps_rows_ = false;

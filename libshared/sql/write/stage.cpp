@@ -59,8 +59,9 @@ struct Stages::Stage {
 
 namespace {
 
-/// Values the row's keys are made of; all columns when an expression may read any.
-std::vector<size_t> columns_in_claims(const Table& table) {
+/// Values the row's keys are made of; all columns when an expression may read any. `referring`: those of its foreign keys.
+std::vector<size_t> columns_in_claims(const Table& table, const std::vector<size_t>& referring) {
+  constexpr size_t arguments_max = 100;  // SQLite takes 127
   std::set<size_t> columns;
   const auto add = [&](const std::vector<KeyColumn>& key) {
     for (const auto& part : key) {
@@ -76,6 +77,7 @@ std::vector<size_t> columns_in_claims(const Table& table) {
       add(index.columns);
     }
   }
+  if (columns.size() + referring.size() <= arguments_max) columns.insert(referring.begin(), referring.end());
   return {columns.begin(), columns.end()};
 }
 
@@ -339,7 +341,7 @@ Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
                                              .name = stage_name(table.name),
                                              .writer = *std::move(writer),
                                              .insert = {},
-                                             .claim_columns = columns_in_claims(table),
+                                             .claim_columns = {},
                                              .drawn = {},
                                              .brought = {},
                                              .unnamed = table.has_rowid() && rowid_name(table).empty()});
@@ -473,6 +475,7 @@ Result<void> Stages::create_actions(const Table& table, std::vector<std::string>
 Result<void> Stages::create_claims(Stage& stage) {
   if (stage.claims) return {};
   const Table& table = *stage.table;
+  stage.claim_columns = columns_in_claims(table, foreign_keys_.child_columns(table.id));
   std::string call = std::string{internal::claim_function} + "(" + std::to_string(table.id);
   const std::string rowid = rowid_name(table);
   call += rowid.empty() ? ", 0" : ", NEW." + quote_name(rowid);
@@ -602,6 +605,8 @@ bool Stages::end_run() {
   }
   paged_bytes_ = 0;
   claimed_.clear();
+  proposed_.clear();
+  parents_.clear();
   looked_up_.clear();
   const bool rolled_back = sqlite3_get_autocommit(db_) != 0;
   if (!rolled_back) {
@@ -732,6 +737,7 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   }
   if (pass_ == Pass::real) return look_up(fresh);
   std::ranges::move(fresh, std::back_inserter(claimed_));
+  if (!proposed_.empty()) foreign_keys_.add_parent_rows(table.id, row, proposed_, parents_);
   ++stage.dry_rows;
   return {};
 }
@@ -811,7 +817,7 @@ Result<void> Stages::get_claimed(const std::vector<std::pair<Stage*, IndexEntry>
   left.insert(left.begin(), out.holders.begin(), out.holders.end());
   if (locks && take_holders(keys, out.values, left, out.rows)) return {};
   if (left.empty()) return {};
-  auto rows = reader_->get_locked(left, claim_lock_);
+  auto rows = reader_->get_locked(left, claim_lock_, std::exchange(parents_, {}));
   if (!rows) return std::unexpected(rows.error());
   out.rows = *std::move(rows);
   return {};

@@ -91,6 +91,8 @@ class Stages {
   void lock_found(env::LockMode mode) { found_lock_ = mode; }
   /// How rows are locked that are in the way of an INSERT with a conflict clause. `several`: even if there is more than one key to look up.
   void lock_claims(env::LockMode mode, bool several) { claim_lock_ = mode, locks_claims_ = several; }
+  /// K18: the rows of this run's dry pass end up with these columns as they are, so their parents can be locked with the rows in their way.
+  void expect_parents(std::span<const size_t> columns) { proposed_.assign(columns.begin(), columns.end()); }
   /// Locks those that it has found. Errors: as Reader::lock().
   Result<void> lock_now();
   /// K5: locks the rows that the statement has deleted, or whose unique values it has changed, so that an INSERT of these values waits.
@@ -210,6 +212,8 @@ class Stages {
   env::LockMode found_lock_ = env::LockMode::none;
   env::LockMode claim_lock_ = env::LockMode::no_key_update;
   bool locks_claims_ = false;
+  std::vector<size_t> proposed_;                       // see expect_parents()
+  std::vector<Bytes> parents_;                         // keys of the rows that these columns refer to
   std::vector<Bytes> found_;                           // to be locked
   bool notes_freed_ = false;
   std::map<uint64_t, std::vector<Bytes>> freed_;       // by table; see lock_freed()

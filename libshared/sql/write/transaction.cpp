@@ -159,6 +159,7 @@ void Transaction::validate_reads(bool on) {
 void Transaction::next_statement(bool again) {
   reader_.drop_prefetched();
   reader_.forget_own();
+  reader_.forget_parents();
   buffer_.read_by(&txn_);
   txn_.next_statement(again);
 }
@@ -337,7 +338,7 @@ Result<bool> Transaction::check_together(std::vector<Bytes> parent_rows, std::ve
       if (buffer_.find(key) == nullptr) continue;
       if (const auto own = reader_.get(key); !own || !*own) return false;
     }
-    std::erase_if(*parents, [&](const Bytes& key) { return buffer_.find(key) != nullptr; });
+    std::erase_if(*parents, [&](const Bytes& key) { return buffer_.find(key) != nullptr || reader_.has_parent(key); });
   }
   if (parent_rows.empty() && parent_entries.empty()) return true;
   if (inserted.size() > claimed_together_max || locked_absent_ + inserted.size() > locked_absent_max) inserted.clear();
