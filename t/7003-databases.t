@@ -60,6 +60,17 @@ test_expect_success 'refused: within a transaction, as a copy, the open one, one
 	wait "$sleeper" && ask postgres "DROP DATABASE test_shop"
 '
 
+test_expect_success 'so do clients of a gateway, and an unknown name changes nothing' '
+	test_start rpc ddb-route --listen 127.0.0.1:0 --log log-rpc && test_within 30 grep -q "serves on" log-rpc &&
+	DDB_RPC=127.0.0.1:$(sed -n "s/.*serves on .*://p" log-rpc) && export DDB_RPC &&
+	test "$(ddb-route -r "$DDB_RPC" --database moved --no-header -c "SELECT name FROM item")" = cup &&
+	echo "INSERT INTO item (name) VALUES (:n)" >insert.sql && ddb-bench sql --database moved -n 5 insert.sql &&
+	test "$(ask moved "SELECT count(*) FROM item")" = 6 &&
+	test_expect_code 1 ddb-route -r "$DDB_RPC" --database nobodys -c "DELETE FROM item" 2>err && grep "there is no database nobodys" err &&
+	test_expect_code 1 ddb-bench sql --database nobodys -n 5 insert.sql 2>err && grep "there is no database nobodys" err &&
+	test "$(ask shop "SELECT count(*) FROM item")" = 2
+'
+
 test_expect_success 'sessions begin as ALTER DATABASE and ALTER ROLE say, through each gateway' '
 	ask postgres "CREATE DATABASE set_up" && ask postgres "ALTER DATABASE set_up SET search_path TO app, public; ALTER ROLE app SET timezone TO '\''Asia/Tokyo'\''" &&
 	test "$(ask set_up "SHOW search_path" 2)" = "app, public" && test "$(ask set_up "SHOW timezone" 2)" = Asia/Tokyo &&

@@ -45,10 +45,9 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find_listed(const std::str
     held.used = net::Loop::now();
     return held.database;
   }
-  const auto all = list();
-  if (!all) return std::unexpected(all.error());
-  if (std::ranges::find(*all, name, &sql::NamedDatabase::name) == all->end())
-    return fail(Code::not_found, "there is no database " + name, "leave out the name for the main one");
+  const auto exists = databases_.has(name);
+  if (!exists) return std::unexpected(exists.error());
+  if (!*exists) return fail(Code::not_found, "there is no database " + name, "leave out the name for the main one");
   bool is_new = false;
   return find(name, is_new);
 }

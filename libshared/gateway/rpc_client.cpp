@@ -62,7 +62,7 @@ struct RpcClient::Impl : std::enable_shared_from_this<Impl> {
 
   Result<void> connect() {
     net::ConnectionOptions with{.framed = false};
-    // Without an authority's certificate the password has to prove the gateway as well: see log_in().
+    // Without an authority's certificate the password has to prove the gateway as well: see authenticate().
     const auto& keys = net::Keys::in_use();
     verified = keys && !keys->missing();
     if (!verified && !options.gateway.is_local()) with.keys = net::Keys::unverified();
@@ -137,7 +137,26 @@ bool RpcClient::connected() const { return impl_->connection != nullptr; }
 
 Result<void> RpcClient::open() {
   if (connected()) return {};
-  if (auto connected_now = impl_->connect(); !connected_now) return connected_now;
+  auto opened = impl_->connect();
+  if (opened) opened = authenticate();
+  if (opened && !impl_->options.database.empty()) opened = use_database();
+  if (!opened && impl_->connection) std::exchange(impl_->connection, nullptr)->close();  // or the next call would run in the main database
+  return opened;
+}
+
+Result<void> RpcClient::use_database() {
+  const auto pack = [&](Bytes& out) {
+    codec::Packer packer{out};
+    packer.array(1);
+    packer.str(impl_->options.database);
+  };
+  const auto used = call("use", pack, [](const msgpack::object&) { return Result<void>{}; });
+  if (used) return {};
+  if (used.error().error.code != Code::usage) return std::unexpected(used.error().error);
+  return fail(Code::usage, "this gateway serves only its main database here", "upgrade it, or connect as a client of PostgreSQL");
+}
+
+Result<void> RpcClient::authenticate() {
   const auto log_in = [&](std::string_view mechanism, std::string_view message) -> Result<std::string> {
     std::string answer;
     const auto done = call(

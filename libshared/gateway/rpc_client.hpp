@@ -21,11 +21,12 @@ class RpcClient {
     std::string user;
     std::function<Result<std::string>()> password;  // asked for if the gateway wants one
     Duration timeout = std::chrono::seconds{10};    // to connect
+    std::string database{};                         // empty: the main one
   };
   RpcClient(net::Loop& loop, client::Fibers& fibers, Options options);
   ~RpcClient();
 
-  /// Connects and logs in, if that is yet to be done. refused: not as that user; unavailable.
+  /// Connects, logs in and chooses the database, if that is yet to be done. refused: not as that user; not_found; unavailable.
   Result<void> open();
   bool connected() const;
 
@@ -41,6 +42,9 @@ class RpcClient {
   void cancel();
 
  private:
+  Result<void> authenticate();
+  Result<void> use_database();
+
   struct Impl;
   std::shared_ptr<Impl> impl_;
 };

@@ -126,6 +126,11 @@ Result<Call> timeout_call(Unpacker& in, uint32_t count) {
   return TimeoutCall{std::chrono::milliseconds{ms}};
 }
 
+Result<Call> use_call(Unpacker& in, uint32_t count) {
+  if (count != 1 || in.peek() != Type::str) return fail(Code::usage, "use takes the name of a database");
+  return UseCall{std::string{in.str()}};
+}
+
 Result<Call> login_call(Unpacker& in, uint32_t count) {
   LoginCall call;
   const bool fits = count == 1 || count == 3;
@@ -157,9 +162,10 @@ Result<Call> call(BytesView method, Unpacker& in, uint32_t count) {
   if (method == "login") return login_call(in, count);
   if (method == "execute") return execute_call(in, count);
   if (method == "timeout") return timeout_call(in, count);
+  if (method == "use") return use_call(in, count);
   if (method == "cancel") return cancel_call(in, count);
   if (method != "ping" && method != "status")
-    return fail(Code::usage, fmt::format("there is no method \"{}\"", method), "use execute, stream, describe, cancel, timeout, ping, status or login");
+    return fail(Code::usage, fmt::format("there is no method \"{}\"", method), "use execute, stream, describe, cancel, timeout, ping, status, login or use");
   if (count != 0) return fail(Code::usage, fmt::format("{} takes no parameters", method));
   if (method == "ping") return PingCall{};
   return StatusCall{};

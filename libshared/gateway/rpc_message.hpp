@@ -37,6 +37,9 @@ struct CancelCall {
 struct TimeoutCall {
   Duration timeout;  // of the statements that follow; zero: none
 };
+struct UseCall {
+  std::string database;
+};
 struct PingCall {};
 struct StatusCall {};
 /// Both of SCRAM's messages come by it, one after the other, and before them the role alone.
@@ -45,7 +48,7 @@ struct LoginCall {
   std::string mechanism;  // empty: he says who he is, and asks whether that is enough
   std::string message;
 };
-using Call = std::variant<ExecuteCall, CancelCall, PingCall, StatusCall, LoginCall, AskCall, TimeoutCall>;
+using Call = std::variant<ExecuteCall, CancelCall, PingCall, StatusCall, LoginCall, AskCall, TimeoutCall, UseCall>;
 
 struct Request {
   std::optional<uint32_t> id;  // nullopt: a notification, which gets no answer

@@ -128,7 +128,8 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     }
     if (!request.call) return answer(request.id, [&](uint32_t id) { return encode_error(id, sql_error(request.call.error())); });
     const bool waits_its_turn = std::holds_alternative<ExecuteCall>(*request.call) || std::holds_alternative<LoginCall>(*request.call) ||
-                                std::holds_alternative<AskCall>(*request.call) || std::holds_alternative<TimeoutCall>(*request.call);
+                                std::holds_alternative<AskCall>(*request.call) || std::holds_alternative<TimeoutCall>(*request.call) ||
+                                std::holds_alternative<UseCall>(*request.call);
     if (waits_its_turn) {
       request.arrived = net::Loop::now();
       waiting_.push_back(std::move(request));
@@ -225,7 +226,22 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     return *role_;
   }
 
+  /// After a failure no statement runs: one that was sent behind this call would change the wrong database.
+  Result<void> use(const std::string& database) {
+    if (session_.is_open()) return fail(Code::usage, "a session has begun: choose its database before the first statement");
+    if (const auto known = role(); !known) opener_ = std::unexpected(known.error());
+    else if (!server_.options.open_database) opener_ = fail(Code::not_found, "this gateway has only its main database");
+    else opener_ = server_.options.open_database(database);
+    if (!opener_) return std::unexpected(opener_.error());
+    database_ = cli::valid_utf8(database);
+    return {};
+  }
+
   void run(const Request& request) {
+    if (const auto* wanted = std::get_if<UseCall>(&*request.call)) {
+      const auto used = use(wanted->database);
+      return answer(request.id, [&](uint32_t id) { return used ? encode_done(id, true) : encode_error(id, sql_error(used.error())); });
+    }
     if (const auto* login = std::get_if<LoginCall>(&*request.call)) {
       const auto answered = log_in(*login);
       if (role_) (void)open_account();
@@ -286,7 +302,8 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     if (session_.is_open()) return {};
     const auto as = role();
     if (!as) return std::unexpected(sql_error(as.error()));
-    session_.log_in(*as, newcomer_, rpc_database, server_.options.open_session);
+    if (!opener_) return std::unexpected(sql_error(opener_.error()));
+    session_.log_in(*as, newcomer_, database_, *opener_);
     return {};
   }
 
@@ -297,6 +314,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   void end() {
     session_.close();
+    opener_ = SessionOpener{};
     connection_->finish();
     server_.options.sessions.remove(id_);
     server_.clients.remove(id_);
@@ -310,6 +328,8 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   RequestReader reader_;
   std::deque<Request> waiting_;  // at most requests_waiting_max
   std::optional<uint32_t> running_;
+  std::string database_ = rpc_database;
+  Result<SessionOpener> opener_ = server_.options.open_session;
   ServedSession session_{server_.context, id_, Protocol::rpc};
   LoginAttempt newcomer_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come

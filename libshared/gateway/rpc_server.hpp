@@ -7,6 +7,7 @@
 #include "client/figures.hpp"
 #include "gateway/gate.hpp"
 #include "gateway/log_ins.hpp"
+#include "gateway/served_session.hpp"
 #include "gateway/sessions.hpp"
 #include "gateway/statements.hpp"
 #include "net/connection.hpp"
@@ -24,7 +25,7 @@ struct RpcServerOptions {
   bool insecure = false;
   std::function<void(std::function<void()>)> spawn;
   std::function<void(Duration)> sleep;  // suspends the fiber
-  std::function<Result<std::unique_ptr<sql::Session>>(sql::SessionOptions options)> open_session;
+  SessionOpener open_session;
   Sessions& sessions;
   Statements& statements;
   std::function<Result<Timestamp>()> now = {};  // of the oracle; may be empty
@@ -32,6 +33,8 @@ struct RpcServerOptions {
   std::function<void(const std::string& line)> refused = {};  // as net::ListenOptions
   std::function<client::Figures()> figures = {};  // for status; may be empty
   Gate* gate = nullptr;  // nullptr: every statement runs at once
+  /// The sessions of a database, which stays open while the result lives. May be empty: there is only the main one.
+  std::function<Result<SessionOpener>(const std::string& name)> open_database = {};
 };
 
 /// Used on its loop's thread.

@@ -46,9 +46,7 @@ class ServedGateway final : public Source {
 
   client::Fibers& fibers() override { return fibers_; }
   Result<void> open(const std::string& database) override {
-    if (!database.empty())
-      return fail(Code::usage, "a gateway that serves has its main database here",
-                  "PostgreSQL's clients reach the others, see ddb-pg(7)");
+    options_.database = database;
     return {};
   }
   void close() override { clock_.reset(); }

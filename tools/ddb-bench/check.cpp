@@ -109,6 +109,7 @@ std::unique_ptr<Client> Checked::make_client(const std::string& workload, uint32
     client->table = make_kv_table(fibers_, *cluster_, prefix_ + workload + "/", isolation_);
   } else {
     client->session = std::make_unique<RpcClient>(loop_, gateways_[number % gateways_.size()], options_.timeout);
+    client->session->use(options_.database);
     const Layout layout = options_.search && workload == "set" ? Layout::full_text : options_.joins ? Layout::joined : Layout::keyed;
     client->table = make_sql_table(fibers_, *client->session, table_name(workload), isolation_, layout);
   }
@@ -199,6 +200,7 @@ Result<void> run_check(cli::Context& context, const CheckOptions& options) {
     const auto history = read_history(options.file);
     return history ? judge(context, *history, promised) : std::unexpected(history.error());
   }
+  if (options.via != "sql" && !options.database.empty()) return fail(Code::usage, "--database is for --via sql", "leave it out");
   std::vector<net::Address> gateways, oracles;
   auto addresses = options.via == "sql" ? gateway_addresses(options.gateways) : context.oracles();
   if (!addresses) return std::unexpected(addresses.error());

@@ -15,6 +15,7 @@ struct CheckOptions {
   std::string via = "sql";
   std::string isolation = "serializable";  // what transactions ask for, and the history is held to
   std::string gateways;                // empty: DDB_RPC
+  std::string database;                // empty: the main one
   uint32_t clients = 4;                // of each workload
   Duration duration = std::chrono::seconds{10};
   Duration timeout = std::chrono::seconds{10};  // of one statement

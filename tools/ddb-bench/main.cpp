@@ -10,6 +10,8 @@
 
 namespace {
 
+constexpr const char* database_help = "database created by CREATE DATABASE; default: the main one";
+
 void add_load(ddb::cli::Command& command, ddb::bench::LoadOptions& load, ddb::Duration& timeout) {
   command.with_output()
       .option("-c,--clients", load.clients, "number of logical clients, each with one operation in progress").between(1, 1'000'000)
@@ -63,6 +65,7 @@ int main(int argc, char** argv) {
   add_load(sql_command, sql.load, sql.timeout);
   sql_command.option("file", sql.file, "statements, which may use :n, :client and :random; -: the standard input").required()
       .option("--rpc", sql.gateways, "HOST:PORT[,HOST:PORT...] of gateways; default: $DDB_RPC")
+      .option("--database", sql.database, database_help)
       .option("-k,--keys", sql.keys, "upper limit of :random").between(1, 1e18)
       .option("--seed", sql.seed, "seed of :random")
       .action([&](cli::Context& context) { return bench::run_sql(context, sql); });
@@ -95,6 +98,7 @@ int main(int argc, char** argv) {
       .flag("--joins", check.joins, "read by joins over a secondary index, whose look-ups are batched")
       .with_oracle()
       .option("--rpc", check.gateways, "HOST:PORT[,HOST:PORT...] of gateways; default: $DDB_RPC")
+      .option("--database", check.database, database_help)
       .option("-c,--clients", check.clients, "number of logical clients for each workload").between(1, 1'000)
       .option("-d,--duration", check.duration, "duration, such as 10s")
       .option("--timeout", check.timeout, "timeout of a statement over all its attempts, such as 10s")
@@ -107,6 +111,7 @@ int main(int argc, char** argv) {
   slt_command.with_output()
       .option("file", slt.files, "sqllogictest file; -: the standard input").required()
       .option("--rpc", slt.gateways, "HOST:PORT of the gateway; default: $DDB_RPC")
+      .option("--database", slt.database, database_help)
       .flag("--drop", slt.drop, "drop all tables and views of the database first")
       .option("--timeout", slt.timeout, "timeout of a statement, such as 10s")
       .action([&](cli::Context& context) { return bench::run_slt(context, slt); });

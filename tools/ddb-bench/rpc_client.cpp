@@ -48,6 +48,18 @@ Bytes encode_timeout(Duration timeout) {
   return out;
 }
 
+Bytes encode_use(const std::string& database) {
+  Bytes out;
+  codec::Packer packer{out};
+  packer.array(4);
+  packer.u64(0);
+  packer.u64(0);
+  packer.str("use");
+  packer.array(1);
+  packer.str(database);
+  return out;
+}
+
 Code code_of(std::string_view word) {
   for (int code = 1; code <= static_cast<int>(Code::too_old); ++code)
     if (word == name_of(static_cast<Code>(code))) return static_cast<Code>(code);
@@ -129,7 +141,8 @@ struct RpcClient::Impl {
       connection->start({.frame = [this](BytesView piece) { received(piece); },
                          .closed = [this](const Error& reason) { end_session(reason.message); }});
       if (declares_timeout) connection->send(encode_timeout(timeout));
-      send();
+      choosing = !database.empty();
+      choosing ? connection->send(encode_use(database)) : send();
     });
   }
 
@@ -143,7 +156,17 @@ struct RpcClient::Impl {
     std::memcpy(reader->buffer(), piece.data(), piece.size());
     reader->buffer_consumed(piece.size());
     msgpack::object_handle reply;
-    while (connection && reader->next(reply)) finish(outcome_of(reply.get(), with_rows));
+    while (connection && reader->next(reply)) {
+      auto outcome = outcome_of(reply.get(), with_rows);
+      std::exchange(choosing, false) ? chosen(std::move(outcome)) : finish(std::move(outcome));
+    }
+  }
+
+  /// The statement waits for this answer, because an earlier release would run it in the main database.
+  void chosen(Result<Rows> outcome) {
+    if (outcome) return send();
+    connection.reset();
+    finish(std::move(outcome));
   }
 
   /// Nobody reads the old session's answers.
@@ -168,6 +191,8 @@ struct RpcClient::Impl {
   Bytes call;  // under way
   bool sent = false;
   bool declares_timeout = false;
+  std::string database;
+  bool choosing = false;  // the next answer is that to `use`
   bool with_rows = false;
   uint32_t last_id = 0;
   DoneRows done;
@@ -178,6 +203,8 @@ RpcClient::RpcClient(net::Loop& loop, const net::Address& gateway, Duration time
 RpcClient::~RpcClient() = default;
 
 void RpcClient::declare_timeout() { impl_->declares_timeout = true; }
+
+void RpcClient::use(const std::string& database) { impl_->database = database; }
 
 void RpcClient::execute(const std::string& sql, const Parameters& parameters, Done done) {
   impl_->begin(encode_call(++impl_->last_id, sql, parameters), false, [done = std::move(done)](const Result<Rows>& outcome) {

@@ -35,6 +35,8 @@ class RpcClient {
   void query(const std::string& sql, const Parameters& parameters, DoneRows done);
   /// Tells the gateway the timeout with each new connection, so that it refuses what cannot finish.
   void declare_timeout();
+  /// Chooses this database with each new connection; empty: the main one.
+  void use(const std::string& database);
 
  private:
   struct Impl;

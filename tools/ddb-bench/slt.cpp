@@ -15,7 +15,7 @@ namespace {
 /// A session that waits for each answer.
 class Gateway {
  public:
-  Gateway(const net::Address& address, Duration timeout) : client_{loop_, address, timeout} {}
+  Gateway(const net::Address& address, const SltOptions& options) : client_{loop_, address, options.timeout} { client_.use(options.database); }
 
   Result<Rows> run(const std::string& statement) {
     std::optional<Result<Rows>> outcome;
@@ -49,14 +49,14 @@ class Gateway {
 Result<sql::SltReport> run_file(const net::Address& gateway, const SltOptions& options, const std::string& file) {
   const auto text = read_file(file);
   if (!text) return std::unexpected(text.error());
-  Gateway session{gateway, options.timeout};
+  Gateway session{gateway, options};
   // The files expect SQLite's default.
   if (const auto set = session.run("PRAGMA foreign_keys=OFF"); !set) return std::unexpected(set.error());
   return sql::run_slt([&](const std::string& statement) { return session.run(statement); }, *text);
 }
 
 Result<void> prepare(const net::Address& address, const SltOptions& options) {
-  Gateway gateway{address, options.timeout};
+  Gateway gateway{address, options};
   const auto found = gateway.objects();
   if (!found) return std::unexpected(found.error());
   if (found->empty() || options.drop) return gateway.empty();
@@ -79,7 +79,7 @@ Result<void> run_slt(cli::Context& context, const SltOptions& options) {
     if (!context.out().row(file, report->records, report->failed)) break;
     (void)context.out().flush();
     total += *report;
-    if (auto emptied = Gateway{gateways->front(), options.timeout}.empty(); !emptied) return emptied;
+    if (auto emptied = Gateway{gateways->front(), options}.empty(); !emptied) return emptied;
   }
   if (total.failed == 0) return {};
   return fail(Code::failed, fmt::format("{} of {} records failed", total.failed, total.records));

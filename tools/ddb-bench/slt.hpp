@@ -12,6 +12,7 @@ namespace ddb::bench {
 struct SltOptions {
   std::vector<std::string> files;
   std::string gateways;  // empty: DDB_RPC
+  std::string database;  // empty: the main one
   Duration timeout = std::chrono::seconds{60};
   bool drop = false;  // what is in the database already
 };

@@ -57,7 +57,10 @@ class Sql {
       : options_{options}, statements_{std::move(statements)}, random_{options.seed} {
     for (uint32_t client = 0; client < options.load.clients; ++client)
       clients_.push_back({std::make_unique<RpcClient>(loop_, gateways[client % gateways.size()], options.timeout), 0, 0});
-    for (const Client& client : clients_) client.session->declare_timeout();
+    for (const Client& client : clients_) {
+      client.session->declare_timeout();
+      client.session->use(options.database);
+    }
   }
 
   Result<void> run(cli::Output& out);

@@ -14,6 +14,7 @@ struct SqlOptions {
   Duration timeout = std::chrono::seconds{10};
   std::string file;
   std::string gateways;  // empty: DDB_RPC
+  std::string database;  // empty: the main one
   uint64_t keys = 10'000;
   uint64_t seed = 1;
 };

@@ -246,7 +246,8 @@ class Daemon {
                                                      .log_ins = &*log_ins_,
                                                      .refused = refused,
                                                      .figures = [this] { return figures(); },
-                                                     .gate = &gate_});
+                                                     .gate = &gate_,
+                                                     .open_database = [this](const std::string& name) { return sessions_in(name); }});
       if (!server) return std::unexpected(server.error());
       rpc_ = *std::move(server);
       tell_serving("serves on", rpc_->address());
@@ -313,6 +314,12 @@ class Daemon {
 
   decltype(pg::LockContext::row_locks) row_locks() {
     return [this](bool awaited) { return gateway_.row_locks(pg::row_locks_listed_max, awaited); };
+  }
+
+  Result<gateway::SessionOpener> sessions_in(const std::string& name) {
+    auto database = find_database(name);
+    if (!database) return std::unexpected(database.error());
+    return std::move(database->open_session);
   }
 
   /// Those beside the main one.

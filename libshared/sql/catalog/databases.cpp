@@ -91,6 +91,15 @@ Result<std::vector<NamedDatabase>> Databases::list() {
   return all;
 }
 
+Result<bool> Databases::has(std::string_view name) {
+  const auto entry = read(name);
+  if (!entry) return std::unexpected(entry.error());
+  if (!entry->mod_revision) return false;
+  const auto record = read_record(*entry);
+  if (!record) return std::unexpected(record.error());
+  return record->kind != DatabaseKind::dropped;
+}
+
 Result<NamedDatabase> Databases::find(std::string_view name) {
   const auto entry = read(name);
   if (!entry) return std::unexpected(entry.error());

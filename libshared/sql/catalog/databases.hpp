@@ -49,6 +49,8 @@ class Databases {
   Result<std::vector<NamedDatabase>> list();
   /// What a program that asks for it works in (DB1). not_found: DB2.
   Result<NamedDatabase> find(std::string_view name);
+  /// Whether the name has been created or asked for, and not dropped.
+  Result<bool> has(std::string_view name);
   /// Empty. exists: it is there, or is the main one.
   Result<void> create(std::string_view name);
   /// With all its rows, which the stores clear by and by. not_found; refused: it is the main one; try_again: gateways have it open.
