@@ -22,8 +22,7 @@ constexpr uint64_t claim_life_ms = 60'000;
 constexpr uint64_t sample_life_ms = 600'000;  // and one more for each row
 constexpr uint64_t awaited_rows_max = 5'000'000;
 
-uint64_t stale_changes(const StatisticsHead& head) { return std::max(head.rows / 5, TableStatistics::large_rows / 2); }
-uint64_t reported_changes(const StatisticsHead& head) { return stale_changes(head) / 5; }
+uint64_t reported_changes(const StatisticsHead& head) { return head.stale_changes() / 5; }
 
 }  // namespace
 
@@ -52,7 +51,7 @@ void Statistics::note_changes(uint64_t table, uint64_t rows) {
   const std::lock_guard lock{mutex_};
   Entry& entry = entries_[table];
   entry.changes += rows;
-  if (rows < stale_changes(entry.head)) return;
+  if (rows < entry.head.stale_changes()) return;
   entry.urgent = true;
   if (entry.busy) entry.wait_until = env_.now() + sample_wait_max;
 }
@@ -66,8 +65,9 @@ void Statistics::tick() {
   const auto due = [](const auto& item) {
     const Entry& entry = item.second;
     if (entry.busy) return Instant::max();
-    if (entry.changes >= reported_changes(entry.head)) return entry.rests_until;
-    return entry.used ? entry.rests_until + statistics_poll : Instant::max();
+    if (entry.changes >= entry.head.stale_changes()) return entry.rests_until;
+    // Each report is a write of the oracle's log, and every gateway makes its own.
+    return entry.used || entry.changes >= reported_changes(entry.head) ? entry.rests_until + statistics_poll : Instant::max();
   };
   const auto first = std::ranges::min_element(entries_, {}, due);
   if (first == entries_.end() || due(*first) > now) return;
@@ -113,7 +113,7 @@ Result<void> Statistics::refresh(uint64_t id) {
   const uint64_t changes = std::exchange(entry.changes, 0);
   const bool used = std::exchange(entry.used, false);
   entry.head.changes += changes;
-  entry.urgent |= !used && entry.head.changes >= stale_changes(entry.head);
+  entry.urgent |= !used && entry.head.changes >= entry.head.stale_changes();
   StatisticsHead known = entry.head;
   lock.unlock();
 
@@ -138,7 +138,7 @@ Result<void> Statistics::refresh(uint64_t id) {
 }
 
 Result<bool> Statistics::is_stale(const Table& table, const StatisticsHead& head, Timestamp now) {
-  if (!head.taken || head.shape != sampled_shape(table) || head.changes >= stale_changes(head)) return true;
+  if (!head.taken || head.shape != sampled_shape(table) || head.changes >= head.stale_changes()) return true;
   if (now.millis() > head.taken.millis() + sample_life_ms + head.rows) return true;
   if (head.rows >= TableStatistics::large_rows) return false;
   // A small table has no head that other gateways could report to, but it is cheap to count.

@@ -1,5 +1,7 @@
 #include "sql/statistics/stored_statistics.hpp"
 
+#include <algorithm>
+
 #include "codec/archive.hpp"
 
 namespace ddb::sql {
@@ -13,6 +15,8 @@ env::MetaOp put_statistics(uint64_t table, const char* part, Bytes value) {
 }
 
 }  // namespace
+
+uint64_t StatisticsHead::stale_changes() const { return std::max(rows / 5, TableStatistics::large_rows / 2); }
 
 env::MetaOp StoredStatistics::erasure(uint64_t table) {
   const Bytes prefix = statistics_key(table, "");
@@ -44,7 +48,7 @@ Result<bool> StoredStatistics::replace_head(const StatisticsHead& head) {
 Result<StatisticsHead> StoredStatistics::add_changes(uint64_t rows) {
   for (;;) {
     auto head = read_head();
-    if (!head || !head->taken || rows == 0) return head;
+    if (!head || !head->taken || rows == 0 || head->changes >= head->stale_changes()) return head;
     head->changes += rows;
     const auto replaced = replace_head(*head);
     if (!replaced) return std::unexpected(replaced.error());

@@ -19,6 +19,9 @@ struct StatisticsHead {
   uint64_t changes = 0;  // rows that gateways have reported as changed since
   Timestamp claimed{};   // when a gateway last said that it was taking a new sample; zero: none has
 
+  /// So many changes call for a new sample.
+  uint64_t stale_changes() const;
+
   static constexpr auto fields() {
     return FieldList<&StatisticsHead::taken, &StatisticsHead::rows, &StatisticsHead::shape, &StatisticsHead::changes,
                      &StatisticsHead::claimed>{};
@@ -35,7 +38,7 @@ class StoredStatistics {
   Result<StatisticsHead> read_head();
   /// nullptr: there are none.
   Result<std::shared_ptr<const TableStatistics>> read_data();
-  /// Adds changes to an existing head, and returns it.
+  /// Adds changes to an existing head, and returns it. A head that is due for a new sample is not written again.
   Result<StatisticsHead> add_changes(uint64_t rows);
   Result<void> claim(Timestamp now);
   Result<void> write(const StatisticsHead& head, const TableStatistics& data);

@@ -74,6 +74,17 @@ TEST_CASE_FIXTURE(SampledTable, "statistics: they follow changes, at this gatewa
   CHECK(seen_by(*catalog)->rows == 2601);
 }
 
+TEST_CASE_FIXTURE(SampledTable, "statistics: a writer stops reporting changes once a new sample is due") {
+  add(2000);
+  CHECK(seen_by(*catalog)->rows == 2000);
+  pass_time(*catalog);
+  for (int round = 0; round < 6; ++round) {
+    add(300);
+    pass_time(*catalog);
+  }
+  CHECK(sql::StoredStatistics{meta, catalog->schema()->find_table("t")->id}.read_head()->changes == 600);
+}
+
 TEST_CASE_FIXTURE(SampledTable, "statistics: they follow definitions, and survive failures and damage") {
   add(1000);
   kv.on_request = [](const char*) -> Result<void> { return fail(Code::unavailable, "no leader"); };
