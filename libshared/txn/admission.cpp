@@ -11,7 +11,7 @@ constexpr int misses_to_act = 4;
 constexpr int misses_to_lift = 10;  // the first ones still wait behind the work from before the limit
 constexpr double first_limit = 2;
 constexpr double limit_step = 0.5;
-constexpr int slack_parts = 4;  // running beside others may use one such part of the time that a statement has to spare
+constexpr int slack_parts = 3;  // running beside others may use one such part of the time that a statement has to spare
 constexpr Duration giving_up_min = std::chrono::milliseconds{100};  // a client that leaves sooner has other reasons
 constexpr Duration retry_after_max = std::chrono::minutes{1};
 // In timeouts of the lane:
