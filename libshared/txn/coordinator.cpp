@@ -495,6 +495,7 @@ void Coordinator::start_attempt(Timestamp c0) {
     const env::KeySpan range = ranges_.range_of(anchor());
     const Timestamp leased = drop_leased_spans(reads, &range);
     several_ranges_ = !leased || !in_one_range(reads.spans);
+    if (several_ranges_ && renews_leases(reads.spans, range)) return;
     if ((!latest || leased < latest) && DDB_KEEPS("E6.latest")) latest = leased;  // the leader may choose a C above C0
   }
   if (!several_ranges_ && fits_one_request()) {
@@ -509,6 +510,30 @@ void Coordinator::start_attempt(Timestamp c0) {
   if (c0_is_spare_) return start_over();  // P14: locks would commit it at C0
   attempt_ = make_attempt(read_ts);
   attempt_->start();
+}
+
+/// E6: if only expired leases keep the commit from being one request, one read in each of their ranges renews them, and the attempt starts again.
+/// Otherwise a slow transaction would need two phases, and a busy cluster would become busier.
+bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const env::KeySpan& own) {
+  if (has_renewed_ || cache() == nullptr || !fits_one_request() || !in_one_range({})) return false;
+  std::map<Bytes, Bytes> keys;  // by the start of their range
+  for (const env::KeySpan& span : spans) {
+    if (env::contains(own, span)) continue;
+    if (!cache()->unchanged_until(span, read_ts_)) return false;
+    keys.try_emplace(ranges_.range_of(span.start).start, span.start);
+  }
+  has_renewed_ = !keys.empty();
+  const auto pending = std::make_shared<size_t>(keys.size());
+  for (const auto& [range, key] : keys) {
+    proto::ReadRequest request;
+    request.read_ts = id_.c0;
+    request.keys = {key};
+    calls_.call(key, request, [this, request, pending](Answer answer) {
+      if (const auto* reply = std::get_if<proto::ReadReply>(&answer.reply)) cache()->learn(request.keys.front(), request, *reply);
+      if (--*pending == 0 && phase_ == Phase::committing) start_attempt(id_.c0);
+    });
+  }
+  return has_renewed_;
 }
 
 bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {

@@ -221,6 +221,7 @@ class Coordinator {
 
   // Commit.
   void start_attempt(Timestamp c0);
+  bool renews_leases(const std::vector<env::KeySpan>& spans, const env::KeySpan& own);
   void send_commit();
   void commit_answered(Answer answer);
   void commit_refused(Error error);
@@ -286,6 +287,7 @@ class Coordinator {
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
   bool several_ranges_ = false;
+  bool has_renewed_ = false;                 // E6
   bool c0_is_spare_ = false;                 // P14
   bool makes_room_ = false;                  // A11
   size_t bytes_ = 0;                         // of the writes

@@ -42,8 +42,17 @@ TEST_CASE_FIXTURE(CachedPrice, "E6: a cached read leaves one request that cannot
   CHECK(sent.latest == Timestamp{100});
 }
 
-TEST_CASE_FIXTURE(CachedPrice, "E6: a commit after the lease validates") {
+TEST_CASE_FIXTURE(CachedPrice, "E6: a commit after the lease renews it, and is still one request") {
   read_and_commit(101);
+  CHECK(world.sent_as<ReadRequest>().read_ts == Timestamp{101});
+  world.reply(leased_row(5, 200));
+  CHECK(world.sent_as<CommitRequest>().latest == Timestamp{200});
+}
+
+TEST_CASE_FIXTURE(CachedPrice, "E6: it validates if the range has been written since") {
+  read_and_commit(101);
+  CHECK(world.sent_as<ReadRequest>().read_ts == Timestamp{101});
+  world.reply(leased_row(50, 200));
   CHECK(world.sent_as<proto::ValidateRequest>().read_spans == std::vector{span_of("price")});
 }
 
