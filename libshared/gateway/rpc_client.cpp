@@ -140,7 +140,8 @@ Result<void> RpcClient::open() {
   auto opened = impl_->connect();
   if (opened) opened = authenticate();
   if (opened && !impl_->options.database.empty()) opened = use_database();
-  if (!opened && impl_->connection) std::exchange(impl_->connection, nullptr)->close();  // or the next call would run in the main database
+  if (!opened && impl_->connection)
+    std::exchange(impl_->connection, nullptr)->close();  // or the next call would run in the main database
   return opened;
 }
 

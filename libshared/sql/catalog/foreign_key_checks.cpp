@@ -287,11 +287,13 @@ Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
 std::vector<size_t> ForeignKeyChecks::child_columns(uint64_t table) {
   std::vector<size_t> columns;
   if (!involves(table)) return columns;
-  for (const KeyId& id : by_table_[0].at(table).as_child) std::ranges::copy(keys_.at(id).child_columns, std::back_inserter(columns));
+  for (const KeyId& id : by_table_[0].at(table).as_child)
+    std::ranges::copy(keys_.at(id).child_columns, std::back_inserter(columns));
   return columns;
 }
 
-void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::span<const size_t> columns, std::vector<Bytes>& keys) {
+void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::span<const size_t> columns,
+                                       std::vector<Bytes>& keys) {
   if (!involves(table)) return;
   const auto is_known = [&](size_t column) { return std::ranges::find(columns, column) != columns.end(); };
   for (const KeyId& id : by_table_[0].at(table).as_child) {

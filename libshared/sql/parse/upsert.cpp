@@ -13,7 +13,8 @@ std::vector<size_t> columns_set_as_proposed(const ParsedStatement& s, const DmlH
     return columns;
   for (const TokenSpan part : split_row(s, {set + 1, end})) {
     if (!s.is_name(part.first)) return {};  // (a, b) = ...
-    const auto column = std::ranges::find_if(table.columns, [&](const Column& c) { return same_name(c.name, s.name(part.first)); });
+    const auto column =
+        std::ranges::find_if(table.columns, [&](const Column& c) { return same_name(c.name, s.name(part.first)); });
     if (column == table.columns.end()) continue;
     const auto position = static_cast<size_t>(column - table.columns.begin());
     std::erase(columns, position);  // the last assignment counts
