@@ -62,7 +62,7 @@ void Admission::arrive(const Statement& statement, Instant now) {
     return decisions_.push_back({statement.id});
   Lane& lane = found->second;
   // With a margin, because a refusal now is better than one after the wait.
-  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size()) * 5 / 4;
+  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size()) * 2;
   if (lane.is_full && start > lane.latest_start(statement)) turn_down(lane, statement, now);
   else lane.waiting.push_back(statement);
   advance(lane, now);

@@ -31,7 +31,9 @@ class MemoryKv final : public env::Kv {
     uint64_t ahead = 0;    // pages that scans allowed to be read ahead
     uint64_t left = 0;     // rests of scans
     uint64_t batches = 0;  // requests, not spans
+    uint64_t joined = 0;   // gets that shared the round trip of another
     uint64_t reads() const { return gets + scans + batches; }
+    uint64_t round_trips() const { return reads() - joined; }
   };
 
   Result<std::unique_ptr<env::KvTxn>> begin(const env::TxnOptions& options) override {
@@ -113,6 +115,7 @@ class MemoryKv final : public env::Kv {
       if (auto gate = enter("get"); !gate) return std::unexpected(gate.error());
       const std::lock_guard lock{kv_.mutex_};
       ++kv_.counters_.gets;
+      kv_.counters_.joined += in_round_trip_ ? 1 : 0;
       std::vector<std::optional<Bytes>> values;
       for (const Bytes& key : keys) {
         Bytes after = key;

@@ -284,11 +284,11 @@ TEST_CASE_FIXTURE(Authors,
   CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('x', 7, 8)" + upsert, "").reads() == 2);
   CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('y', 7, 8), ('z', 9, 10)" + upsert, "").reads() == 2);
   const std::string moves = " ON CONFLICT (name) DO UPDATE SET a = excluded.a, b = excluded.b";
-  CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('x', 11, 12), ('y', 13, 14)" + moves, "").reads() == 2);
+  CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('x', 11, 12), ('y', 13, 14)" + moves, "").round_trips() == 2);
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, -1)" + moves).contains("FOREIGN KEY"));
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, -1)" + moves + " WHERE n < 0") == "");
   CHECK(run(*session, "SELECT a, b FROM prize WHERE name = 'x'") == "11|12\n");
-  run(*session, "BEGIN; DELETE FROM book WHERE id = 98");
+  REQUIRE(script(*session, "BEGIN; DELETE FROM book WHERE id = 98;") == "");
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, 98)" + moves).contains("FOREIGN KEY"));
   run(*session, "ROLLBACK");
   run(*session, "BEGIN");
