@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "cli/text.hpp"
 #include "gateway/clients.hpp"
 #include "gateway/rpc_message.hpp"
 #include "gateway/served_session.hpp"
