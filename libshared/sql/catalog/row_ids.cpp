@@ -13,6 +13,10 @@ namespace {
 constexpr uint64_t past_end = uint64_t{1} << 63;  // one above SQLite's largest rowid
 constexpr int lease_attempts_max = 16;                  // against other gateways' leases
 constexpr uint64_t noted_blocks = 8;                    // at once: gateways that draw a number and end rarely note any
+// With turns, blocks grow only beyond so many ids: the rest of a block is a gap when another gateway comes next.
+constexpr uint64_t single_in_turn = 16;
+constexpr uint64_t single_in_row = 128;
+constexpr uint64_t row_per_block = 8;
 
 Bytes mark_key(uint64_t table) { return "rowid/" + std::to_string(table); }
 
@@ -33,6 +37,7 @@ Result<int64_t> RowIds::next(uint64_t table, bool autoincrement) {
 Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course) { return next(table, course, true); }
 
 Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course, bool autoincrement) {
+  if (auto caught_up = catch_up(table); !caught_up) return std::unexpected(caught_up.error());
   for (;;) {
     uint64_t block = 0, unnoted = 0;
     {
@@ -47,7 +52,7 @@ Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course
         unnoted = sequence.end;
       }
       if (sequence.next >= past_end && !course.cycle) return std::nullopt;
-      block = sequence.block;
+      block = std::max<uint64_t>(block_for(sequence), 1);
     }
     if (unnoted != 0) {
       if (auto noted = note(table, unnoted); !noted) return std::unexpected(noted.error());
@@ -57,6 +62,46 @@ Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course
     if (!leased) return std::unexpected(leased.error());
     if (!*leased) return std::nullopt;
   }
+}
+
+void RowIds::begin_turn() {
+  const std::lock_guard lock{mutex_};
+  takes_turns_ = true;
+  ++turn_;
+}
+
+void RowIds::end_turns() {
+  const std::lock_guard lock{mutex_};
+  takes_turns_ = false;
+}
+
+/// Zero: no more than is needed now.
+uint64_t RowIds::block_for(const Sequence& sequence) const {
+  if (!takes_turns_) return sequence.block;
+  const uint64_t for_turn = sequence.turn == turn_ && sequence.in_turn >= single_in_turn ? sequence.in_turn : 0;
+  const uint64_t for_row = sequence.in_row >= single_in_row ? sequence.in_row / row_per_block : 0;
+  return std::min(std::max(for_turn, for_row), block_max);
+}
+
+Result<void> RowIds::catch_up(uint64_t table) {
+  uint64_t turn = 0;
+  {
+    const std::lock_guard lock{mutex_};
+    if (!takes_turns_) return {};
+    const Sequence& sequence = sequences_[table];
+    if (sequence.turn == turn_ || (sequence.next == sequence.end && sequence.in_row < single_in_row)) return {};
+    turn = turn_;
+  }
+  const auto mark = meta_.range(mark_key(table), {});
+  if (!mark) return std::unexpected(mark.error());
+  const std::lock_guard lock{mutex_};
+  Sequence& sequence = sequences_[table];
+  sequence.turn = turn;
+  sequence.in_turn = 0;
+  if (mark->entries.empty() || mark->entries.front().mod_revision <= sequence.mark) return {};
+  sequence.next = sequence.end;
+  sequence.in_row = 0;
+  return {};
 }
 
 Result<void> RowIds::note(uint64_t table, uint64_t end) {
@@ -103,7 +148,7 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
         sequence.next = taken + 1;
         return {};
       }
-      block = sequence.block;
+      block = block_for(sequence);
     }
     if (auto leased = lease(table, block, taken + 1, {}); !leased) return std::unexpected(leased.error());
   }
@@ -153,11 +198,14 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
     const std::lock_guard lock{mutex_};
     Sequence& sequence = sequences_[table];
     // Another thread may have leased a later block meanwhile: this one is a gap then, so that ids never fall back.
+    const uint64_t count = std::max<uint64_t>(block, 1);
     if (put->revision > sequence.mark)
-      sequence = {.next = from, .end = end, .block = std::min(block * 2, block_max), .mark = put->revision,
-                  .ahead = after(block * noted_blocks), .noted = sequence.noted,
+      sequence = {.next = from, .end = end, .block = std::clamp(block * 2, block_min, block_max), .mark = put->revision,
+                  .ahead = after(std::max(block, block_min) * noted_blocks), .noted = sequence.noted,
                   .only_observed = sequence.only_observed && revision == sequence.mark, .observed = sequence.observed,
-                  .holding = {free == sequence.end ? sequence.holding.from : free, sequence.holding.drawn_end}};
+                  .holding = {free == sequence.end ? sequence.holding.from : free, sequence.holding.drawn_end},
+                  .turn = turn_, .in_turn = count + (sequence.turn == turn_ ? sequence.in_turn : 0),
+                  .in_row = count + (revision == sequence.mark ? sequence.in_row : 0)};
     return true;
   }
   return fail(Code::try_again, "rowids are being leased by too many gateways at once", "try again");

@@ -2,6 +2,7 @@
 //
 // Unique always, dense from one gateway, gaps allowed; after an explicit id the next one is above it, as in SQLite.
 // A gateway that ends gives back what is left of its newest block, so that one after the other leave no gaps.
+// Gateways whose writers take turns can have their ids rise together: see begin_turn().
 #pragma once
 
 #include <cstdint>
@@ -48,6 +49,10 @@ class RowIds {
   /// The calls of observe() here, with ids from 1 on, if no row of the table has ever got its id otherwise: by next(), or at another gateway.
   /// Else zero. One metadata request at most.
   Result<uint64_t> sole_observations(uint64_t table);
+  /// No other gateway draws ids until this one's writer ends. Its ids are above all that others have given, at the cost of a metadata
+  /// request for each table. From the first call until end_turns(), blocks have one id unless this gateway has drawn many in a row.
+  void begin_turn();
+  void end_turns();
   /// What this gateway has of a table's ids (SC20).
   struct Holding {
     uint64_t from = 1;       // no other gateway has leased any from here to the end of this one's block
@@ -78,7 +83,14 @@ class RowIds {
     bool only_observed = true;  // no id was drawn here, and no other gateway had leased before `mark`
     uint64_t observed = 0;
     Holding holding = {};
+    uint64_t turn = 0;     // in which the block was last known to be the newest
+    uint64_t in_turn = 0;  // ids leased in that turn
+    uint64_t in_row = 0;   // ids leased since another gateway has leased any
   };
+  /// How many ids to lease next. The caller holds the mutex.
+  uint64_t block_for(const Sequence& sequence) const;
+  /// Drops the rest of the block if another gateway has leased beyond it.
+  Result<void> catch_up(uint64_t table);
   Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement);
   /// Has numbers below `end` noted.
   Result<void> note(uint64_t table, uint64_t end);
@@ -92,6 +104,8 @@ class RowIds {
   std::mutex mutex_;  // of what follows; never held across a request
   std::map<uint64_t, Sequence> sequences_;
   Random random_;
+  uint64_t turn_ = 0;  // counts begin_turn()
+  bool takes_turns_ = false;
 };
 
 }  // namespace ddb::sql
