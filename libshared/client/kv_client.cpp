@@ -190,8 +190,19 @@ Result<env::MetaTxnResult> MetaClient::txn(std::vector<env::MetaCompare> compare
   });
 }
 
+/// The caller of grant() counts its lease from that call (SC3), so one that is asked for earlier lasts longer by so much.
+static constexpr std::chrono::milliseconds lease_lead_max{250};
+
+void MetaClient::grant_ahead(uint64_t ttl_ms) {
+  const Instant asked = net::Loop::now();
+  const auto ask = [&](Done<proto::LeaseReply> done) { oracle_.grant(ttl_ms + lease_lead_max.count(), std::move(done)); };
+  ahead_ = {ttl_ms, asked, begin_wait<proto::LeaseReply>(scheduler_, ask)};
+}
+
 Result<LeaseId> MetaClient::grant(uint64_t ttl_ms) {
-  const auto reply = await<proto::LeaseReply>(
+  const auto ahead = std::exchange(ahead_, std::nullopt);
+  const bool fits = ahead && ahead->ttl_ms == ttl_ms && net::Loop::now() - ahead->asked <= lease_lead_max;
+  const auto reply = fits ? ahead->reply() : await<proto::LeaseReply>(
       scheduler_, [&](Done<proto::LeaseReply> done) { oracle_.grant(ttl_ms, std::move(done)); });
   if (!reply) return std::unexpected(reply.error());
   return reply->lease;

@@ -1,7 +1,9 @@
 // The key space and the metadata as env::Kv and env::Meta: calls wait by an Scheduler.
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <optional>
 
 #include "client/scheduler.hpp"
 #include "client/cluster.hpp"
@@ -35,10 +37,19 @@ class MetaClient : public env::Meta {
   Result<LeaseId> grant(uint64_t ttl_ms) override;
   Result<void> keep_alive(LeaseId lease) override;
   Result<void> revoke(LeaseId lease) override;
+  /// Asks now for the lease that a grant() will soon want, so that the request leaves together with others. If none does, it runs out.
+  void grant_ahead(uint64_t ttl_ms);
 
  private:
+  struct LeaseAhead {
+    uint64_t ttl_ms = 0;
+    Instant asked{};
+    std::function<Result<proto::LeaseReply>()> reply;
+  };
+
   OracleClient& oracle_;
   Scheduler& scheduler_;
+  std::optional<LeaseAhead> ahead_;
 };
 
 }  // namespace ddb::client

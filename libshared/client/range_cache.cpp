@@ -1,6 +1,7 @@
 #include "client/range_cache.hpp"
 
 #include <charconv>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -40,23 +41,27 @@ struct RangeCache::Impl : std::enable_shared_from_this<Impl> {
     else map.forget(NodeId{id_of(key, proto::node_prefix)});
   }
 
-  /// Nodes first: a range is of no use without its nodes' addresses.
+  /// Both at once. It ends with the second, because a range is of no use without its nodes' addresses.
   void read() {
     reading = true;
-    read_prefix(proto::node_prefix, node_watch, [this] {
-      read_prefix(proto::range_prefix, range_watch, [this] { finished({}); });
-    });
+    const auto first = std::make_shared<std::optional<Result<void>>>();
+    const auto next = [this, first](Result<void> result) {
+      if (!*first) *first = std::move(result);
+      else finished(result ? **first : result);
+    };
+    read_prefix(proto::node_prefix, node_watch, next);
+    read_prefix(proto::range_prefix, range_watch, next);
   }
 
-  void read_prefix(const Bytes& prefix, OracleClient::WatchId& watch, std::function<void()> next) {
+  void read_prefix(const Bytes& prefix, OracleClient::WatchId& watch, std::function<void(Result<void>)> next) {
     oracle.range(prefix, prefix_end(prefix),
                  [self = weak_from_this(), prefix, &watch, next = std::move(next)](Result<env::MetaRange> range) {
                    const auto impl = self.lock();
                    if (!impl) return;
-                   if (!range) return impl->finished(std::unexpected(range.error()));
+                   if (!range) return next(std::unexpected(range.error()));
                    for (const auto& entry : range->entries) impl->learn(entry);
                    impl->rewatch(prefix, range->revision.next(), watch);
-                   next();
+                   next({});
                  });
   }
 

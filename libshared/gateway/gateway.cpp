@@ -88,6 +88,17 @@ Result<void> Gateway::open(const std::string& address, const std::string& databa
   return {};
 }
 
+Result<std::shared_ptr<OpenDatabase>> Gateway::open_other(const std::string& database) {
+  if (!cluster_.ranges().loaded()) {
+    cluster_.ranges().load([](const Result<void>&) {});  // the first read meets the error
+    oracle_meta_.grant_ahead(static_cast<uint64_t>(sql::CatalogOptions{}.lease_ttl / std::chrono::milliseconds{1}));
+  }
+  bool is_new = false;
+  auto found = others_.find(database, is_new);
+  if (!looking_ && !looker_.pending()) look_after_others();
+  return found;
+}
+
 void Gateway::look_after_others() {
   looker_.after(look_interval, [this] {
     looking_ = true;
@@ -117,8 +128,12 @@ Result<std::unique_ptr<sql::Session>> Gateway::session(env::Kv& kv, sql::Session
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, sql::SessionOptions options) {
-  options.roles = &catalog();
-  return numbered(sql::Session::open(kv_, database.catalog(), completed(std::move(options))));
+  return session_in(database, kv_, std::move(options));
+}
+
+Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
+  if (main_ && &database != main_.get()) options.roles = &catalog();
+  return numbered(sql::Session::open(kv, database.catalog(), completed(std::move(options))));
 }
 
 /// With what this gateway gives all of its sessions.

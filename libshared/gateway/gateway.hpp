@@ -34,6 +34,10 @@ class Gateway {
   /// Reads the schema and takes a lease on it. `address`: where it serves clients, if it does. `database`: that catalog() and session()
   /// are about; empty: the main one. Errors: of env::Meta; not_found: there is no such database.
   Result<void> open(const std::string& address = {}, const std::string& database = {});
+  /// In place of open(), for a program that works in another database: returns that, as others().find(). It sends all that the first
+  /// statement needs in few round trips, and takes no lease on the main database. open() may follow.
+  Result<std::shared_ptr<OpenDatabase>> open_other(const std::string& database);
+  bool has_main() const { return main_ != nullptr; }
   /// Gives the lease back, and waits a little for what transactions leave to be cleared up after the client has heard:
   /// others would meet their locks. Sessions must be gone.
   void close();
@@ -48,10 +52,11 @@ class Gateway {
   /// Only between open() and close().
   sql::Catalog& catalog() { return main_->catalog(); }
   OpenDatabase& main() { return *main_; }
-  /// Only between open() and close(), in a fiber.
+  /// In a fiber.
   OtherDatabases& others() { return others_; }
-  /// In one of them, which outlives it.
+  /// In one of them, which outlives it. Without has_main() it knows no roles.
   Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, sql::SessionOptions options);
+  Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options);
 
   /// In a fiber. Of all databases, so many at most. Errors: as client::row_locks().
   Result<std::vector<proto::RowLock>> row_locks(uint32_t most, bool awaited);

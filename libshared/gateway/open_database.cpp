@@ -32,20 +32,34 @@ OpenDatabase::~OpenDatabase() = default;
 Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   sleep_ = options.sleep;
   options.refresh_interval = rest_interval;
+  // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
+  watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
+    if (catalog_) catalog_->open_writers().look_soon();
+    look_now();
+  });
+  watch_schema();
   auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
-  if (!catalog) return std::unexpected(catalog.error());
+  if (!catalog) {
+    unwatch_all();
+    return std::unexpected(catalog.error());
+  }
   catalog_ = *std::move(catalog);
   catalog_->open_writers().wait_context().row_locks = [this](bool awaited) {
     return client::row_locks(cluster_, fibers_, {}, awaited_locks_max, awaited);
   };
-  watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
-    catalog_->open_writers().look_soon();
-    catalog_->look_soon();
-    if (!ticking_) tick_now();
-  });
-  watch_schema();
   tick_later();
   return {};
+}
+
+void OpenDatabase::look_now() {
+  if (!catalog_) return;
+  catalog_->look_soon();
+  if (!ticking_) tick_now();
+}
+
+void OpenDatabase::unwatch_all() {
+  cluster_.oracle().unwatch(schema_watch_);
+  for (const auto& [key, id] : watches_) cluster_.oracle().unwatch(id);
 }
 
 /// Only so that other gateways' DDL need not wait for the next look: what a watch misses, that finds.
@@ -53,9 +67,7 @@ void OpenDatabase::watch_schema() {
   schema_watch_ = cluster_.oracle().watch(version_key_, {}, {},
                                           {.changed =
                                                [this](const proto::WatchReply& reply) {
-                                                 if (reply.events.empty()) return;
-                                                 catalog_->look_soon();
-                                                 if (!ticking_) tick_now();
+                                                 if (!reply.events.empty()) look_now();
                                                },
                                            .lost = [this](const Error&) { watch_schema(); }});
 }
@@ -74,9 +86,9 @@ void OpenDatabase::watch(BytesView key, Revision from, std::function<void(BytesV
 
 void OpenDatabase::close() {
   if (!catalog_) return;
+  closes_ = true;
   while (ticking_) sleep_(close_poll);
-  cluster_.oracle().unwatch(schema_watch_);
-  for (const auto& [key, id] : watches_) cluster_.oracle().unwatch(id);
+  unwatch_all();
   ticker_.cancel();
   catalog_->rest({});
   catalog_.reset();

@@ -29,6 +29,7 @@ class OpenDatabase {
   /// Gives the lease back. Sessions must be gone.
   void close();
 
+  bool is_open() const { return catalog_ != nullptr && !closes_; }
   /// Only between open() and close().
   sql::Catalog& catalog() { return *catalog_; }
   env::Meta& meta() { return *meta_; }
@@ -38,6 +39,8 @@ class OpenDatabase {
 
  private:
   void watch_schema();
+  void unwatch_all();
+  void look_now();
   void tick_later();
   void tick_now();
   void tick();
@@ -50,6 +53,7 @@ class OpenDatabase {
   std::function<void(Duration)> sleep_;
   net::Timer ticker_;
   bool ticking_ = false;  // a fiber is
+  bool closes_ = false;
   client::OracleClient::WatchId schema_watch_ = 0;
   std::map<Bytes, client::OracleClient::WatchId> watches_;
   std::unique_ptr<sql::Catalog> catalog_;

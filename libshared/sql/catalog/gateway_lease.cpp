@@ -60,6 +60,7 @@ Result<bool> GatewayLease::keep() {
     const std::lock_guard lock{mutex_};
     lease = lease_;
   }
+  if (!lease) return false;
   const auto kept = meta_.keep_alive(lease);
   if (!kept && kept.error().code == Code::not_found) return false;
   if (!kept) return std::unexpected(kept.error());
