@@ -10,7 +10,7 @@ test_expect_success 'a database moves into the cluster' '
 		INSERT INTO item (name, price) VALUES ('\''lamp'\'', 20.5), ('\''chair'\'', 40); CREATE VIEW cheap AS SELECT name FROM item WHERE price < 30; PRAGMA user_version = 7" &&
 	ddb-sqlite adopt app.db >out && printf "table\trows\nitem\t2\n" >expected && test_cmp expected out &&
 	ddb-sqlite status --tsv --no-header app.db app.db-before nope.db >out &&
-	printf "app.db\tadopted\t%s\tapp\t1\napp.db-before\tbefore\t\t\t\nnope.db\tmissing\t\t\t\n" "$DDB_ORACLE" >expected && test_cmp expected out
+	printf "app.db\tadopted\t%s\tapp\t1\tturns\napp.db-before\tbefore\t\t\t\t\nnope.db\tmissing\t\t\t\t\n" "$DDB_ORACLE" >expected && test_cmp expected out
 '
 
 test_expect_success 'SQLite alone neither reads nor writes it, nor the old file' '

@@ -23,8 +23,21 @@ test_expect_success 'and so does an adopted file' '
 	ddb-sqlite run -- $python "$top/t/sqlite/promises.py" promised.db
 '
 
-test_expect_success 'writers that overlap lose nothing' '
-	ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" promised.db
+test_expect_success 'seeded calls of the C interface end as on a file' '
+	$python "$top/t/sqlite/calls.py" file.db 1 6 >expected && ddb-sqlite run -- $python "$top/t/sqlite/calls.py" promised.db 1 6 >out &&
+	test_cmp expected out
+'
+
+test_expect_success 'writers take turns' '
+	sqlite3 turns.db VACUUM && ddb-sqlite adopt turns.db && ddb-sqlite run -- $python "$top/t/sqlite/writers.py" turns.db
+'
+
+test_expect_success 'a database that an earlier release has adopted has concurrent writers, which lose nothing' '
+	sqlite3 early.db VACUUM && ddb-sqlite adopt early.db &&
+	ddb-oracle del "$(ddb-oracle get --prefix database/ | grep -o "^[^[:space:]]*/sqlite_writers" | tail -n 1)" &&
+	ddb-sqlite status early.db | grep concurrent && ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" early.db &&
+	test_expect_code 64 ddb-sqlite adopt --writers two early.db 2>err && grep "turns, single or concurrent" err &&
+	ddb-sqlite adopt --writers single early.db && ddb-sqlite adopt early.db && ddb-sqlite status early.db | grep single
 '
 
 test_expect_success 'virtual tables work as in a file' '

@@ -16,6 +16,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/text/totals.hpp"
+#include "sql/write/looking.hpp"
 #include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
@@ -956,7 +957,9 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
     if (options_.triggers_run) options_.triggers_run(TriggerPass::looks);
     for (size_t run = 0; run < bound.runs; ++run) {
       bind_run(plan.main, bound, run);
-      if (auto collected = step_to_end(plan.main, nullptr); !collected) return collected;
+      auto collected = step_to_end(plan.main, nullptr);
+      if (!collected && collected.error().error.message == not_while_looking) break;
+      if (!collected) return collected;
     }
     if (auto resolved = stages_.resolve_claims(); !resolved) {
       return std::unexpected(in_words(resolved.error()));

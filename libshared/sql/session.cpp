@@ -335,6 +335,11 @@ SqlResult<void> Session::defer_constraint(std::string_view constraint, bool defe
   if (!impl_->open) return {};
   return impl_->executor.defer_constraint(constraint, defer);
 }
+SqlResult<void> Session::check_deferred() {
+  if (auto settled = impl_->settle(); !settled) return settled;
+  return impl_->executor.check_deferred();
+}
+void Session::find_roles_in(Catalog& main) { impl_->options.roles = &main; }
 void Session::empty_at_commit() { impl_->executor.empty_at_commit(); }
 std::string Session::temporary_text(std::string_view table) const { return impl_->executor.temporary().text_of(table); }
 void Session::lock_reads(env::LockMode mode) {
@@ -380,5 +385,6 @@ void Session::end_waits() { impl_->executor.lock_limits.interrupted = true; }
 int64_t Session::changes() const { return impl_->executor.counters.changes; }
 int64_t Session::total_changes() const { return impl_->executor.counters.total_changes; }
 int64_t Session::last_insert_rowid() const { return impl_->executor.counters.last_insert_rowid; }
+void Session::set_last_insert_rowid(int64_t rowid) { impl_->executor.counters.last_insert_rowid = rowid; }
 
 }  // namespace ddb::sql

@@ -174,6 +174,8 @@ class Session {
   SqlResult<void> defer_constraints(bool defer);
   /// The same for one UNIQUE by its name; that of a foreign key lets all of them wait for the commit, or does nothing.
   SqlResult<void> defer_constraint(std::string_view constraint, bool defer);
+  /// Fails as COMMIT would because of a deferred constraint, and changes nothing.
+  SqlResult<void> check_deferred();
   /// The temporary table that the last CREATE TABLE has made, if any, is emptied by each commit from now on.
   void empty_at_commit();
   /// The temporary table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
@@ -182,6 +184,8 @@ class Session {
   bool has_changed(BytesView prefix) const;
   /// SET ROLE: whose rights statements have from now on. Not in a transaction.
   void act_as(uint64_t role);
+  /// As the option `roles`, from the next statement on.
+  void find_roles_in(Catalog& main);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:
   /// there are none.
   std::shared_ptr<const std::set<std::string>> hidden() const;
@@ -193,6 +197,7 @@ class Session {
   virtual int64_t changes() const;
   virtual int64_t total_changes() const;
   virtual int64_t last_insert_rowid() const;
+  void set_last_insert_rowid(int64_t rowid);
 
  protected:
   Session();  // of one that runs elsewhere: it says all that is virtual, and has the rest of nobody

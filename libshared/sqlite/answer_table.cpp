@@ -162,8 +162,10 @@ void take_arguments(sqlite3_context* context, int count, sqlite3_value** values)
   const auto from = static_cast<size_t>(sqlite3_value_int64(values[1]));
   if (statement == nullptr || from + static_cast<size_t>(count - 2) > statement->arguments.size())
     return sqlite3_result_error(context, "this function is the library's own", -1);
-  for (int i = 2; i < count; ++i)
+  for (int i = 2; i < count; ++i) {
     statement->arguments[from + static_cast<size_t>(i - 2)].value = codec::to_owned(sql::view_of(values[i]));
+    statement->pointers.take(from + static_cast<size_t>(i - 2), values[i]);
+  }
   sqlite3_result_int(context, 0);
 }
 

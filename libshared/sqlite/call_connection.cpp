@@ -84,11 +84,20 @@ int sqlite3_table_column_metadata(sqlite3* db, const char* schema, const char* t
   return code == SQLITE_OK ? code : set_error(db, {code, sqlite3_errmsg(mirror)});
 }
 
-/// Of the program's own values SQLite knows; others would be in the way of the SELECTs that stand for statements.
+/// The outer connection has the program's values and attached databases. Other limits would be in the way of the SELECTs that stand for
+/// statements: the mirror applies them when a statement is prepared, and the session when it runs.
 int sqlite3_limit(sqlite3* db, int id, int value) {
   auto* const connection = Connection::find(db);
-  const bool of_values = id == SQLITE_LIMIT_LENGTH || id == SQLITE_LIMIT_VARIABLE_NUMBER;
-  if (connection == nullptr || of_values || id < 0 || id > SQLITE_LIMIT_WORKER_THREADS) return own.sqlite3_limit(db, id, value);
+  const bool of_outer = id == SQLITE_LIMIT_VARIABLE_NUMBER || id == SQLITE_LIMIT_ATTACHED;
+  if (connection == nullptr || of_outer || id < 0 || id > SQLITE_LIMIT_WORKER_THREADS) return own.sqlite3_limit(db, id, value);
+  if (id == SQLITE_LIMIT_LENGTH) {
+    constexpr int longest = 1'000'000'000;  // SQLite's default
+    const Guard guard{db};
+    const int before = own.sqlite3_limit(db, id, value);
+    if (value >= longest) connection->limits.erase(id);
+    else if (value >= 0) connection->limits[id] = own.sqlite3_limit(db, id, -1);
+    return before;
+  }
   const int most = own.sqlite3_limit(db, id, -1);
   const Guard guard{db};
   const auto set = connection->limits.find(id);

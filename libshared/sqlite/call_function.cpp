@@ -2,6 +2,7 @@
 //
 // They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
 // for the loop lock itself.
+#include "sql/write/looking.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/utf16.hpp"
@@ -35,6 +36,8 @@ template <class Body>
 void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
+  // The session does without that pass then, so the program's function is called once for a row.
+  if (connection.only_looks) return sqlite3_result_error(context, sql::not_while_looking.data(), -1);
   {
     const LoopUnlock others{connection.home().loop_lock()};
     const Running now{context, function, running};
@@ -151,6 +154,12 @@ void* sqlite3_user_data(sqlite3_context* context) {
     if (one->context == context) return one->function.app;
   const auto of_module = Modules::user_data(context);
   return of_module ? *of_module : own.sqlite3_user_data(context);
+}
+
+/// The session's errors have no room for it.
+void sqlite3_result_error_code(sqlite3_context* context, int code) {
+  if (running != nullptr && running->context == context) running->function.connection.function_code = code;
+  own.sqlite3_result_error_code(context, code);
 }
 
 sqlite3* sqlite3_context_db_handle(sqlite3_context* context) {

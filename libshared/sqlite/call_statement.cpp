@@ -38,10 +38,21 @@ bool only_reads(const Statement& statement) {
   return kind == select || kind == explain || (kind == pragma && !statement.writes);
 }
 
+/// The opposite of sqlite3_stmt_readonly(), which answers for what EXPLAIN explains.
+bool may_change_file(const sql::ParsedStatement& s) {
+  using enum sql::StatementKind;
+  const size_t explained = s.is(1, "QUERY") ? 3 : 1;
+  if (s.head.kind == explain && explained < s.tokens.size())
+    return may_change_file(sql::parse_statement(s.text.substr(s.tokens[explained].offset)));
+  return may_write(s.head) || begins_with_lock(s) || s.head.kind == analyze || s.head.kind == other ||
+         (s.head.kind == pragma && s.head.pragma.name == "journal_mode");
+}
+
 }  // namespace
 
 int sqlite3_step(sqlite3_stmt* stmt) {
   if (Statement* const statement = Connection::find(stmt)) {
+    if (::sqlite3_stmt_busy(stmt) == 0) statement->connection.expire_verdicts();
     const ReentrancyGuard inside;  // SQLite may prepare the SELECT anew
     return only_reads(*statement) ? own.sqlite3_step(stmt) : statement->connection.open_changes.step(*statement, stmt);
   }
@@ -49,7 +60,7 @@ int sqlite3_step(sqlite3_stmt* stmt) {
   if (connection == nullptr) return own.sqlite3_step(stmt);
   const bool of_attached = connection->beside.is_used() && !connection->modules.are_at_work();
   const ReentrancyGuard inside;
-  return of_attached ? connection->beside.step(*connection, stmt) : own.sqlite3_step(stmt);
+  return of_attached ? connection->step_attached(stmt) : own.sqlite3_step(stmt);
 }
 
 /// A change whose rows were not all read commits here.
@@ -82,8 +93,16 @@ char* sqlite3_expanded_sql(sqlite3_stmt* stmt) {
 int sqlite3_stmt_readonly(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_stmt_readonly(stmt);
-  using enum sql::StatementKind;
-  return statement->writes || statement->about.kind == analyze || statement->about.kind == other ? 0 : 1;
+  const sql::StatementKind kind = statement->about.kind;
+  if (kind == sql::StatementKind::select || statement->writes) return statement->writes ? 0 : 1;
+  return may_change_file(sql::parse_statement(statement->sql)) ? 0 : 1;
+}
+
+int sqlite3_bind_pointer(sqlite3_stmt* stmt, int parameter, void* pointer, const char* type, void (*destroy)(void*)) {
+  const int code = own.sqlite3_bind_pointer(stmt, parameter, pointer, type, destroy);
+  Statement* const statement = code == SQLITE_OK ? Connection::find(stmt) : nullptr;
+  if (statement != nullptr) statement->pointers.bind(static_cast<size_t>(parameter - 1), type);
+  return code;
 }
 
 int sqlite3_stmt_isexplain(sqlite3_stmt* stmt) {

@@ -40,6 +40,8 @@
   X(int, sqlite3_stmt_isexplain, (sqlite3_stmt * stmt), (stmt))                                                                  \
   X(const char*, sqlite3_bind_parameter_name, (sqlite3_stmt * stmt, int parameter), (stmt, parameter))                           \
   X(int, sqlite3_bind_parameter_index, (sqlite3_stmt * stmt, const char* name), (stmt, name))                                    \
+  X(int, sqlite3_bind_pointer, (sqlite3_stmt * stmt, int parameter, void* pointer, const char* type, void (*destroy)(void*)),    \
+    (stmt, parameter, pointer, type, destroy))                                                                                   \
   X(int, sqlite3_column_count, (sqlite3_stmt * stmt), (stmt))                                                                    \
   X(int, sqlite3_data_count, (sqlite3_stmt * stmt), (stmt))                                                                      \
   X(const char*, sqlite3_column_name, (sqlite3_stmt * stmt, int column), (stmt, column))                                         \
@@ -91,6 +93,7 @@
      void (*inverse)(sqlite3_context*, int, sqlite3_value**), void (*destroy)(void*)),                                           \
     (db, name, arguments, encoding, app, step, final, value, inverse, destroy))                                                  \
   X(int, sqlite3_overload_function, (sqlite3 * db, const char* name, int arguments), (db, name, arguments))                      \
+  X(void, sqlite3_result_error_code, (sqlite3_context * context, int code), (context, code))                                     \
   X(void*, sqlite3_user_data, (sqlite3_context * context), (context))                                                            \
   X(int, sqlite3_create_collation,                                                                                               \
     (sqlite3 * db, const char* name, int encoding, void* app, int (*compare)(void*, int, const void*, int, const void*)),        \

@@ -16,6 +16,8 @@ namespace ddb::sqlite {
 namespace {
 
 constexpr Duration farewell_max = std::chrono::seconds{1};
+constexpr Duration look_up_interval = std::chrono::seconds{1};
+constexpr size_t databases_kept = 64;  // beyond, closed ones are forgotten
 
 /// Of codec::system_table: keys that are locked, and never written.
 constexpr uint64_t database_locks = 3;
@@ -73,8 +75,12 @@ Result<void> use_keys() {
 
 }  // namespace
 
-ClusterClient::ClusterClient(const client::ClusterOptions& options)
-    : loop_lock_{loop_}, gateway_{loop_, options}, forks_{forks} {}
+ClusterClient::ClusterClient(std::string oracles, const client::ClusterOptions& options)
+    : oracles_{std::move(oracles)}, loop_lock_{loop_}, gateway_{loop_, options}, forks_{forks} {
+  const NoSignals quiet;
+  keeper_ = std::thread{[this] { loop_lock_.look_after(); }};
+  pthread_setname_np(keeper_.native_handle(), "ddb-sqlite");
+}
 ClusterClient::~ClusterClient() = default;
 
 Result<std::shared_ptr<ClusterClient>> ClusterClient::find(const std::string& oracles) {
@@ -86,41 +92,63 @@ Result<std::shared_ptr<ClusterClient>> ClusterClient::find(const std::string& or
   if (auto used = use_keys(); !used) return std::unexpected(used.error());
   client::ClusterOptions options;
   options.oracles = *std::move(addresses);
-  std::shared_ptr<ClusterClient> made{new ClusterClient{options}};
-  if (auto started = made->start(); !started) {
-    // Leaked on purpose: its requests may still be in flight.
-    new std::shared_ptr<ClusterClient>{std::move(made)};
-    started.error().message = "no answer from the cluster of " + oracles + ": " + started.error().message;
-    return std::unexpected(started.error());
-  }
-  home = std::move(made);
+  home.reset(new ClusterClient{oracles, options});
   return home;
 }
 
-Result<void> ClusterClient::start() {
-  const NoSignals quiet;
-  const LoopGuard loop_lock{loop_lock_};
-  if (auto opened = gateway_.open(); !opened) {
-    loop_lock_.stop();
-    return opened;
-  }
-  keeper_ = std::thread{[this] { loop_lock_.look_after(); }};
-  pthread_setname_np(keeper_.native_handle(), "ddb-sqlite");
-  return {};
-}
-
 Result<Seat> ClusterClient::open(const std::string& database, sql::SessionOptions options) {
-  Seat seat;
-  if (!database.empty()) {
-    bool is_new = false;
-    auto found = gateway_.others().find(database, is_new);
-    if (!found) return std::unexpected(found.error());
-    seat.database = *std::move(found);
-  }
-  auto session = seat.database ? gateway_.session_in(*seat.database, std::move(options)) : gateway_.session(std::move(options));
+  if (databases_.size() > databases_kept)
+    std::erase_if(databases_, [](const auto& one) { return one.second.use_count() == 1 && one.second->open.expired(); });
+  std::shared_ptr<SharedDatabase>& shared = databases_[database];
+  if (!shared) shared = std::make_shared<SharedDatabase>(SharedDatabase{.name = database});
+  Seat seat{.database = nullptr, .shared = shared, .kv = std::make_unique<SessionKv>(gateway_.kv()), .session = nullptr};
+  auto opened = open_database(*seat.shared);
+  if (!opened && opened.error().code == Code::unavailable)
+    opened.error().message = "no answer from the cluster of " + oracles_ + ": " + opened.error().message;
+  if (!opened) return std::unexpected(opened.error());
+  seat.database = *std::move(opened);
+  auto session = gateway_.session_in(*seat.database, *seat.kv, std::move(options));
   if (!session) return std::unexpected(session.error());
   seat.session = *std::move(session);
   return seat;
+}
+
+/// A database is neither dropped nor renamed while this process has its lease. The gateway keeps it open for two seconds after a look-up.
+Result<std::shared_ptr<gateway::OpenDatabase>> ClusterClient::open_database(SharedDatabase& shared) {
+  const Instant now = net::Loop::now();
+  if (auto known = shared.open.lock(); known && known->is_open() && now - shared.looked_up < look_up_interval) return known;
+  auto found = shared.name.empty() ? nullptr : gateway_.open_other(shared.name);
+  if (found && !*found) found = main();
+  if (!found) return found;
+  if (shared.open.lock() != *found) shared.writers.reset();
+  shared.open = *found;
+  shared.looked_up = now;
+  return found;
+}
+
+Result<std::shared_ptr<gateway::OpenDatabase>> ClusterClient::main() {
+  while (opens_main_ && gateway_.sleep(std::chrono::milliseconds{1})) {  // another thread does
+  }
+  if (main_) return main_;
+  opens_main_ = true;
+  const auto opened = gateway_.open();
+  opens_main_ = false;
+  if (!opened) return std::unexpected(opened.error());
+  main_.reset(&gateway_.main(), [](gateway::OpenDatabase*) {});
+  return main_;
+}
+
+Result<Writers> ClusterClient::writers(const Seat& seat) {
+  SharedDatabase& shared = *seat.shared;
+  if (shared.writers) return *shared.writers;
+  const auto stored = read_writers(seat.database->meta());
+  if (!stored) return std::unexpected(stored.error());
+  if (shared.writers) return *shared.writers;  // another thread was faster
+  shared.writers = stored->writers;
+  seat.database->watch(writers_key, stored->read_at.next(), [weak = std::weak_ptr{seat.shared}](BytesView value) {
+    if (const auto watched = weak.lock()) watched->writers = decode_writers(value);
+  });
+  return stored->writers;
 }
 
 Result<std::unique_ptr<env::KvTxn>> ClusterClient::lock_database(const std::string& database, Duration wait,

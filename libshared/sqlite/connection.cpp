@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/catalog/database_numbers.hpp"
+#include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
@@ -30,6 +31,20 @@ std::string same_key(const sql::Table& table) {
     if (column != nullptr) columns += (columns.empty() ? "" : ", ") + table.name + "." + column->name;
   }
   return "UNIQUE constraint failed: " + columns;
+}
+
+bool is_same_temporary_key(sqlite3* inner, const std::string& message) {
+  constexpr std::string_view prefix = "UNIQUE constraint failed: ";
+  const size_t dot = message.find('.');
+  if (!message.starts_with(prefix) || dot == std::string::npos) return false;
+  const std::string table = message.substr(prefix.size(), dot - prefix.size());
+  const auto query = sql::Query::prepare(inner, "PRAGMA temp.table_info(" + sql::quote_name(table) + ")");
+  std::map<int64_t, std::string> key;  // by position
+  while (query && query->step() == SQLITE_ROW)
+    if (query->integer(5) > 0) key[query->integer(5)] = query->text(1);
+  std::string columns;
+  for (const auto& [position, column] : key) columns += (columns.empty() ? "" : ", ") + table + "." + column;
+  return message.substr(prefix.size()) == columns;
 }
 
 }  // namespace
@@ -124,13 +139,44 @@ bool Connection::is_temporary(const std::string& name) {
 
 Mirror& Connection::fitted_mirror() {
   if (const auto now = schema()) (void)with_inner([&](sqlite3* inner) { mirror_.fit(*now, inner); });
+  if (hooks.authorizer.authorize != nullptr) {
+    expire_verdicts();
+    mirror_.keep_foreign_keys(judged_under_.second);
+  }
   return mirror_;
+}
+
+void Connection::expire_verdicts() {
+  if (hooks.authorizer.authorize == nullptr) return;
+  (void)with_session([&](sql::Session& session) -> Result<void> {
+    Answer keys;
+    if (!session.execute("PRAGMA foreign_keys", {}, keys)) return {};
+    const std::pair now{session.present_schema(), std::get<int64_t>(keys.at(0, 0)) != 0};
+    if (std::exchange(judged_under_, now) != now) ++hooks.authorizers;
+    return {};
+  });
+}
+
+Result<int64_t> Connection::data_version() {
+  Result<int64_t> version;
+  const auto asked = with_inner([&](sqlite3*) { version = look_at_data(); });
+  return asked ? version : std::unexpected(asked.error());
+}
+
+/// As in a file, a transaction that has read does not see later commits.
+Result<int64_t> Connection::look_at_data() {
+  const Timestamp snapshot = seat_.kv->snapshot();
+  const auto at = snapshot ? Result<Timestamp>{snapshot} : seat_.kv->now();
+  if (!at) return std::unexpected(at.error());
+  return data_version_.look(*seat_.kv, *at, seat_.database->catalog().schema());
 }
 
 Trouble Connection::trouble(const sql::SqlError& error) {
   Trouble found = trouble_of(error);
+  if (function_code != 0 && !is_passing(error)) found.code = std::exchange(function_code, 0);
   if (found.code != SQLITE_CONSTRAINT_UNIQUE) return found;
-  (void)with_inner([&](sqlite3*) {
+  (void)with_inner([&](sqlite3* inner) {
+    if (is_same_temporary_key(inner, found.message)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
     const auto present = seat_.session->present_schema();
     for (const auto& [id, table] : present->tables)
       if (found.message.contains(table.name) && found.message == same_key(table)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
@@ -150,6 +196,7 @@ int Connection::open(const std::string& path, const Stub& stub, int flags, bool 
   built_in.give_to(made->modules, *outer);
   made->read_only = read_only || access == SQLITE_OPEN_READONLY;
   made->watch_progress(0, nullptr, nullptr);
+  made->relay_hooks();
   const Trouble trouble = made->enter(stub);
   return hand_over(std::move(made), trouble);
 }
@@ -187,6 +234,7 @@ Trouble Connection::enter(const Stub& stub) {
   options.read_only = read_only;
   options.watcher = &rows_;
   options.yield = [this] { ask_progress(); };
+  options.triggers_run = [this](sql::TriggerPass pass) { only_looks = pass == sql::TriggerPass::looks; };
   options.extend = [this](sqlite3* inner) -> Result<void> {
     inner_ = inner;
     return {};
@@ -194,7 +242,15 @@ Trouble Connection::enter(const Stub& stub) {
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
-  database_ = stub.database;
+  seat_.kv->on_commit = [this](Timestamp at) { data_version_.note_own_commit(at); };
+  write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
+  BoundPointers::add_function(inner_);
+  sql::register_list_table(inner_, "pragma_data_version", "data_version",
+                           [this]() -> Result<std::shared_ptr<const sql::ListRows>> {
+                             const auto version = look_at_data();
+                             if (!version) return std::unexpected(version.error());
+                             return sql::list_of({{*version}});
+                           });
   return {};
 }
 

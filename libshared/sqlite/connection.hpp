@@ -17,6 +17,8 @@
 #include "sqlite/attached_databases.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/cluster_client.hpp"
+#include "sqlite/data_version.hpp"
+#include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
 #include "sqlite/history.hpp"
@@ -24,10 +26,13 @@
 #include "sqlite/mirror.hpp"
 #include "sqlite/modules.hpp"
 #include "sqlite/open_changes.hpp"
+#include "sqlite/pointers.hpp"
 #include "sqlite/reentrancy_guard.hpp"
 #include "sqlite/row_log.hpp"
+#include "sqlite/savepoints.hpp"
 #include "sqlite/statement_cache.hpp"
 #include "sqlite/stub.hpp"
+#include "sqlite/write_lock.hpp"
 
 namespace ddb::sqlite {
 
@@ -50,6 +55,7 @@ struct Statement {
   size_t width = 0;                              // columns that the SELECT has
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
+  BoundPointers pointers{};
 };
 
 /// When the program is willing to wait for others.
@@ -62,7 +68,7 @@ struct Patience {
 /// What a program wants to be told.
 struct Hooks {
   Authorizer authorizer;
-  unsigned authorizers = 0;  // how many the program has set
+  unsigned authorizers = 0;  // rises when a statement has to be judged again: for a new authorizer, schema or setting
   struct {
     void (*hook)(void*, int, const char*, const char*, sqlite3_int64) = nullptr;
     void* app = nullptr;
@@ -144,7 +150,7 @@ class Connection {
   /// Repeated as long as others disturb it, the program is patient, and cannot tell.
   sql::SqlResult<sql::StatementResult> run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   /// `body`, in which modules run statements, is one statement for the program: it has one snapshot, happens whole or not at all, and is
-  /// repeated as run() repeats. `writes`: it may change rows, so it takes the lock of BEGIN IMMEDIATE until its transaction ends.
+  /// repeated as run() repeats. `writes`: it may change rows, so it takes the write lock until its transaction ends.
   sql::SqlResult<sql::StatementResult> run_as_one(bool writes, const std::function<sql::SqlResult<sql::StatementResult>()>& body);
   /// The schema as far as it is known here, with all that is committed about this statement. nullptr: there is no session.
   std::shared_ptr<const sql::Schema> schema_for(std::string_view sql);
@@ -152,6 +158,12 @@ class Connection {
   Result<std::shared_ptr<const sql::Schema>> schema();
   /// The session has a temporary object of this name; empty: any.
   bool is_temporary(const std::string& name);
+  /// As PRAGMA data_version.
+  Result<int64_t> data_version();
+  /// Before a prepared statement runs. As in SQLite, the authorizer hears of it again if it may do something else now.
+  void expire_verdicts();
+  /// SQLite runs a statement about attached databases by itself. The program's hooks hear how that ends.
+  int step_attached(sqlite3_stmt* stmt);
   /// With SQLite's extended code, as far as the schema tells it.
   Trouble trouble(const sql::SqlError& error);
   /// Anything else in the session.
@@ -202,9 +214,10 @@ class Connection {
   int functions_running = 0;  // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;
+  int function_code = 0;    // what such a function has given to sqlite3_result_error_code() in the last statement
+  bool only_looks = false;  // the session runs a change only to learn which rows it needs
   std::string journal_mode = "delete";
-  int64_t data_version = 0;
-  std::map<int, int> limits;  // by number: what the program has set, and nobody keeps
+  std::map<int, int> limits;  // by number: what the program has lowered
   bool read_only = false;
   bool query_only = false;  // as the session has it
   int error_offset = -1;    // of the last prepare
@@ -229,6 +242,9 @@ class Connection {
   Ran run_hooked(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   Ran run_reported(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void report(const RowChange& change, bool replaced);
+  sql::SqlResult<void> ask_commit_hook();
+  bool has_written_attached() const;
+  void relay_hooks();
   // connection_modules.cpp:
   Ran control(std::string_view sql);
   sql::SqlResult<void> begin_as_one(bool alone, bool writes, Duration wait);
@@ -236,15 +252,27 @@ class Connection {
   void take_back(size_t steps);
   // connection_repeat.cpp:
   Ran run_plain(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
-  Ran run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
-  Ran attempt(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer, Duration wait);
+  struct Request {
+    std::string_view sql;
+    std::span<const sql::Parameter> parameters;
+    Effect effect;
+  };
+  Effect effect_here(std::string_view sql) const;
+  Ran run_patiently(const Request& request, Answer& answer);
+  Ran attempt(const Request& request, Answer& answer, const Attempts& attempts);
+  Ran execute(const Request& request, Answer& answer);
+  sql::SqlResult<Duration> lock_for(const Request& request, const Attempts& attempts);
+  sql::SqlResult<void> take_write_lock(Duration wait);
+  void break_transaction();
+  void end_statement(Effect effect, const Answer& answer);
   sql::SqlResult<void> resume();
   Ran give_up(std::string_view sql);
   Duration patience_left(Instant began) const;
   /// After `error`, with the loop lock: whether to try once more. Waits first, if that is due.
   bool tries_again(const sql::SqlError& error, Attempts& attempts);
   bool wait(int times, Instant began);
-  void take_counts(std::string_view sql, const Ran& result);
+  void take_counts(const Request& request, const Ran& result);
+  Result<int64_t> look_at_data();
   Ran run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void ask_progress();
   bool is_interrupted() const;
@@ -255,8 +283,7 @@ class Connection {
   sqlite3* inner_ = nullptr;
   std::string unopened_;  // why there is no session
   std::shared_ptr<ClusterClient> home_;
-  std::string database_;  // its name in the cluster
-  RowLog rows_;           // outlives the session
+  RowLog rows_;  // outlives the session
   Seat seat_;
   bool busy_ = false;  // with the loop lock: a statement runs
   History history_;
@@ -266,8 +293,15 @@ class Connection {
   ///                       broken -other answers-> lost          broken, lost -ROLLBACK-> whole
   enum class Health : uint8_t { whole, broken, lost };
   Health health_ = Health::whole;
-  std::unique_ptr<env::KvTxn> write_lock_;  // of BEGIN IMMEDIATE, see Home::lock_database()
-  int64_t uncounted_changes_ = 0;           // that the session has counted, and the program is not to
+  std::unique_ptr<WriteLock> write_lock_;  // as long as there is a session
+  bool keeps_lock_ = false;                // the transaction never lends it
+  /// The committed schema before the transaction's first definition; nullptr: it has none.
+  std::shared_ptr<const sql::Schema> before_definitions_;
+  Savepoints savepoints_;
+  DataVersion data_version_;
+  bool steps_attached_ = false;
+  std::pair<std::shared_ptr<const sql::Schema>, bool> judged_under_;  // with foreign keys
+  int64_t uncounted_changes_ = 0;                                     // that the session has counted, and the program is not to
 
   std::atomic<int64_t> changes_ = 0, total_changes_ = 0, last_insert_rowid_ = 0;
   std::atomic<bool> in_transaction_ = false;

@@ -40,26 +40,72 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
     return run_plain(what, {}, none);
   };
   const sql::Head head = sql::parse_statement(sql).head;
-  const sql::StatementKind kind = head.kind;
   const bool open = in_transaction_;
+  bool writes = false;
+  (void)with_inner([&](sqlite3*) { writes = is_write(effect_here(sql)) && head.kind != sql::StatementKind::begin; });
   // A change outside of a transaction gets one, so that the program is asked between the change and its commit.
-  const bool alone = !open && may_write(head) && hooks.commit.hook != nullptr;
-  const bool ends = open && kind == sql::StatementKind::commit;
+  const bool alone = !open && writes && hooks.commit.hook != nullptr;
+  const bool ends = open && (head.kind == sql::StatementKind::commit || savepoints_.commits(head));
   Ran result = alone ? unhooked("BEGIN") : Ran{};
   if (result && !ends) result = run_reported(sql, parameters, answer);
-  const bool commits = result && (alone || ends);
-  const bool asks = commits && hooks.commit.hook != nullptr && state_ == SQLITE_TXN_WRITE;
-  const bool refused = asks && hooks.commit.hook(hooks.commit.app) != 0;
-  if (refused) {
-    result = std::unexpected(sql::SqlError{{Code::failed, std::string{commit_refused}, {}, {}}, "23000", std::nullopt});
-  } else if (commits) {
-    Ran committed = unhooked("COMMIT");
-    if (!committed || ends) result = std::move(committed);
+  const bool keeps_rows = !result && changes_rows(head.kind) && keeps_changes(sql, result.error(), changes_);
+  bool committed = !open && !alone && (result || keeps_rows);
+  if (ends || (alone && in_transaction_ && (result || keeps_rows))) {
+    const auto allowed = ask_commit_hook();
+    Ran ended = allowed ? unhooked(ends ? sql : "COMMIT") : std::unexpected(allowed.error());
+    if (!allowed && allowed.error().error.message == commit_refused) (void)unhooked("ROLLBACK");
+    committed = ended.has_value();
+    if (!committed && alone && changes_rows(head.kind)) uncount_last_change();
+    if (!committed || ends) result = std::move(ended);
   }
-  if (in_transaction_ && (refused || alone)) (void)unhooked("ROLLBACK");
-  const bool rolled_back = (open || may_write(head)) && !in_transaction_ && (!result || kind == sql::StatementKind::rollback);
-  if (rolled_back && hooks.rollback.hook != nullptr) hooks.rollback.hook(hooks.rollback.app);
+  if (alone && in_transaction_) (void)unhooked("ROLLBACK");
+  // SQLite refuses a wrong definition when it is prepared, before any transaction.
+  const bool has_begun =
+      writes && !result && !is_passing(result.error()) && (changes_rows(head.kind) || result.error().sqlstate.starts_with("23"));
+  if ((open || has_begun) && !in_transaction_ && !committed && hooks.rollback.hook != nullptr)
+    hooks.rollback.hook(hooks.rollback.app);
   return result;
+}
+
+/// As in SQLite, the hook hears of no commit that a deferred foreign key refuses.
+sql::SqlResult<void> Connection::ask_commit_hook() {
+  if (hooks.commit.hook == nullptr || (state_ != SQLITE_TXN_WRITE && !has_written_attached())) return {};
+  const auto checked = use([&] { return seat_.session->check_deferred(); }, [](sql::SqlError error) { return error; });
+  if (!checked && checked.error().sqlstate.starts_with("23")) return checked;
+  if (hooks.commit.hook(hooks.commit.app) == 0) return {};
+  return std::unexpected(sql::SqlError{{Code::failed, std::string{commit_refused}, {}, {}}, "23000", std::nullopt});
+}
+
+bool Connection::has_written_attached() const {
+  for (int i = 2; const char* const name = sqlite3_db_name(outer_, i); ++i)  // after main and temp
+    if (own.sqlite3_txn_state(outer_, name) == SQLITE_TXN_WRITE) return true;
+  return false;
+}
+
+int Connection::step_attached(sqlite3_stmt* stmt) {
+  const Guard guard{outer_};
+  const bool before = std::exchange(steps_attached_, !in_transaction_);
+  const int code = beside.step(*this, stmt);
+  steps_attached_ = before;
+  if (code != SQLITE_ROW && code != SQLITE_DONE && changes_rows(sql::parse_statement(own.sqlite3_sql(stmt)).head.kind))
+    changes_ = own.sqlite3_changes64(outer_);
+  return code;
+}
+
+/// The outer connection also commits for the library, and after the cluster: the program hears only of its own statements outside of a
+/// transaction.
+void Connection::relay_hooks() {
+  const auto commit = [](void* data) {
+    const auto& self = *static_cast<const Connection*>(data);
+    const bool asks = self.steps_attached_ && self.hooks.commit.hook != nullptr && self.has_written_attached();
+    return asks ? self.hooks.commit.hook(self.hooks.commit.app) : 0;
+  };
+  const auto rollback = [](void* data) {
+    const auto& self = *static_cast<const Connection*>(data);
+    if (self.steps_attached_ && self.hooks.rollback.hook != nullptr) self.hooks.rollback.hook(self.hooks.rollback.app);
+  };
+  own.sqlite3_commit_hook(outer_, commit, this);
+  own.sqlite3_rollback_hook(outer_, rollback, this);
 }
 
 }  // namespace ddb::sqlite

@@ -49,13 +49,14 @@ Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& 
 sql::SqlResult<void> Connection::begin_as_one(bool alone, bool writes, Duration wait) {
   if (const auto begun = alone ? control("BEGIN") : Ran{}; !begun) return std::unexpected(begun.error());
   const auto lock_and_resume = [&]() -> sql::SqlResult<void> {
-    if (writes && !write_lock_ && health_ != Health::lost) {
-      auto locked = home_->lock_database(database_, wait, interrupts.asked());
-      if (!locked) return std::unexpected(sql::to_sql_error(locked.error()));
-      write_lock_ = *std::move(locked);
+    if (writes && health_ != Health::lost) {
+      write_lock_->begin_statement();
+      if (auto locked = take_write_lock(wait); !locked) return locked;
+      keeps_lock_ = true;
+      state_ = SQLITE_TXN_WRITE;
     }
     auto resumed = resume();
-    if (health_ == Health::lost) write_lock_.reset();
+    if (health_ == Health::lost) write_lock_->release();
     return resumed;
   };
   if (auto ready = use(lock_and_resume, [](sql::SqlError error) { return error; }); !ready) return ready;

@@ -27,26 +27,80 @@ bool ends_work(std::string_view sql) {
   return kind == commit || kind == release || kind == rollback || kind == rollback_to;
 }
 
+/// Applies the program's limits on values for a scope. They do not hold for the SQL with which the session prepares its connection.
+class ValueLimits {
+ public:
+  ValueLimits(sqlite3* inner, const std::map<int, int>& limits) : inner_{inner} {
+    for (const auto& [id, value] : limits) {
+      if (id == SQLITE_LIMIT_LENGTH || id == SQLITE_LIMIT_LIKE_PATTERN_LENGTH || id == SQLITE_LIMIT_TRIGGER_DEPTH)
+        before_[id] = own.sqlite3_limit(inner, id, std::min(value, own.sqlite3_limit(inner, id, -1)));
+    }
+  }
+  ~ValueLimits() {
+    for (const auto& [id, value] : before_) own.sqlite3_limit(inner_, id, value);
+  }
+  ValueLimits(const ValueLimits&) = delete;
+  ValueLimits& operator=(const ValueLimits&) = delete;
+
+ private:
+  sqlite3* const inner_;
+  std::map<int, int> before_;
+};
+
 }  // namespace
+
+Effect Connection::effect_here(std::string_view sql) const {
+  const Effect effect = effect_of(sql, *seat_.session, inner_);
+  const bool is_refused = (read_only && needs_write_lock(effect)) || (query_only && is_write(effect));
+  return is_refused ? Effect::none : effect;
+}
 
 Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const auto body = [&] {
     if (!open_changes.is_stepping()) interrupts.forget();
-    Ran result = run_patiently(sql, parameters, answer);
-    take_counts(sql, result);
-    if (!in_transaction_ || health_ == Health::lost) write_lock_.reset();
-    rows_.keep_rowids(in_transaction_);
+    write_lock_->begin_statement();
+    const Request request{sql, parameters, effect_here(sql)};
+    Ran result = run_patiently(request, answer);
+    take_counts(request, result);
+    end_statement(request.effect, answer);
     return result;
   };
   return use(body, [](sql::SqlError error) { return error; });
 }
 
-Connection::Ran Connection::run_patiently(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
+void Connection::end_statement(Effect effect, const Answer& answer) {
+  SessionKv& kv = *seat_.kv;
+  if (in_transaction_ && health_ != Health::lost) {
+    kv.end_statement(!answer.columns().empty());
+    keeps_lock_ = keeps_lock_ || (effect > Effect::changes && write_lock_->is_held());
+    using enum WriteLock::Lending;
+    const bool keeps = keeps_lock_ || seat_.shared->writers == Writers::single || kv.exposure() == SessionKv::Exposure::rows;
+    const bool is_safe = kv.exposure() == SessionKv::Exposure::none && !rows_.drew_autoincrement();
+    write_lock_->end_statement(keeps ? never : is_safe ? when_idle : within_thread);  // WL3, WL4
+  } else {
+    if (before_definitions_)
+      data_version_.note_own_definitions(std::exchange(before_definitions_, nullptr), seat_.database->catalog().schema());
+    write_lock_->end_transaction();
+    kv.forget_reads();
+    keeps_lock_ = false;
+  }
+  rows_.keep_rowids(in_transaction_);
+}
+
+Connection::Ran Connection::run_patiently(const Request& request, Answer& answer) {
+  const std::string_view sql = request.sql;
   if (health_ != Health::whole && sql::parse_statement(sql).head.kind == sql::StatementKind::rollback) return give_up(sql);
+  if (request.effect == Effect::grants) {
+    const auto main = home_->main();
+    if (!main) return std::unexpected(sql::to_sql_error(main.error()));
+    if (*main != seat_.database) seat_.session->find_roles_in((*main)->catalog());
+  }
+  const bool has_written = write_lock_->is_held() || write_lock_->is_lent();
   for (Attempts attempts;;) {
     if (is_interrupted() && !ends_work(sql)) return std::unexpected(interrupt_error());
     answer.clear();
-    Ran result = attempt(sql, parameters, answer, std::max(patience_left(attempts.began), least_wait));
+    Ran result = attempt(request, answer, attempts);
+    if (!result && !has_written && is_passing(result.error())) write_lock_->release();  // WL5
     if (result || !tries_again(result.error(), attempts)) return result;
   }
 }
@@ -56,14 +110,84 @@ bool Connection::tries_again(const sql::SqlError& error, Attempts& attempts) {
   return (attempts.failed++ < repeats_min && is_conflict(error)) || wait(attempts.waits++, attempts.began);
 }
 
-Connection::Ran Connection::attempt(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer,
-                                    Duration wait) {
+/// Takes the write lock if the statement needs it, and returns how long the statement may wait for a row.
+sql::SqlResult<Duration> Connection::lock_for(const Request& request, const Attempts& attempts) {
+  const auto wait = [&](Duration least) {
+    return std::max(patience_left(attempts.began), attempts.waits == 0 ? least : least_wait);
+  };
+  WriteLock& lock = *write_lock_;
+  if (health_ == Health::lost || request.effect == Effect::rolls_back) return wait(least_wait);
+  if (lock.is_held() || lock.is_lent()) {
+    if (auto taken = take_write_lock(wait(WriteLock::least_wait_of_writer)); !taken) return std::unexpected(taken.error());
+    return wait(seat_.shared->writers == Writers::turns ? WriteLock::least_wait_for_row : least_wait);
+  }
+  if (request.effect == Effect::queries && in_transaction_ && state_ == SQLITE_TXN_NONE && !read_only && !query_only)
+    lock.take_early(request.sql);
+  if (!needs_write_lock(request.effect)) return wait(least_wait);
+  const auto writers = lock.writers();
+  if (!writers) return std::unexpected(sql::to_sql_error(writers.error()));
+  if (*writers == Writers::concurrent && request.effect != Effect::locks) {
+    seat_.database->catalog().row_ids().end_turns();
+    return wait(least_wait);
+  }
+  const bool may_be_lent = *writers == Writers::turns;
+  if (auto taken = take_write_lock(wait(may_be_lent ? WriteLock::least_wait : least_wait)); !taken)
+    return std::unexpected(taken.error());
+  return may_be_lent && request.effect == Effect::changes ? least_wait : wait(least_wait);  // WL5
+}
+
+/// WL1, WL5.
+sql::SqlResult<void> Connection::take_write_lock(Duration wait) {
+  WriteLock& lock = *write_lock_;
+  if (lock.is_held()) return {};
+  const sql::Session& session = *seat_.session;
+  const bool is_current = lock.is_early();
+  const bool may_give_way = wait > WriteLock::least_wait && session.has_locks() && history_.is_whole();
+  auto taken = lock.take(may_give_way ? WriteLock::least_wait : wait);
+  if (!taken && may_give_way && taken.error().code == Code::busy) {
+    break_transaction();
+    taken = lock.take(wait - WriteLock::least_wait);
+  }
+  if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
+  if (is_current || !seat_.kv->snapshot()) return {};
+  const bool has_old_schema =
+      !before_definitions_ && session.present_schema()->version != seat_.database->catalog().schema()->version;
+  if ((has_old_schema && history_.is_whole()) || !seat_.kv->move_to_present()) break_transaction();
+  return {};
+}
+
+void Connection::break_transaction() {
+  seat_.session->rollback();
+  health_ = Health::broken;
+}
+
+Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   sql::Session& session = *seat_.session;
-  session.lock_timeout(wait);
+  const int64_t rowid = last_insert_rowid_;
+  session.set_last_insert_rowid(rowid);
+  function_code = 0;
+  if (request.effect == Effect::defines && !before_definitions_) before_definitions_ = seat_.database->catalog().schema();
+  std::optional<ValueLimits> limited;
+  if (const auto about = limits.empty() ? std::unexpected(sql::SqlError{}) : session.describe(request.sql)) {
+    if (about->kind == sql::StatementKind::select || changes_rows(about->kind)) limited.emplace(inner_, limits);
+  }
+  Ran result = history_.run(session, request.sql, request.parameters, answer);
+  only_looks = false;
+  // As in SQLite, an INSERT that fails has set it, too.
+  const bool has_inserted = result ? changes_rows(result->kind) : !is_passing(result.error());
+  if (has_inserted && session.last_insert_rowid() != rowid) last_insert_rowid_ = session.last_insert_rowid();
+  return result;
+}
+
+Connection::Ran Connection::attempt(const Request& request, Answer& answer, const Attempts& attempts) {
+  sql::Session& session = *seat_.session;
+  const auto row_wait = lock_for(request, attempts);
+  if (!row_wait) return std::unexpected(row_wait.error());
+  session.lock_timeout(*row_wait);
   if (auto resumed = resume(); !resumed) return std::unexpected(resumed.error());
   const bool open = session.in_transaction();
   const size_t drawn = rows_.mark();
-  Ran result = history_.run(session, sql, parameters, answer);
+  Ran result = execute(request, answer);
   if (failed_within) {
     result = std::unexpected(*std::exchange(failed_within, std::nullopt));
     history_.forget_last();
@@ -76,16 +200,7 @@ Connection::Ran Connection::attempt(std::string_view sql, std::span<const sql::P
   }
   if (!result && is_interrupt(result.error())) history_.forget_last();  // a repetition would not fail
   if (!session.in_transaction()) history_.clear();
-  if (open || !history_.is_immediate() || read_only) return result;
-  // The session has read nothing yet, so it will see what the last holder has committed.
-  auto locked = home_->lock_database(database_, wait, interrupts.asked());
-  if (locked) {
-    write_lock_ = *std::move(locked);
-    return result;
-  }
-  session.rollback();
-  history_.clear();
-  return std::unexpected(sql::to_sql_error(locked.error()));
+  return result;
 }
 
 /// Repeats a broken transaction up to where the program believes it to be.
@@ -131,18 +246,23 @@ bool Connection::wait(int times, Instant began) {
 }
 
 /// Only a change sets the counts, because the program and attached databases set them, too.
-void Connection::take_counts(std::string_view sql, const Ran& result) {
+void Connection::take_counts(const Request& request, const Ran& result) {
+  using enum sql::StatementKind;
   const sql::Session& session = *seat_.session;
-  const bool changed = result && changes_rows(result->kind);
-  if (changed || (!result && health_ == Health::whole)) changes_ = session.changes();
+  const sql::StatementKind kind = result ? result->kind : empty;
+  if (changes_rows(kind)) changes_ = session.changes();
+  if (!result && !is_passing(result.error()) && changes_rows(sql::parse_statement(request.sql).head.kind))
+    changes_ = request.effect == Effect::changes ? session.changes() : 0;
   total_changes_ = session.total_changes() - uncounted_changes_;
-  if (changed && result->kind == sql::StatementKind::insert && result->changes > 0)
-    last_insert_rowid_ = result->last_insert_rowid;
+  if (kind == savepoint || kind == release || kind == rollback_to)
+    savepoints_.follow(sql::parse_statement(request.sql).head, in_transaction_);
   in_transaction_ = session.in_transaction() || health_ != Health::whole;
-  const bool sets = result && result->kind == sql::StatementKind::pragma && may_write(sql::parse_statement(sql).head);
-  const bool writes = write_lock_ != nullptr || sets || (result && may_write(result->kind));
-  const bool reads = result && result->kind == sql::StatementKind::select;
-  const int reached = writes ? SQLITE_TXN_WRITE : reads ? SQLITE_TXN_READ : SQLITE_TXN_NONE;
+  if (!in_transaction_) savepoints_.end_transaction();
+  const bool has_run = result || !is_passing(result.error());
+  const int reached = !has_run                            ? SQLITE_TXN_NONE
+                      : is_write(request.effect)          ? SQLITE_TXN_WRITE
+                      : request.effect == Effect::queries ? SQLITE_TXN_READ
+                                                          : SQLITE_TXN_NONE;
   state_ = in_transaction_ ? std::max(state_.load(), reached) : SQLITE_TXN_NONE;
 }
 

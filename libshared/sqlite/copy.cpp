@@ -166,7 +166,14 @@ sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_v
   if (!vacuum) return no(vacuum.error());
   std::vector<sql::ValueView> values;
   for (const sql::Parameter& argument : arguments) values.push_back(codec::to_view(argument.value));
-  if (const auto written = vacuum->run(values); !written) return no(written.error());
+  // SQLite asks the authorizer when it attaches the new file.
+  const Authorizer& authorizer = from.hooks.authorizer;
+  const auto ask = [](void* data, int action, const char* file, const char* b, const char* c, const char* d) {
+    const auto& program = *static_cast<const Authorizer*>(data);
+    return action == SQLITE_ATTACH ? program.authorize(program.app, action, file, b, c, d) : SQLITE_OK;
+  };
+  if (authorizer.authorize != nullptr) own.sqlite3_set_authorizer(copy.get(), ask, const_cast<Authorizer*>(&authorizer));
+  if (const auto written = vacuum->run(values); !written) return std::unexpected(to_error(trouble_at(copy.get())));
   return sql::StatementResult{.kind = sql::StatementKind::other, .tag = "VACUUM"};
 }
 

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "sql/parse/head.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/reentrancy_guard.hpp"
 
@@ -14,7 +15,7 @@ struct State {
   std::string_view part;  // of the message; empty: any
   int code;
 };
-constexpr std::array<State, 24> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_ROWID},
+constexpr std::array<State, 25> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_ROWID},
                                         {"23505", "", SQLITE_CONSTRAINT_UNIQUE},
                                         {"23502", "", SQLITE_CONSTRAINT_NOTNULL},
                                         {"23503", "", SQLITE_CONSTRAINT_FOREIGNKEY},
@@ -33,6 +34,7 @@ constexpr std::array<State, 24> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_RO
                                         {"08006", "", SQLITE_IOERR},
                                         {"53100", "", SQLITE_FULL},
                                         {"54000", "", SQLITE_TOOBIG},
+                                        {"42704", "no such collation", SQLITE_ERROR_MISSING_COLLSEQ},
                                         {"53200", "", SQLITE_NOMEM},
                                         {"07001", "", SQLITE_RANGE},
                                         {"25006", "", SQLITE_READONLY},
@@ -54,7 +56,7 @@ std::string in_words(const sql::SqlError& error, int code) {
     return message;
   }
   if (message.contains(" tables are not supported: ")) return message + ": create it in temp, or in an attached file";
-  const bool own = !error.error.hint.empty() && (code == SQLITE_ERROR || code == SQLITE_IOERR || code == SQLITE_FULL);
+  const bool own = !error.error.hint.empty() && ((code & 0xff) == SQLITE_ERROR || code == SQLITE_IOERR || code == SQLITE_FULL);
   return own ? to_string(error.error) : message;
 }
 
@@ -92,6 +94,12 @@ bool is_conflict(const sql::SqlError& error) { return error.sqlstate == "40001" 
 
 bool is_passing(const sql::SqlError& error) {
   return is_conflict(error) || error.sqlstate == "53000" || error.error.code == Code::try_again || error.error.code == Code::busy;
+}
+
+bool keeps_changes(std::string_view sql, const sql::SqlError& error, int64_t changes) {
+  if (!error.sqlstate.starts_with("23")) return false;
+  const bool is_of_row = error.sqlstate != "23503" && error.sqlstate != "23000";  // neither a foreign key nor RAISE()
+  return changes > 0 || (is_of_row && sql::parse_statement(sql).head.dml.on_conflict == sql::OnConflict::fail);
 }
 
 Trouble read_only_trouble() { return {SQLITE_READONLY, sqlite3_errstr(SQLITE_READONLY)}; }

@@ -1,6 +1,7 @@
 // Translates ddb's errors into SQLite's result codes and messages.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -27,6 +28,9 @@ Trouble trouble_at(sqlite3* outer);
 bool is_passing(const sql::SqlError& error);
 /// Of those: another transaction has changed what this one has read, or the two waited for each other.
 bool is_conflict(const sql::SqlError& error);
+
+/// A change that has failed so, and counts so many rows, keeps what it has done: ON CONFLICT FAIL.
+bool keeps_changes(std::string_view sql, const sql::SqlError& error, int64_t changes);
 
 Trouble read_only_trouble();
 sql::SqlError interrupt_error();

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/lexer.hpp"
+#include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
 
 namespace ddb::sqlite {
@@ -31,15 +31,6 @@ bool may_commit(std::string_view sql) {
   return kind == sql::StatementKind::commit || kind == sql::StatementKind::release;
 }
 
-bool begins_with_lock(std::string_view sql) {
-  if (sql.size() < std::string_view{"BEGIN IMMEDIATE"}.size()) return false;
-  const auto tokens = sql::tokenize(sql);
-  const auto is = [&](size_t i, std::string_view word) {
-    return i < tokens.size() && sql::equal_nocase(sql.substr(tokens[i].offset, tokens[i].size), word);
-  };
-  return is(0, "BEGIN") && (is(1, "IMMEDIATE") || is(1, "EXCLUSIVE"));
-}
-
 /// After BEGIN IMMEDIATE nobody else is to change the rows that the program reads.
 auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<const sql::Parameter> parameters,
              Answer& answer) {
@@ -52,25 +43,27 @@ auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<
 sql::SqlResult<sql::StatementResult> History::run(sql::Session& session, std::string_view sql,
                                                   std::span<const sql::Parameter> parameters, Answer& answer) {
   const bool open = session.in_transaction();
+  const int64_t rowid = session.last_insert_rowid();
   auto result = execute(session, immediate_, sql, parameters, answer);
   has_last_ = false;
   if (!session.in_transaction() || (!result && is_passing(result.error()))) return result;
   // A commit that a deferred constraint has refused might succeed when it is repeated, unknown to the program.
   if (!result && may_commit(sql)) return result;
-  if (!open) immediate_ = begins_with_lock(sql);
+  if (!open) immediate_ = sql.size() > std::string_view{"BEGIN "}.size() && begins_with_lock(sql::parse_statement(sql));
   if (bytes_ > bytes_max) return result;
   bytes_ += sql.size() + sizeof(Step);
   for (const auto& one : parameters) bytes_ += size_of(one.value);
   has_last_ = bytes_ <= bytes_max;
-  if (has_last_) steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, digest_of(result, answer)});
+  if (has_last_) steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, rowid, digest_of(result, answer)});
   else steps_ = {};
   return result;
 }
 
 sql::SqlResult<bool> History::repeat(sql::Session& session) {
-  if (steps_.empty() || bytes_ > bytes_max) return false;
+  if (!is_whole()) return false;
   for (const Step& step : steps_) {
     Answer answer;
+    session.set_last_insert_rowid(step.last_insert_rowid);
     const auto result = execute(session, immediate_, step.sql, step.parameters, answer);
     if (session.in_transaction() && digest_of(result, answer) == step.digest) continue;
     const bool failed = !result && (!session.in_transaction() || is_passing(result.error()));

@@ -25,6 +25,8 @@ class History {
   /// Nor what any has since there were so many steps.
   void forget_since(size_t steps);
   size_t steps() const { return steps_.size(); }
+  /// It has all steps, so repeat() may succeed.
+  bool is_whole() const { return !steps_.empty() && bytes_ <= bytes_max; }
   /// The transaction began with BEGIN IMMEDIATE or EXCLUSIVE.
   bool is_immediate() const { return immediate_; }
 
@@ -32,6 +34,7 @@ class History {
   struct Step {
     std::string sql;
     std::vector<sql::Parameter> parameters;
+    int64_t last_insert_rowid = 0;  // before it
     uint64_t digest = 0;
   };
   static constexpr size_t bytes_max = 64 << 20;

@@ -46,6 +46,9 @@ class Mirror {
   /// Those of `inner` have changed.
   void forget() { schema_.reset(); }
 
+  /// The authorizer hears of their checks and actions.
+  void keep_foreign_keys(bool on) const { ::sqlite3_db_config(db_, SQLITE_DBCONFIG_ENABLE_FKEY, on ? 1 : 0, nullptr); }
+
   std::vector<Origin> origins(const std::string& sql) const;
   Verdict judge(const std::string& sql, const Authorizer& authorizer) const;
   /// The statement is too large for a limit that the program has set; by the limits' numbers.

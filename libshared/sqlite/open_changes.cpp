@@ -19,6 +19,12 @@ bool has_subquery(const Statement& statement) {
   return false;
 }
 
+sql::SqlResult<sql::StatementResult> run_in_session(const Statement& statement, Answer& answer) {
+  if (!statement.pointers.any()) return statement.connection.run(statement.sql, statement.arguments, answer);
+  const BoundPointers::Run run{statement.pointers, statement.sql, statement.arguments};
+  return statement.connection.run(run.sql, run.arguments, answer);
+}
+
 }  // namespace
 
 int OpenChanges::step(Statement& statement, sqlite3_stmt* stmt) {
@@ -52,7 +58,7 @@ sql::SqlResult<sql::StatementResult> OpenChanges::run(Statement& statement, Answ
   const bool alone = returns && !statement.instead && !connection_.in_transaction() && connection_.functions_running == 0;
   auto result = alone               ? hold(statement, answer)
                 : statement.instead ? statement.instead(statement, answer)
-                                    : connection_.run(statement.sql, statement.arguments, answer);
+                                    : run_in_session(statement, answer);
   if (!is_own) return result;
   was_interrupted_ = !result && is_interrupt(result.error());
   if (!result) return result;
@@ -139,9 +145,9 @@ sql::SqlResult<sql::StatementResult> OpenChanges::hold(const Statement& statemen
 /// After an error no transaction is left.
 sql::SqlResult<sql::StatementResult> OpenChanges::begin_with(const Statement& statement, Answer& answer) {
   if (auto begun = control("BEGIN"); !begun) return begun;
-  auto result = connection_.run(statement.sql, statement.arguments, answer);
+  auto result = run_in_session(statement, answer);
   if (result || !connection_.in_transaction()) return result;
-  const bool keeps = result.error().sqlstate.starts_with("23") && connection_.changes() > 0;  // ON CONFLICT FAIL
+  const bool keeps = keeps_changes(statement.sql, result.error(), connection_.changes());
   if (auto committed = keeps ? control("COMMIT") : result; keeps && !committed) result = std::move(committed);
   if (connection_.in_transaction()) (void)control("ROLLBACK");
   return result;

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "sql/parse/group_request.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::sqlite {
 
@@ -78,6 +79,13 @@ sql::SqlResult<sql::StatementResult> set_query_only(Connection& connection, std:
   return set;
 }
 
+sql::SqlResult<sql::StatementResult> data_version(Connection& connection, const sql::ParsedStatement& statement, Answer& answer) {
+  const auto version = connection.data_version();
+  if (!version) return std::unexpected(sql::to_sql_error(version.error()));
+  answer.set("data_version", *version);
+  return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
+}
+
 void database_list(Connection& connection, Answer& answer) {
   const sql::ColumnInfo columns[] = {{"seq", ""}, {"name", ""}, {"file", ""}};
   (void)answer.columns(columns);
@@ -101,11 +109,10 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
   if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
   // A page for each object, as a small file has it.
   if (pragma.name == "page_count") return connection.run("SELECT count(*) + 1 AS page_count FROM sqlite_schema", {}, answer);
+  if (pragma.name == "data_version") return data_version(connection, statement, answer);
   if (pragma.name == "busy_timeout") busy_timeout(connection, pragma, answer);
   else if (pragma.name == "journal_mode") journal_mode(connection, pragma, answer);
   else if (pragma.name == "database_list") database_list(connection, answer);
-  // Another connection may have committed at any time, so the program is to read again.
-  else if (pragma.name == "data_version") answer.set("data_version", ++connection.data_version);
   else return connection.run(sql, {}, answer);
   return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
 }

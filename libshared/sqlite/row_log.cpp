@@ -36,6 +36,8 @@ void RowLog::keep_rowids(bool keep) {
   if (keep) return;
   rowids_.clear();
   next_ = 0;
+  drawn_from_.clear();
+  drew_autoincrement_ = false;
 }
 
 std::optional<int64_t> RowLog::earlier_rowid(uint64_t table) {
@@ -46,11 +48,13 @@ std::optional<int64_t> RowLog::earlier_rowid(uint64_t table) {
 
 void RowLog::drew_rowid(uint64_t table, int64_t rowid) {
   if (!keeps_ || rowids_.size() >= rowids_max) return;
+  drawn_from_.insert(table);
   rowids_.emplace_back(table, rowid);
   next_ = rowids_.size();
 }
 
 void RowLog::changes(const sql::Table& table, const sql::RowView* before, const sql::RowView* after) {
+  if (table.autoincrement && before == nullptr && drawn_from_.contains(table.id)) drew_autoincrement_ = true;
   if (detail_ == Detail::none) return;
   const int operation = before == nullptr ? SQLITE_INSERT : after == nullptr ? SQLITE_DELETE : SQLITE_UPDATE;
   RowChange change{.operation = operation, .table = table.name, .has_rowid = table.has_rowid()};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -40,6 +41,9 @@ class RowLog final : public sql::RowWatcher {
   size_t mark() const { return next_; }
   void go_back(size_t mark) { next_ = mark; }
 
+  /// The transaction has given a new row of an AUTOINCREMENT table its id.
+  bool drew_autoincrement() const { return drew_autoincrement_; }
+
   void transaction_begins() override { next_ = 0; }
   void statement_begins() override { changes_.clear(); }
   std::optional<int64_t> earlier_rowid(uint64_t table) override;
@@ -57,6 +61,8 @@ class RowLog final : public sql::RowWatcher {
   bool keeps_ = false;
   std::vector<std::pair<uint64_t, int64_t>> rowids_;  // with their tables, in the order drawn
   size_t next_ = 0;
+  std::set<uint64_t> drawn_from_;  // tables
+  bool drew_autoincrement_ = false;
 };
 
 }  // namespace ddb::sqlite

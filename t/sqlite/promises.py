@@ -240,6 +240,28 @@ class Statements(Case):
         self.assertEqual(self.code_of("INSERT INTO coded VALUES (2, 1)"), "SQLITE_CONSTRAINT_UNIQUE")
         self.assertEqual(self.code_of("DELETE FROM coded"), "SQLITE_CONSTRAINT_TRIGGER")
 
+    def test_a_bound_pointer_reaches_a_function_until_another_value_is_bound(self) -> None:
+        db, kind, found = self.c_database(), capi.S(b"kind"), []
+
+        def look(context: int, count: int, values: int) -> None:
+            found.append(capi.lib.sqlite3_value_pointer(capi.P.from_address(values), kind))
+
+        db.call("create_function", b"look", 1, 1, None, capi.FUNCTION(look), None, None)
+        statement = db.prepare("SELECT ?, look(:pointer)")
+        for bind, arguments in (("pointer", (capi.P(16), kind, None)), ("null", ())):
+            getattr(capi.lib, "sqlite3_bind_" + bind)(statement, 2, *arguments)
+            self.assertEqual((capi.lib.sqlite3_step(statement), capi.lib.sqlite3_reset(statement)), (sqlite3.SQLITE_ROW, 0))
+        capi.lib.sqlite3_finalize(statement)
+        self.assertEqual(found, [16, 0])
+
+    def test_which_statements_only_read(self) -> None:
+        db = self.c_database()
+        db.execute("CREATE TABLE judged (a)")
+        for sql in "BEGIN", "EXPLAIN SELECT 1", "BEGIN IMMEDIATE", "EXPLAIN QUERY PLAN DELETE FROM judged", "PRAGMA journal_mode":
+            statement = db.prepare(sql)
+            self.assertEqual(capi.lib.sqlite3_stmt_readonly(statement), sql in ("BEGIN", "EXPLAIN SELECT 1"), sql)
+            capi.lib.sqlite3_finalize(statement)
+
     def test_a_syntax_error_comes_at_prepare(self):
         for sql in b"SELEC 1", b"CREATE TABLE (":
             self.assertEqual(self.c_database().call("prepare_v2", sql, -1, capi.c.byref(capi.P()), None), 1)
@@ -356,6 +378,28 @@ class Hooks(Case):
         self.db.execute("INSERT INTO guarded VALUES (2)")
         self.db.set_authorizer(None)
         self.assertEqual(self.rows("SELECT secret FROM guarded"), [(1,)])
+
+    def test_and_of_a_copy_and_of_a_trigger_that_is_newer_than_its_statement(self) -> None:
+        self.db.executescript("CREATE TABLE door (a); CREATE TABLE vault (a)")
+        denied = (sqlite3.SQLITE_DELETE, "vault")
+        self.db.set_authorizer(lambda action, subject, *_: action == sqlite3.SQLITE_ATTACH or (action, subject) == denied)
+        copy = self.scratch("copy.db")
+        self.assertEqual((self.code_of(f"VACUUM INTO '{copy}'"), os.path.exists(copy)), ("SQLITE_AUTH", False))
+        self.db.execute("INSERT INTO door VALUES (1)")
+        connect().execute("CREATE TRIGGER rob AFTER INSERT ON door BEGIN DELETE FROM vault; END")
+        self.assertEqual(self.code_of("INSERT INTO door VALUES (1)"), "SQLITE_AUTH")
+
+    def test_data_version_changes_only_by_others(self) -> None:
+        for db, changes in (self.db, False), (connect(), True):
+            for sql in (
+                "CREATE TABLE watched (a)",
+                "INSERT INTO watched VALUES (1)",
+                "PRAGMA user_version = 8",
+                "DROP TABLE watched",
+            ):
+                version = self.value("PRAGMA data_version")
+                db.execute(sql.replace("8", str(8 + changes)))
+                self.assertEqual(self.value("PRAGMA data_version") != version, changes, sql)
 
 
 class Interrupts(Case):

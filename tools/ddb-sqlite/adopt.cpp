@@ -14,6 +14,7 @@
 #include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
+#include "sqlite/writers.hpp"
 
 namespace ddb::sqlite {
 
@@ -34,6 +35,15 @@ std::string before_of(const std::string& file) {
   return name;
 }
 
+Result<void> choose_writers(gateway::Gateway& gateway, const Stub& stub, const std::string& name) {
+  const auto writers = name.empty() ? Writers::turns : parse_writers(name);
+  if (!writers) return std::unexpected(writers.error());
+  bool is_new = false;
+  const auto database = gateway.others().find(stub.database, is_new);
+  if (!database) return std::unexpected(database.error());
+  return store_writers(*database ? (*database)->meta() : gateway.meta(), *writers);
+}
+
 class Adoption {
  public:
   Adoption(cli::Context& context, const AdoptArguments& arguments, std::string file, Stub stub)
@@ -42,6 +52,7 @@ class Adoption {
   Result<void> run(gateway::Gateway& gateway) {
     if (auto made = make_database(gateway); !made) return made;
     auto done = fill(gateway);
+    if (done) done = choose_writers(gateway, stub_, arguments_.writers);
     meter_.clear();
     if (!done) {
       (void)gateway.others().drop(stub_.database);
@@ -216,6 +227,13 @@ Result<void> adopt(cli::Context& context, const AdoptArguments& arguments) {
   if (none) return fail(Code::not_found, "cannot open " + arguments.file + ": " + none.message());
   const auto there = read_stub(file);
   if (!there) return std::unexpected(there.error());
+  if (const auto known = arguments.writers.empty() ? Writers::turns : parse_writers(arguments.writers); !known)
+    return std::unexpected(known.error());
+  if (*there && !arguments.writers.empty()) {
+    const auto choose = [&](gateway::Gateway& gateway) { return choose_writers(gateway, **there, arguments.writers); };
+    if (auto chosen = at_cluster(context, **there, choose); !chosen) return chosen;
+    context.note("the writers of " + file + " are " + arguments.writers + " from now on");
+  }
   if (*there) return complete(context, file, **there);
   if (!shell::SqliteFile::is_one(file))
     return fail(Code::bad_data, file + " is no SQLite database", "it may be encrypted or damaged: see what sqlite3 says of it");

@@ -17,6 +17,7 @@ struct AdoptArguments {
   std::string file;
   std::string directory;  // --data
   std::string database;
+  std::string writers;  // empty: turns, or what an adopted file has
   bool leave_out = false;
 };
 

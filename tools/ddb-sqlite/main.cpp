@@ -16,6 +16,8 @@ int main(int argc, char** argv) {
   tool.command("adopt", "move a SQLite database into the cluster")
       .with_oracle_or_data(adopt.directory)
       .option("--database", adopt.database, "name of the new database in the cluster; default: that of the file")
+      .option("--writers", adopt.writers,
+              "how writers share it: turns (the default), single or concurrent; also of an adopted file")
       .flag("--leave-out", adopt.leave_out, "go on although some objects cannot come along")
       .option("file", adopt.file, "the SQLite database")
       .required()

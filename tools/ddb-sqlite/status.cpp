@@ -5,28 +5,38 @@
 #include "locked_file.hpp"
 #include "place.hpp"
 #include "shell/sqlite_file.hpp"
+#include "sqlite/writers.hpp"
 
 namespace ddb::sqlite {
 
 namespace {
 
-/// How many tables it has; an error: the database cannot be reached, or is not there.
-Result<size_t> count_tables(cli::Context& context, const Stub& stub) {
-  size_t tables = 0;
+/// As columns; empty: not known.
+struct Adopted {
+  std::string tables;
+  std::string writers;
+};
+
+/// An error: the database cannot be reached, or is not there.
+Result<Adopted> look_into(cli::Context& context, const Stub& stub) {
+  Adopted adopted;
   auto done = at_cluster(context, stub, [&](gateway::Gateway& gateway) -> Result<void> {
     bool is_new = false;
     const auto database = gateway.others().find(stub.database, is_new);
     if (!database) return std::unexpected(database.error());
-    tables = (*database ? (*database)->catalog() : gateway.catalog()).schema()->tables.size();
+    gateway::OpenDatabase& open = *database ? **database : gateway.main();
+    const auto stored = read_writers(open.meta());
+    if (!stored) return std::unexpected(stored.error());
+    adopted = {std::to_string(open.catalog().schema()->tables.size()), std::string{name_of(stored->writers)}};
     return {};
   });
-  return done ? Result<size_t>{tables} : std::unexpected(done.error());
+  return done ? Result<Adopted>{adopted} : std::unexpected(done.error());
 }
 
 }  // namespace
 
 Result<void> status(cli::Context& context, const std::vector<std::string>& files) {
-  context.out().columns({"file", "state", "cluster", "database", "tables"});
+  context.out().columns({"file", "state", "cluster", "database", "tables", "writers"});
   Result<void> all;
   for (const std::string& file : files) {
     std::error_code none;
@@ -38,15 +48,16 @@ Result<void> status(cli::Context& context, const std::vector<std::string>& files
                                 : !is_file                           ? "unknown"
                                 : LockedFile::is_closed_to_all(file) ? "before"
                                                                      : "file";
-      context.out().row(file, state, "", "", "");
+      context.out().row(file, state, "", "", "", "");
       continue;
     }
     const Stub& where = **stub;
     const std::string& cluster = where.data.empty() ? where.oracles : where.data;
-    const auto tables = where.returning.empty() ? count_tables(context, where) : Result<size_t>{0};
-    const std::string state = !where.returning.empty() ? "returning" : tables ? "adopted" : "unreachable";
-    context.out().row(file, state, cluster, where.database, state == "adopted" ? std::to_string(*tables) : "");
-    if (!tables && all) all = std::unexpected(tables.error());
+    const auto adopted = where.returning.empty() ? look_into(context, where) : Result<Adopted>{};
+    const std::string state = !where.returning.empty() ? "returning" : adopted ? "adopted" : "unreachable";
+    const Adopted shown = adopted.value_or(Adopted{});
+    context.out().row(file, state, cluster, where.database, shown.tables, shown.writers);
+    if (!adopted && all) all = std::unexpected(adopted.error());
   }
   return all;
 }

@@ -31,14 +31,14 @@ constexpr Group as_they_are[] = {
      "uri_int64 uri_key uri_parameter value_dup value_free vfs_find vfs_register vfs_unregister vmprintf "
      "vsnprintf win32_set_directory win32_set_directory16 win32_set_directory8"},
     {"of the SELECT that stands for a statement: it has the same parameters and rows",
-     "bind_blob bind_blob64 bind_double bind_int bind_int64 bind_null bind_parameter_count bind_pointer "
+     "bind_blob bind_blob64 bind_double bind_int bind_int64 bind_null bind_parameter_count "
      "bind_text bind_text16 bind_text64 bind_value bind_zeroblob bind_zeroblob64 clear_bindings column_blob "
      "column_bytes column_bytes16 column_double column_int column_int64 column_text column_text16 column_type "
      "column_value db_handle expired normalized_sql stmt_busy stmt_scanstatus "
      "stmt_scanstatus_reset stmt_status transfer_bindings"},
     {"of values and contexts, wherever a function runs",
      "aggregate_context aggregate_count get_auxdata result_blob result_blob64 result_double "
-     "result_error result_error16 result_error_code result_error_nomem result_error_toobig result_int "
+     "result_error result_error16 result_error_nomem result_error_toobig result_int "
      "result_int64 result_null result_pointer result_subtype result_text result_text16 result_text16be "
      "result_text16le result_text64 result_value result_zeroblob result_zeroblob64 set_auxdata value_blob "
      "value_bytes value_bytes16 value_double value_encoding value_frombind value_int value_int64 "

@@ -1,0 +1,148 @@
+#include "sqlite/session_kv.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <variant>
+
+namespace ddb::sqlite {
+
+class SessionKv::Txn final : public env::KvTxn {
+ public:
+  using Values = Result<std::vector<std::optional<Bytes>>>;
+  using Value = Result<std::optional<Bytes>>;
+
+  Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn) : owner_{owner}, txn_{std::move(txn)} {}
+  ~Txn() override {
+    if (is_open()) owner_.open_ = nullptr;
+  }
+  Txn(const Txn&) = delete;
+  Txn& operator=(const Txn&) = delete;
+
+  /// The coordinator takes the new timestamp at the next read. That repeats an earlier one, so the commit has no more to validate.
+  Result<void> move_to_present() {
+    txn_->read_anew();
+    if (const auto* key = std::get_if<Bytes>(&first_read_)) {
+      if (auto read = txn_->get({key, 1}); !read) return std::unexpected(read.error());
+    } else if (const auto* request = std::get_if<env::ScanRequest>(&first_read_)) {
+      if (auto read = txn_->scan(*request); !read) return std::unexpected(read.error());
+    }
+    return {};
+  }
+
+  Values get(std::span<const Bytes> keys) override { return noted(keys, txn_->get(keys), env::LockMode::none); }
+  Values get_columns(std::span<const Bytes> keys, const Bytes& select) override {
+    return noted(keys, txn_->get_columns(keys, select), env::LockMode::none);
+  }
+  Values lock(std::span<const Bytes> keys, env::Lock how) override { return noted(keys, txn_->lock(keys, how), how); }
+  Value get_for_update(const Bytes& key) override {
+    Value value = txn_->get_for_update(key);
+    if (value) note(key, value->has_value(), env::LockMode::no_key_update);
+    return value;
+  }
+  Value get_now(const Bytes& key) override { return txn_->get_now(key); }  // only outside of a transaction
+  Result<env::ScanPage> scan(const env::ScanRequest& request) override {
+    auto page = txn_->scan(request);
+    if (page) note(request.span, request.reverse);
+    return page;
+  }
+  void note_read(env::KeySpan span) override {
+    note(span, false);
+    txn_->note_read(std::move(span));
+  }
+  Result<bool> get_together(std::span<env::KeyGroup> groups) override {
+    auto is_read = txn_->get_together(groups);
+    if (!is_read.value_or(false)) return is_read;
+    for (const env::KeyGroup& group : groups)
+      for (size_t i = 0; i < group.keys.size(); ++i) note(group.keys[i], group.values[i].has_value(), group.lock);
+    return true;
+  }
+  Result<Timestamp> commit(std::vector<env::Write> writes) override {
+    const bool writes_keys = !writes.empty();
+    auto committed = txn_->commit(std::move(writes));
+    if (committed && writes_keys && owner_.on_commit) owner_.on_commit(*committed);
+    return committed;
+  }
+  /// What was read under these locks is no longer protected.
+  void unlock_since(env::LockMark mark) override {
+    if (is_open() && txn_->lock_mark().locked > mark.locked) owner_.searched_ = true;
+    txn_->unlock_since(mark);
+  }
+
+  Timestamp read_ts() const override { return txn_->read_ts(); }
+  void lock_timeout(std::optional<Duration> most) override { txn_->lock_timeout(most); }
+  env::LockMark lock_mark() const override { return txn_->lock_mark(); }
+  env::HeldLocks pass_locks() override { return txn_->pass_locks(); }
+  void read_anew() override { txn_->read_anew(); }
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override { return txn_->read_batch(request); }
+  void validate_reads(bool on) override { txn_->validate_reads(on); }
+  void next_statement(bool again) override { txn_->next_statement(again); }
+  void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
+  void leave(const env::KeySpan& rest) override { txn_->leave(rest); }
+  void trace(std::vector<env::ReadTrace>* to) override { txn_->trace(to); }
+
+ private:
+  bool is_open() const { return owner_.open_ == this; }
+  bool has_read() const { return !std::holds_alternative<std::monostate>(first_read_); }
+
+  Values noted(std::span<const Bytes> keys, Values values, env::Lock how) {
+    for (size_t i = 0; values && i < keys.size(); ++i) note(keys[i], (*values)[i].has_value(), how);
+    return values;
+  }
+  void note(const Bytes& key, bool is_present, env::Lock how) {
+    if (!has_read()) first_read_ = key;
+    if (is_open()) owner_.note_key(key, is_present, how);
+  }
+  void note(const env::KeySpan& span, bool reverse) {
+    if (!has_read()) first_read_ = env::ScanRequest{.span = span, .reverse = reverse, .rows_max = 1};
+    if (is_open()) owner_.searched_ = true;
+  }
+
+  SessionKv& owner_;
+  const std::unique_ptr<env::KvTxn> txn_;
+  std::variant<std::monostate, Bytes, env::ScanRequest> first_read_;
+};
+
+Result<std::unique_ptr<env::KvTxn>> SessionKv::begin(const env::TxnOptions& options) {
+  auto begun = kv_.begin(options);
+  if (!begun) return begun;
+  auto txn = std::make_unique<Txn>(*this, *std::move(begun));
+  if (options.lease != nullptr) open_ = txn.get();  // only statements run under the schema's lease
+  return txn;
+}
+
+void SessionKv::note_key(const Bytes& key, bool is_present, env::Lock lock) {
+  const bool locks_gap = lock.absent != env::LockMode::none || lock.mode == env::LockMode::update;  // K5
+  if (is_present ? lock.mode != env::LockMode::none : locks_gap) {
+    if (lock.mode == env::LockMode::key_share && is_present) return;  // others can still update the row
+    found_.erase(key);
+    shown_.erase(key);
+  } else if (is_present && found_.size() < keys_max) {
+    found_.insert(key);
+  } else {
+    searched_ = true;
+  }
+}
+
+/// A change finds unlocked keys on the way to its rows, in a unique index or a parent table. The locks of those rows protect them.
+void SessionKv::end_statement(bool has_rows) {
+  if (has_rows) shown_.merge(found_);
+  found_.clear();
+  if (std::exchange(searched_, false)) exposure_ = std::max(exposure_, has_rows ? Exposure::rows : Exposure::counts);
+  if (shown_.size() > keys_max) exposure_ = Exposure::rows;
+  if (exposure_ == Exposure::rows) shown_.clear();
+}
+
+SessionKv::Exposure SessionKv::exposure() const { return shown_.empty() ? exposure_ : Exposure::rows; }
+
+void SessionKv::forget_reads() {
+  searched_ = false;
+  found_.clear();
+  shown_.clear();
+  exposure_ = Exposure::none;
+}
+
+Timestamp SessionKv::snapshot() const { return open_ != nullptr ? open_->read_ts() : Timestamp{}; }
+
+Result<void> SessionKv::move_to_present() { return snapshot() ? open_->move_to_present() : Result<void>{}; }
+
+}  // namespace ddb::sqlite

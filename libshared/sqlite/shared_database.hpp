@@ -1,0 +1,30 @@
+// What the connections of one process to one database have in common.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <thread>
+
+#include "gateway/open_database.hpp"
+#include "sqlite/writers.hpp"
+
+namespace ddb::sqlite {
+
+class WriteLock;
+
+/// Needs the loop lock. It outlives the connections, because a web server opens its database again for each page.
+struct SharedDatabase {
+  std::string name;
+  std::weak_ptr<gateway::OpenDatabase> open{};  // whose watch keeps `writers` up to date
+  Instant looked_up{};                          // when the cluster last said that the name means `open`
+  std::optional<Writers> writers{};             // read when a connection first writes
+  WriteLock* holder = nullptr;                  // of the write lock, if that is in this process
+  std::thread::id first_writer{};
+  bool has_other_writers = false;       // threads besides the first
+  std::set<uint64_t> begins_readers{};  // digests of first queries whose last transaction did not write
+};
+
+}  // namespace ddb::sqlite

@@ -1,0 +1,113 @@
+#include "sqlite/write_lock.hpp"
+
+#include <algorithm>
+
+#include "sql/parse/lexer.hpp"
+#include "sqlite/answer.hpp"
+
+namespace ddb::sqlite {
+
+namespace {
+
+/// Queries that differ only in their literals have the same.
+uint64_t digest_of_shape(std::string_view query) {
+  uint64_t digest = 1;
+  for (const sql::Token& token : sql::tokenize(query))
+    if (token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted)
+      digest = mix(digest, query.substr(token.offset, token.size));
+  return digest;
+}
+
+}  // namespace
+
+WriteLock::WriteLock(ClusterClient& home, const Seat& seat, const std::atomic<bool>& interrupted)
+    : home_{home}, seat_{seat}, shared_{*seat.shared}, interrupted_{interrupted}, idle_timer_{home.loop()} {}
+
+Result<void> WriteLock::take(Duration wait) {
+  const auto rule = writers();
+  if (!rule) return std::unexpected(rule.error());
+  wanted_to_write_ = true;
+  const std::thread::id self = std::this_thread::get_id();
+  if (shared_.first_writer == std::thread::id{}) shared_.first_writer = self;
+  shared_.has_other_writers = shared_.has_other_writers || shared_.first_writer != self;
+
+  // A pool of threads may run the holder's next statement on another one, so the holder gets its time there.
+  if (!lock_ && lender() != nullptr && shared_.has_other_writers) {
+    if (auto taken = acquire(idle_before_lending); !taken && taken.error().code != Code::busy) return taken;
+  }
+  if (WriteLock* const holder = lock_ ? nullptr : lender()) {
+    if (!shared_.has_other_writers || net::Loop::now() - holder->idle_since_ >= idle_before_lending) holder->lend();
+  }
+  if (auto taken = lock_ ? Result<void>{} : acquire(wait); !taken) return taken;
+  state_ = State::held;
+  if (*rule != Writers::concurrent) seat_.database->catalog().row_ids().begin_turn();  // WL2
+  return {};
+}
+
+void WriteLock::take_early(std::string_view query) {
+  if (first_query_ != 0 || state_ != State::free) return;
+  if (shared_.writers != Writers::turns) return;
+  first_query_ = digest_of_shape(query);
+  const bool would_wait_in_vain = shared_.holder != nullptr && shared_.holder->thread_ == std::this_thread::get_id();
+  if (shared_.begins_readers.contains(first_query_) || would_wait_in_vain || !acquire(least_wait)) return;
+  state_ = State::early;
+  idle_timer_.after(idle_before_lending, [this] { state_ == State::early ? release() : lend_if_idle(); });
+}
+
+Result<void> WriteLock::acquire(Duration wait) {
+  auto locked = home_.lock_database(shared_.name, wait, interrupted_);
+  if (!locked) return std::unexpected(locked.error());
+  lock_ = *std::move(locked);
+  shared_.holder = this;
+  return {};
+}
+
+WriteLock* WriteLock::lender() const {
+  WriteLock* const holder = shared_.holder;
+  if (holder == nullptr || !holder->is_idle_ || holder->thread_ != std::this_thread::get_id()) return nullptr;
+  return holder->lending_ != Lending::never || is_lent() ? holder : nullptr;
+}
+
+void WriteLock::lend() {
+  const bool has_written = is_held();
+  release();
+  if (has_written) state_ = State::lent;
+}
+
+void WriteLock::release() {
+  lock_.reset();
+  state_ = State::free;
+  if (shared_.holder == this) shared_.holder = nullptr;
+}
+
+void WriteLock::end_transaction() {
+  release();
+  std::set<uint64_t>& known = shared_.begins_readers;
+  if (first_query_ != 0 && wanted_to_write_) known.erase(first_query_);
+  if (first_query_ != 0 && !wanted_to_write_) {
+    if (known.size() >= begins_readers_max) known.clear();
+    known.insert(first_query_);
+  }
+  first_query_ = 0;
+  wanted_to_write_ = false;
+}
+
+void WriteLock::end_statement(Lending lending) {
+  if (!lock_) return;
+  is_idle_ = true;
+  idle_since_ = net::Loop::now();
+  thread_ = std::this_thread::get_id();
+  lending_ = state_ == State::early ? Lending::when_idle : lending;
+  if (lending_ == Lending::when_idle && !idle_timer_.pending())
+    idle_timer_.after(idle_before_lending, [this] { lend_if_idle(); });
+}
+
+/// The timer is not set anew for each statement, so it may be early.
+void WriteLock::lend_if_idle() {
+  if (!lock_ || !is_idle_ || lending_ != Lending::when_idle) return;
+  const Duration left = idle_since_ + idle_before_lending - net::Loop::now();
+  if (left <= Duration::zero()) lend();
+  else idle_timer_.after(left, [this] { lend_if_idle(); });
+}
+
+}  // namespace ddb::sqlite

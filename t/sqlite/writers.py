@@ -1,0 +1,293 @@
+"""How writers share an adopted database (WL1 to WL6): writers.py ADOPTED-FILE [TEST ...]
+
+WRITERS_SEEDS says how many random schedules run.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import unittest
+
+PATH = sys.argv.pop(1)
+SEEDS = range(int(os.environ.get("WRITERS_SEEDS", "1")))
+ACCOUNTS = 4
+IDLE = 0.3  # seconds: a holder lends the lock by then
+
+
+def connect(timeout: float = 600, path: str = PATH) -> sqlite3.Connection:
+    return sqlite3.connect(path, timeout=timeout, isolation_level=None, check_same_thread=False)
+
+
+def shell(sql: str, timeout_ms: int = 600_000) -> subprocess.Popen[str]:
+    """Starts another program."""
+    return subprocess.Popen(["sqlite3", "-cmd", f".timeout {timeout_ms}", PATH, sql], stderr=subprocess.PIPE, text=True)
+
+
+def script(db: sqlite3.Connection, statements: str) -> None:
+    """Unlike executescript(), it does not commit first."""
+    for sql in statements.split(";"):
+        db.execute(sql).fetchall()
+
+
+def choose(writers: str) -> None:
+    subprocess.run(["ddb-sqlite", "adopt", "--writers", writers, PATH], check=True, stderr=subprocess.DEVNULL)
+
+
+def make_tables(db: sqlite3.Connection) -> None:
+    script(
+        db,
+        f"""CREATE TABLE IF NOT EXISTS account (id INTEGER PRIMARY KEY, n, name UNIQUE);
+        CREATE TABLE IF NOT EXISTS event (id INTEGER PRIMARY KEY AUTOINCREMENT, who);
+        CREATE TABLE IF NOT EXISTS note (id INTEGER PRIMARY KEY, who);
+        DELETE FROM account; DELETE FROM event; DELETE FROM note;
+        WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < {ACCOUNTS})
+        INSERT INTO account SELECT i, 0, 'a' || i FROM c""",
+    )
+
+
+class Case(unittest.TestCase):
+    def setUp(self) -> None:
+        self.one, self.other = connect(), connect(0)
+        self.addCleanup(self.one.close)
+        self.addCleanup(self.other.close)
+        make_tables(self.one)
+
+    def column(self, sql: str) -> list[object]:
+        return [row[0] for row in self.one.execute(sql)]
+
+    def assert_busy(self, sql: str, name: str = "SQLITE_BUSY") -> None:
+        with self.assertRaises(sqlite3.OperationalError) as caught:
+            self.other.execute(sql)
+        self.assertEqual(caught.exception.sqlite_errorname, name)
+
+    def assert_program(self, sql: str, succeeds: bool) -> None:
+        error = shell(sql, 600_000 if succeeds else 0).communicate()[1]
+        self.assertRegex(error, "^$" if succeeds else "database is locked")
+
+
+class Turns(Case):
+    def test_nobody_writes_beside_a_writer_that_has_read(self) -> None:
+        script(self.one, "BEGIN; INSERT INTO note (who) VALUES (1); SELECT count(*) FROM note")
+        self.assert_busy("INSERT INTO note (who) VALUES (2)")
+        self.one.execute("COMMIT")
+
+    def test_nor_beside_one_that_has_searched_or_drawn_an_autoincrement_id(self) -> None:
+        for table, sql in ("note", "DELETE FROM note WHERE who = 2"), ("event", "INSERT INTO event (who) VALUES (1)"):
+            script(self.one, f"BEGIN; {sql}")
+            self.assert_program(f"INSERT INTO {table} (who) VALUES (2)", False)
+            self.one.execute("COMMIT")
+
+    def test_readers_and_temporary_tables_need_no_lock(self) -> None:
+        self.one.execute("BEGIN IMMEDIATE")
+        script(
+            self.other,
+            """SELECT * FROM note; CREATE TABLE IF NOT EXISTS note (a); DROP TABLE IF EXISTS absent;
+            CREATE TEMP TABLE own (a); INSERT INTO own VALUES (1); ALTER TABLE own ADD b; DROP TABLE own""",
+        )
+        for sql in "CREATE TABLE more (a)", "PRAGMA user_version = 3", "DELETE FROM note":
+            self.assert_busy(sql)
+
+    def test_an_outdated_read_fails_the_first_write_and_not_the_commit(self) -> None:
+        script(self.other, "BEGIN; SELECT sum(n) FROM account")
+        self.one.execute("UPDATE account SET n = 1 WHERE id = 1")
+        self.assert_busy("INSERT INTO note (who) VALUES (1)", "SQLITE_BUSY_SNAPSHOT")
+        script(self.other, "ROLLBACK; BEGIN; SELECT name FROM account WHERE id > 1")
+        self.one.execute("INSERT INTO note (who) VALUES (1)")
+        self.other.execute("INSERT INTO note (who) VALUES (2)")
+        self.assertEqual(self.other.execute("SELECT who FROM note").fetchall(), [(1,), (2,)])
+        self.other.execute("COMMIT")
+
+    def test_a_reader_that_has_the_lock_early_gives_it_back(self) -> None:
+        script(self.other, "BEGIN; SELECT max(n) FROM account")
+        self.assert_program("UPDATE account SET n = 1", True)
+        self.assert_busy("UPDATE account SET n = 2", "SQLITE_BUSY_SNAPSHOT")
+
+    def test_one_thread_keeps_two_writers_of_different_rows_open(self) -> None:
+        for where in "id = {}", "name = 'a{}'", "id + 0 = {}":
+            for first, second in (self.one, self.other), (self.other, self.one):
+                for number, db in (1, self.one), (2, self.other):
+                    script(db, f"BEGIN; UPDATE account SET n = n + 1 WHERE {where.format(number)}")
+                    db.execute("INSERT INTO event (who) VALUES (?)", (number,))
+                second.execute("SELECT * FROM note").fetchall()
+                first.execute("COMMIT")
+                second.execute("COMMIT")
+        self.assertEqual(self.column("SELECT n FROM account"), [6, 6, 0, 0])
+
+    def test_two_programs_do_so_too(self) -> None:
+        script(
+            self.one,
+            """BEGIN; SELECT n FROM account WHERE id = 1; UPDATE account SET n = 1 WHERE id = 1;
+            UPDATE account SET n = 3 WHERE name = 'a3'; INSERT INTO note (who) VALUES (1)""",
+        )
+        self.assert_program("BEGIN; UPDATE account SET n = 2 WHERE id = 2; INSERT INTO note (who) VALUES (2); COMMIT", True)
+        self.assertEqual(self.column("SELECT n FROM account"), [1, 2, 3, 0])
+        self.one.execute("COMMIT")
+        self.assertEqual(self.column("SELECT who FROM note"), [1, 2])
+
+    def test_who_has_lent_the_lock_keeps_its_rows(self) -> None:
+        claim = "UPDATE account SET n = {} WHERE id = 1 AND n = 0"
+        script(self.one, "BEGIN; " + claim.format(1))
+        rival = shell(claim.format(2))
+        time.sleep(3 * IDLE)
+        self.one.execute("COMMIT")
+        self.assertEqual((rival.communicate()[1], self.column("SELECT n FROM account WHERE id = 1")), ("", [1]))
+
+    def test_but_gives_them_up_to_a_holder_that_has_written(self) -> None:
+        script(self.one, "BEGIN; UPDATE account SET n = n + 1 WHERE id = 1")
+        holds = threading.Event()
+
+        def hold() -> None:
+            db = connect()
+            script(db, "BEGIN; INSERT INTO note (who) VALUES (1); SELECT count(*) FROM note")
+            holds.set()
+            script(db, "UPDATE account SET n = n + 10 WHERE id = 1; COMMIT")
+
+        thread = threading.Thread(target=hold)
+        thread.start()
+        holds.wait()
+        self.one.execute("COMMIT")
+        thread.join()
+        self.assertEqual(self.column("SELECT n FROM account WHERE id = 1"), [11])
+
+    def test_rowids_of_several_programs_rise_by_one(self) -> None:
+        for who in 0, 2:
+            script(self.one, f"INSERT INTO event (who) VALUES ({who}); INSERT INTO note (who) VALUES ({who})")
+            self.assert_program(f"INSERT INTO event (who) VALUES ({who + 1}); INSERT INTO note (who) VALUES ({who + 1})", True)
+        for table in "event", "note":
+            self.assertEqual(len(self.column(f"SELECT DISTINCT id - who FROM {table}")), 1)
+        self.assertEqual(self.column("SELECT seq FROM sqlite_sequence"), self.column("SELECT max(id) FROM event"))
+
+    def test_the_rest_of_a_block_is_dropped_when_another_program_has_drawn(self) -> None:
+        self.one.execute(
+            "WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < 300) INSERT INTO event (who) SELECT i FROM c"
+        )
+        self.assert_program("INSERT INTO event (who) VALUES (301)", True)
+        self.one.execute("INSERT INTO event (who) VALUES (302)")
+        self.assertEqual(self.column("SELECT who FROM event"), list(range(1, 303)))
+
+    def test_other_protocols_do_not_wait_and_nothing_is_lost(self) -> None:
+        database = os.path.basename(PATH).removesuffix(".db")
+        script(self.other, "BEGIN; INSERT INTO event (who) VALUES (1); SELECT count(*) FROM event")
+        subprocess.run(["ddb-route", "--database", database, "-c", "INSERT INTO event (who) VALUES (2)"], check=True)
+        self.assert_busy("COMMIT", "SQLITE_BUSY_SNAPSHOT")
+        self.other.execute("ROLLBACK")
+        self.one.execute("INSERT INTO event (who) VALUES (3)")
+        self.assertEqual(self.column("SELECT who FROM event"), [2, 3])
+
+
+class Single(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        choose("single")  # while this process has the database open
+        self.addCleanup(choose, "turns")
+
+    def test_a_seeded_schedule_ends_as_in_a_file(self) -> None:
+        for seed in SEEDS:
+            with tempfile.TemporaryDirectory() as directory:
+                connect(path=directory + "/file.db").execute("PRAGMA journal_mode = WAL")
+                self.compare(random.Random(seed), directory + "/file.db")
+
+    def compare(self, dice: random.Random, file: str) -> None:
+        pairs = [(connect(0, file), connect(0)) for _ in range(3)]
+        for db in pairs[0]:
+            make_tables(db)
+        for step in range(100):
+            stock, adopted = dice.choice(pairs)
+            row = dice.randint(1, ACCOUNTS)
+            statements = [
+                *(["COMMIT"] * 3 + ["ROLLBACK"] if stock.in_transaction else ["BEGIN", "BEGIN", "BEGIN IMMEDIATE"]),
+                f"UPDATE account SET n = n + {step} WHERE id = {row}",
+                f"UPDATE account SET n = -n WHERE n % 3 = {row % 3}",
+                f"INSERT INTO event (who) VALUES ({step})",
+                "SELECT sum(n), (SELECT group_concat(who) FROM event) FROM account",
+            ]
+            sql = dice.choice(statements)
+            expected = outcome(stock, sql)
+            # A file refuses every write after an outdated snapshot, and ddb only if the transaction's own reads have changed.
+            if expected == "SQLITE_BUSY_SNAPSHOT":
+                stock.rollback()
+                adopted.rollback()
+            else:
+                self.assertEqual(outcome(adopted, sql), expected, f"step {step}: {sql}")
+        for pair in pairs:
+            for db in pair:
+                db.close()
+
+
+def outcome(db: sqlite3.Connection, sql: str) -> object:
+    try:
+        cursor = db.execute(sql)
+        return cursor.fetchall(), cursor.rowcount, db.in_transaction
+    except sqlite3.OperationalError as error:
+        return error.sqlite_errorname
+
+
+def work(seed: int) -> None:
+    """One of several programs. Prints each commit, and exits if a transaction fails after its first write."""
+    dice, db = random.Random(seed), connect()
+    for number in range(1000):
+        who, rows = seed * 1000 + number, dice.sample(range(1, ACCOUNTS + 1), 2)
+        steps = [f"UPDATE account SET n = n + {by} WHERE id = {row}" for by, row in zip((1, -1), rows)]
+        steps += [f"INSERT INTO event (who) VALUES ({who})"]
+        steps += dice.sample(["SELECT count(*) FROM event", "UPDATE event SET who = who", "SELECT sum(n) FROM account"], 1)
+        dice.shuffle(steps)
+        has_written = False
+        try:
+            db.execute(dice.choice(["BEGIN", "BEGIN", "BEGIN", "BEGIN IMMEDIATE"]))
+            for sql in steps:
+                db.execute(sql).fetchall()
+                has_written = has_written or not sql.startswith("SELECT")
+                time.sleep(IDLE if dice.random() < 0.02 else 0)
+            db.execute("COMMIT")
+            print(who, flush=True)
+        except sqlite3.OperationalError:
+            if has_written:
+                raise
+            db.rollback()
+
+
+class Processes(Case):
+    def test_seeded_transactions_with_kills(self) -> None:
+        for seed in SEEDS:
+            make_tables(self.one)
+            self.run_with_kills(random.Random(seed))
+
+    def run_with_kills(self, dice: random.Random) -> None:
+        def start() -> subprocess.Popen[str]:
+            command = [sys.executable, __file__, PATH, "--work", str(dice.randrange(1 << 30))]
+            return subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+
+        def kill(worker: subprocess.Popen[str]) -> None:
+            worker.kill()
+            acknowledged.update(map(int, worker.communicate()[0].split()))
+            self.assertEqual(worker.returncode, -9)
+
+        acknowledged: set[int] = set()
+        workers = [start() for _ in range(3)]
+        self.addCleanup(lambda: [worker.kill() for worker in workers])
+        seen: list[object] = []
+        for _ in range(4):
+            goal = len(seen) + dice.randint(5, 15)
+            while len(seen) < goal and all(worker.poll() is None for worker in workers):
+                time.sleep(0.02)
+                before, seen = seen, self.column("SELECT id FROM event")
+                self.assertEqual(seen[: len(before)], before, "a lower id has committed later")
+            kill(workers.pop(dice.randrange(len(workers))))
+            workers.append(start())
+        for worker in workers:
+            kill(worker)
+        self.assertLessEqual(acknowledged, set(self.column("SELECT who FROM event")))
+        self.assertEqual(self.column("SELECT sum(n) FROM account"), [0])
+
+
+if sys.argv[1:2] == ["--work"]:
+    work(int(sys.argv[2]))
+else:
+    unittest.main()
