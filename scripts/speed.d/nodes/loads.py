@@ -23,6 +23,7 @@ class Load:
     rate_factor: int = 1  # its transactions are so many times smaller than those of TPC-C
     parts_max: int = 1000  # of its data that can be in different ranges
     by_default: bool = True
+    adds_clients: bool = False  # each gateway of a larger cluster gets as many as one of three; else there is one for each warehouse
 
 
 def gateways(cluster: Cluster) -> list[str]:
@@ -64,7 +65,7 @@ def inserts(cluster: Cluster, scale: int) -> list[str]:
 LOADS = [
     Load("tpcc", grouped_tpcc),
     Load("databases", databases),
-    Load("ycsb-a", ycsb_a, rate_factor=4),
-    Load("inserts", inserts, rate_factor=4, parts_max=16),
+    Load("ycsb-a", ycsb_a, rate_factor=4, adds_clients=True),
+    Load("inserts", inserts, rate_factor=4, parts_max=16, adds_clients=True),
     Load("ungrouped", plain_tpcc, by_default=False),
 ]

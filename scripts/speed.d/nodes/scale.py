@@ -33,11 +33,9 @@ class Run:
     def total(self, kind: str, key: str) -> float:
         return sum(values(self.cluster.counters(), kind, key))
 
-    def start_clients(self, *more: str) -> None:
+    def start_clients(self, count: int, *more: str) -> None:
         self.seed += 1
-        self.cluster.spawn(
-            "clients", "ddb-bench", *self.arguments, f"-c{self.options.scale}", "-d24h", f"--seed={self.seed}", *more
-        )
+        self.cluster.spawn("clients", "ddb-bench", *self.arguments, f"-c{count}", "-d24h", f"--seed={self.seed}", *more)
 
     def stop_clients(self) -> int:
         """Returns the number of their transactions."""
@@ -45,6 +43,8 @@ class Run:
         if not report:
             raise Failure(f"the clients of {self.load.name} have completed nothing")
         self.errors += int(report[-1]["errors"])
+        if report[-1]["error_kinds"]:
+            print(f"speed: {self.load.name} on {self.cluster.nodes} nodes: {report[-1]['error_kinds']}", file=sys.stderr)
         return int(report[-1]["operations"])
 
     def prepare(self) -> None:
@@ -52,7 +52,8 @@ class Run:
 
     def start_settling(self) -> None:
         """Runs on the main thread, so that no process starts after a signal has closed the cluster."""
-        self.start_clients(f"--pause={1_000_000 * self.options.scale // (self.options.rate * self.load.rate_factor)}us")
+        pause_us = 1_000_000 * self.options.scale // (self.options.rate * self.load.rate_factor)
+        self.start_clients(self.options.scale, f"--pause={pause_us}us")
         self.cluster.spawn("upkeep", "ddb-split", "auto", "--every=3s", "--tsv")
 
     def settle(self) -> None:
@@ -72,7 +73,7 @@ class Run:
     def at_full_speed(self) -> tuple[Counters, float]:
         """Counters and transactions per second, once the clients have connected and prepared their statements."""
         before = self.total("gateway", "commits")
-        self.start_clients()
+        self.start_clients(self.options.scale * self.cluster.nodes // 3 if self.load.adds_clients else self.options.scale)
         warm: float = before + 10 * self.options.scale
         self.cluster.wait_until("nothing commits", lambda: self.total("gateway", "commits") > warm)
         counters = self.cluster.count_for(self.options.seconds)
