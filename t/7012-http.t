@@ -130,6 +130,8 @@ test_expect_success 'a cursor is not read ahead of its client, who may close it 
 
 test_expect_success 'requests and responses have limits' '
 	fresh "$large, \"SELECT 1\"" && gives "[\"SQLITE_TOOBIG\",[\"1\"]]" &&
+	fresh "\"BEGIN\", \"UPDATE t SET n = 9 RETURNING hex(zeroblob(17000000)), hex(zeroblob(17000000))\", \"COMMIT\", {type: \"close\"}" &&
+	holds "[.results[].type] == [\"ok\", \"ok\", \"error\", \"ok\"]" &&
 	head -c 17000000 /dev/zero | curl -s --noproxy "*" -w "%{http_code}" --data-binary @- "$url/v2/pipeline" | grep -x 413 &&
 	! fresh "{type: \"execute\"}" && test $status = 400 && holds ".message | startswith(\"\\\"stmt\\\" is missing\")"
 '

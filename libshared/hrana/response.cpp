@@ -10,6 +10,7 @@
 #include "cli/text.hpp"
 #include "codec/json.hpp"
 #include "hrana/base64.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::hrana {
 
@@ -109,8 +110,10 @@ Error response_too_long() {
           {}};
 }
 
-Result<void> ResultWriter::check_size() const {
-  if (body_.size() > response_bytes_max) return std::unexpected(response_too_long());
+Result<void> ResultWriter::check_size() {
+  if (body_.size() <= response_bytes_max || is_change_) return {};
+  is_change_ = sql::parse_statement(text_).head.kind != sql::StatementKind::select;
+  if (!is_change_) return std::unexpected(response_too_long());
   return {};
 }
 
@@ -128,7 +131,7 @@ Result<void> ResultWriter::row(std::span<const sql::ValueView> values) {
 }
 
 void ResultWriter::finish(const Completion& completion) {
-  if (body_.size() == start_) (void)columns({});  // the statement has had its effect, whatever the size
+  if (body_.size() == start_) body_ += R"({"cols":[],"rows":[)";
   body_ += fmt::format(R"(],{},"rows_read":{},"rows_written":{},"query_duration_ms":{}}})", counts_json(completion.result),
                        completion.rows_read, completion.result.changes,
                        real_json(std::chrono::duration<double, std::milli>{completion.time}.count()));

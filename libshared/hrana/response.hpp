@@ -32,9 +32,11 @@ Error response_too_long();
 /// Appends the result of one statement to the body of a pipeline.
 class ResultWriter final : public sql::RowSink {
  public:
-  ResultWriter(std::string& body, bool wants_rows) : body_{body}, start_{body.size()}, wants_rows_{wants_rows} {}
+  /// `text`: of the statement; it outlives this.
+  ResultWriter(std::string& body, std::string_view text, bool wants_rows)
+      : body_{body}, start_{body.size()}, text_{text}, wants_rows_{wants_rows} {}
 
-  /// Errors: response_too_long().
+  /// Errors: response_too_long(), but never for a change: that has had its effect when its RETURNING rows come.
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
 
@@ -43,11 +45,13 @@ class ResultWriter final : public sql::RowSink {
   void discard() { body_.resize(start_); }
 
  private:
-  Result<void> check_size() const;
+  Result<void> check_size();
 
   std::string& body_;
   const size_t start_;
+  const std::string_view text_;
   const bool wants_rows_;
+  bool is_change_ = false;  // known once the body is too long
 };
 
 /// Writes the entries of a cursor, one on each line.

@@ -143,7 +143,7 @@ bool Stream::holds(const Condition& condition, const std::vector<Outcome>& outco
 }
 
 sql::SqlResult<void> Stream::append_result(Statement& statement, std::string& body) {
-  ResultWriter result{body, statement.wants_rows};
+  ResultWriter result{body, text_of(statement.sql).value_or(""), statement.wants_rows};
   const auto completion = execute(statement, result);
   if (!completion) return result.discard(), std::unexpected(completion.error());
   result.finish(*completion);
