@@ -114,8 +114,9 @@ test_expect_success 'a disk that fills while it goes back loses nothing' '
 	echo 300 >expected && test_cmp expected out && ddb-sqlite run -- sqlite3 app.db "DROP TABLE big"
 '
 
-test_expect_success 'it goes back, and is a SQLite file again' '
-	test_within 20 ddb-sqlite return app.db && sqlite3 app.db "SELECT count(*) FROM item; SELECT * FROM cheap; SELECT n FROM counter; PRAGMA user_version; PRAGMA integrity_check" >out &&
+test_expect_success 'it goes back, also just after a signal has ended its program, and is a SQLite file again' '
+	! ddb-sqlite run -- /usr/bin/python3 -c "import os, sqlite3; db = sqlite3.connect(\"app.db\"); db.execute(\"SELECT * FROM item\"); os.kill(os.getpid(), 15)" &&
+	ddb-sqlite return app.db && sqlite3 app.db "SELECT count(*) FROM item; SELECT * FROM cheap; SELECT n FROM counter; PRAGMA user_version; PRAGMA integrity_check" >out &&
 	printf "3\nlamp\n90\n7\nok\n" >expected && test_cmp expected out && test_expect_code 64 ddb-sqlite return app.db
 '
 

@@ -18,7 +18,8 @@ namespace ddb::sqlite {
 
 namespace {
 
-constexpr Duration patience = std::chrono::seconds{6};
+/// Longer than the lease that a program leaves behind if a signal ends it, as most servers end.
+constexpr Duration patience = std::chrono::seconds{13};
 constexpr Duration grace = std::chrono::seconds{1};
 constexpr Duration pause = std::chrono::milliseconds{100};
 
