@@ -1,12 +1,12 @@
 #include "pg/backend.hpp"
 
 #include "pg/dispatcher.hpp"
-#include "pg/plpgsql/routine_runner.hpp"
 #include "pg/protocol/conversation.hpp"
+#include "pg/routine/client_host.hpp"
 
 namespace ddb::pg {
 
-/// Each part uses those above it. Only the dispatcher also uses two below it, which call it back as their Performer.
+/// Each part uses those above it. Only the dispatcher also uses three below it, which call it back as their Performer.
 struct Backend::Parts {
   explicit Parts(Surroundings surroundings) : state{std::move(surroundings)} {}
 
@@ -29,11 +29,11 @@ struct Backend::Parts {
   SettingCommands settings{state.settings, connection, transaction, output};
   Portals portals{state, connection, transaction, planner, executor, output};
 
-  Dispatcher dispatcher{state, connection, schemas, transaction, notifications, prepared, planner, executor, locking, settings, runner, definers, portals, output};
+  Dispatcher dispatcher{state, connection, schemas, transaction, notifications, prepared, planner, executor, locking, settings, runner, definers, portals, interpreter, output};
   Runner runner{state, connection, transaction, notifications, monitor, dispatcher};
   Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, dispatcher}, forms};
-  RoutineHost host{state, connection, schemas, errors, output, planner, executor, dispatcher};
-  RoutineRunner routines{host, executor};
+  routines::ClientHost host{state, connection, schemas, transaction, errors, output, planner, executor, dispatcher};
+  routines::Interpreter interpreter{host};
 
   Login login{state, monitor, output};
   CopyIn copy{state, connection, schemas, transaction, switches, errors, monitor, executor, output};
@@ -43,8 +43,8 @@ struct Backend::Parts {
 
 Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std::move(surroundings))} {
   Parts& parts = *parts_;
-  parts.planner.use(parts.routines);
-  parts.executor.use(parts.routines);
+  parts.connection.use(parts.interpreter);
+  parts.portals.use(parts.interpreter.cursors());
   parts.transaction.on_end([&parts] { parts.portals.end_transaction(); });
 
   const Surroundings& given = parts.state.surroundings;
@@ -61,6 +61,8 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.whole_schema = [&parts] { return parts.schemas.present(); };
   environment.cursors = [&parts] { return parts.portals.list(); };
   environment.prepared = [&parts] { return parts.prepared.list(); };
+  environment.routines = &parts.interpreter;
+  environment.trigger_depth = [&parts] { return parts.interpreter.trigger_depth(); };
   environment.notify = std::bind_front(&Notifications::notify, &parts.notifications);
   environment.note_effect = [&parts] {
     if (parts.connection.is_open()) parts.connection->note_effect();

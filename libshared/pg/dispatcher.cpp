@@ -15,9 +15,7 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
-  auto tag = is_definition(statement) || connection_.policies().calls_definer_of_rows(statement.text)
-                 ? connection_.policies().needing_all_rows(run)
-                 : run();
+  auto tag = is_definition(statement) ? connection_.policies().needing_all_rows(run) : run();
   if (auto followed = tag ? connection_.follow_role(transaction_.is_open()) : SqlResult<void>{}; !followed)
     return std::unexpected(followed.error());
   if (tag)
@@ -32,9 +30,8 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
   return std::visit(
       Overloaded{
           [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
-          [&](const DoCommand& command) { return executor_.routines().run_block(*command.block, alone); },
-          [&](const CallsCommand& command) {
-            return executor_.routines().run_calls(statement, command, parameters, rows, alone);
+          [&](const DoCommand& command) {
+            return executor_.atomically(alone, [&] { return tagged(interpreter_.run(command.block), "DO"); });
           },
           [&](const CopyCommand& command) {
             return copy_out(statement, command, state_.settings, planner_, connection_.session(), output_);
@@ -98,8 +95,6 @@ Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Par
   if (locking_.finds_rows_first(statement)) return locking_.run(statement, parameters, rows, alone);
   if (statement.kind == sql::StatementKind::create) return definers_.relations.run_create(statement, parameters, alone);
   if (const auto changing = ModifyingCte::of(statement.sql())) return executor_.run_changing(*changing, parameters, rows, alone);
-  if (changes_rows(statement) && planner_.add_functions_for(statement) && planner_.has_program_triggers())
-    return executor_.atomically(alone, [&] { return executor_.run_sql(statement, parameters, rows, false); }, &rows);
   return executor_.run_sql(statement, parameters, rows, alone);
 }
 

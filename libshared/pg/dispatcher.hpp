@@ -8,6 +8,7 @@
 #include "pg/execute/runner.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/protocol/portals.hpp"
+#include "pg/routine/interpreter.hpp"
 
 namespace ddb::pg {
 
@@ -16,7 +17,8 @@ class Dispatcher final : public Performer {
  public:
   Dispatcher(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
              Notifications& notifications, PreparedStatements& prepared, Planner& planner, Executor& executor, Locking& locking,
-             SettingCommands& settings, Runner& runner, Definers& definers, Portals& portals, Output& output)
+             SettingCommands& settings, Runner& runner, Definers& definers, Portals& portals, routines::Interpreter& interpreter,
+             Output& output)
       : state_{state},
         connection_{connection},
         schemas_{schemas},
@@ -30,6 +32,7 @@ class Dispatcher final : public Performer {
         runner_{runner},
         definers_{definers},
         portals_{portals},
+        interpreter_{interpreter},
         output_{output} {}
 
   SqlResult<void> ready_to_run(const Statement& statement) override;
@@ -55,6 +58,7 @@ class Dispatcher final : public Performer {
   Runner& runner_;
   Definers& definers_;
   Portals& portals_;
+  routines::Interpreter& interpreter_;
   Output& output_;
 };
 

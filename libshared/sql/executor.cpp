@@ -8,6 +8,7 @@
 #include "base/append.hpp"
 #include "base/assert.hpp"
 #include "sql/catalog/database_numbers.hpp"
+#include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/pragma.hpp"
@@ -50,6 +51,48 @@ ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
   return value;
 }
 
+/// Tells of the beginning and the end of a change.
+class PassTold {
+ public:
+  explicit PassTold(const std::function<void(TriggerPass)>& tell) : tell_{tell} {
+    if (tell_) tell_(TriggerPass::begins);
+  }
+  ~PassTold() {
+    if (tell_) tell_(TriggerPass::ends);
+  }
+  PassTold(const PassTold&) = delete;
+  PassTold& operator=(const PassTold&) = delete;
+
+ private:
+  const std::function<void(TriggerPass)>& tell_;
+};
+
+/// Holds the first rows of a query back, so that a conflict at its commit can still be met by repeating it.
+class HeldBack final : public RowSink {
+ public:
+  explicit HeldBack(RowSink& to) : to_{to} {}
+  Result<void> columns(std::span<const ColumnInfo> columns) override { return to_.columns(columns); }
+  Result<void> row(std::span<const ValueView> values) override {
+    constexpr size_t rows_max = 100;
+    if (!flows_ && rows.size() < rows_max) {
+      std::ranges::transform(values, std::back_inserter(rows.emplace_back()), [](const ValueView& value) { return codec::to_owned(value); });
+      return {};
+    }
+    flows_ = true;
+    for (const std::vector<Value>& held : std::exchange(rows, {})) {
+      std::vector<ValueView> views;
+      std::ranges::transform(held, std::back_inserter(views), [](const Value& value) { return codec::to_view(value); });
+      if (auto taken = to_.row(views); !taken) return taken;
+    }
+    return to_.row(values);
+  }
+  std::vector<std::vector<Value>> rows;
+
+ private:
+  RowSink& to_;
+  bool flows_ = false;
+};
+
 }  // namespace
 
 struct Executor::Functions {
@@ -80,10 +123,11 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
       checks_{configured(db_).get()},
       deferred_unique_{db_.get()},
       sequences_{db_.get(), catalog.row_ids(), random_},
-      stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_},
+      triggers_{db_.get()},
+      stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_, triggers_},
       temporary_{db_.get()},
       temporary_keys_{db_.get()},
-      planner_{db_.get(), stages_, temporary_, options.tells_decimals} {
+      planner_{db_.get(), stages_, temporary_, triggers_, options.tells_decimals} {
   const auto may_tell = [this](const Table& table, uint32_t column) { return this->may_tell(table, column); };
   checks_.tell_by(may_tell);
   deferred_unique_.tell_by(may_tell);
@@ -137,19 +181,19 @@ Result<void> Executor::open() {
   if (options_.extend) {
     if (auto extended = options_.extend(db_.get()); !extended) return extended;
   }
-  if (options_.yield) {
-    sqlite3_progress_handler(
-        db_.get(), yield_steps,
-        [](void* options) {
-          static_cast<const SessionOptions*>(options)->yield();
-          return 0;
-        },
-        const_cast<SessionOptions*>(&options_));
-  }
+  sqlite3_progress_handler(
+      db_.get(), yield_steps,
+      [](void* executor) {
+        const Executor& self = *static_cast<const Executor*>(executor);
+        if (self.options_.yield) self.options_.yield();
+        return self.nests_ && self.is_running() && self.lock_limits.interrupted ? 1 : 0;
+      },
+      this);
   return {};
 }
 
 Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
+  if (is_running() && txn_) return {};
   transaction_lost_ = false;
   if (role_ != everybody) {  // what an open transaction was allowed may have been taken away since (SE10)
     if (const auto known = rights(); !known) return std::unexpected(known.error());
@@ -187,10 +231,10 @@ Result<std::shared_ptr<const Schema>> Executor::as_of_schema(const std::shared_p
 }
 
 Result<bool> Executor::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
-  if (isolation == env::Isolation::read_committed) txn_->next_statement(false);
+  if (is_running() ? renews_snapshot() : isolation == env::Isolation::read_committed) txn_->next_statement(false);
   const auto most = lock_limits.timeout;
   if (!waits) lock_limits.timeout = Duration{};
-  lock_limits.interrupted = false;
+  if (!is_running()) lock_limits.interrupted = false;
   auto locked = txn_->reader().lock(keys, mode);
   lock_limits.timeout = most;
   if (locked) return true;
@@ -220,7 +264,7 @@ Result<void> Executor::catch_up() {
 /// SC12. If later statements read at the same timestamp, any definition may concern the transaction.
 bool Executor::minds(const InDoubtSchema& doubt) const {
   const bool reads_on = !one_statement_ && isolation != env::Isolation::read_committed;
-  return reads_on || doubt.concerns(running_);
+  return reads_on || is_nested() || calls_routine(running_) || triggers_.any() || doubt.concerns(running_);
 }
 
 Result<void> Executor::install(std::shared_ptr<const Schema> schema) {
@@ -229,8 +273,8 @@ Result<void> Executor::install(std::shared_ptr<const Schema> schema) {
     if (auto cleared = clear_main(); !cleared) return cleared;
   }
   const auto before = std::exchange(schema_, std::move(schema));  // what follows refers to the new one, even when it fails
-  planner_.use_schema(*schema_);
-  actions_.clear();
+  forget_plans();
+  if (routines_ != nullptr) routines_->use_schema(db_.get(), *schema_);
   sequences_.use_schema(schema_.get());
   if (auto used = stages_.use_schema(*schema_); !used) return used;
   if (auto used = read_tables_->use_schema(schema_); !used) return used;
@@ -240,12 +284,26 @@ Result<void> Executor::install(std::shared_ptr<const Schema> schema) {
   return {};
 }
 
-void Executor::rollback() { end(false); }
+/// Names may mean something else now.
+void Executor::forget_plans() {
+  planner_.use_schema(*schema_);
+  actions_.clear();
+  own_plans_.clear();
+  triggers_.use_schema(*schema_, temporary_.used(), stages_.uses_triggers());
+}
+
+/// The statements that are running refer to the transaction, so it lasts until the outermost one ends.
+void Executor::rollback() {
+  if (is_running()) transaction_lost_ = true;
+  else end(false);
+}
 
 /// `keep`: what it did to temporary objects.
 void Executor::end(bool keep) {
   defer_as({});
-  deferring_at_.clear();
+  at_savepoints_.clear();
+  triggers_.forget_deferred();
+  forget_parts();
   locks_all_ = repeats_ = hangs_on_rows_ = false;
   judged_ = {};
   if (!txn_) return;
@@ -277,8 +335,7 @@ void Executor::end(bool keep) {
 /// Takes away what install() and the planner made in the connection's main schema, be it known to them or brought back by a
 /// rollback.
 Result<void> Executor::clear_main() {
-  planner_.use_schema(*schema_);
-  actions_.clear();
+  forget_plans();
   stages_.forget();
   read_tables_->forget_views();
   std::string drops;
@@ -297,25 +354,46 @@ void Executor::use_mechanisms(Mechanisms on) {
 }
 
 Result<void> Executor::use_triggers(bool on) {
-  if (!stages_.use_triggers(on)) return {};
+  if (stages_.uses_triggers() == on) return {};
+  if (is_running()) return fail(Code::refused, "a function or trigger cannot change a table whose triggers are disabled", "change it by a statement of its own");
+  stages_.use_triggers(on);
   installed_ = false;
   return txn_ ? install(schema_) : Result<void>{};
 }
 
 Result<void> Executor::change_savepoints(StatementKind kind, std::string_view name) {
-  if (kind == StatementKind::savepoint) deferring_at_.set(name, deferring());
-  else if (kind == StatementKind::release) deferring_at_.release(name);
-  else if (const Deferring* const said = deferring_at_.roll_back_to(name)) defer_as(*said);
+  const AtSavepoint* const then = kind == StatementKind::rollback_to ? at_savepoints_.roll_back_to(name) : nullptr;
+  if (kind == StatementKind::savepoint) at_savepoints_.set(name, {deferring(), triggers_.deferred(), temporary_.uses()});
+  if (kind == StatementKind::rollback_to && !is_running()) forget_parts();
+  if (kind == StatementKind::release) at_savepoints_.release(name);
+  if (then != nullptr) defer_as(then->deferring), triggers_.forget_deferred(then->deferred_triggers);
+  if (is_writing_) return {};  // RT2: nothing changes before the savepoint ends
+  leave_stage();
   if (kind == StatementKind::savepoint) return temporary_.savepoint(name);
   if (kind == StatementKind::release) return temporary_.release(name);
   std::erase_if(emptied_, [&](uint64_t table) {
     const auto at = schema_->tables.find(table);
     return at == schema_->tables.end() || !txn_->buffer().changes_stored(row_prefix(at->second));
   });
+  return then != nullptr && then->temporary_uses == temporary_.uses() ? Result<void>{} : roll_back_temporary(name);
+}
+
+Result<void> Executor::roll_back_temporary(std::string_view name) {
+  const auto version = [this] {
+    const auto query = Query::prepare(db_.get(), "PRAGMA main.schema_version");
+    return query && query->step() == SQLITE_ROW ? query->integer(0) : -1;
+  };
+  const int64_t before = version();
   const auto undone = temporary_.roll_back_to(name);
   if (!undone) return std::unexpected(undone.error());
   if (!*undone) return {};
   temporary_keys_.forget();
+  if (is_running() && version() == before) return forget_plans(), Result<void>{};
+  if (is_running() && now_.pins_schema) {
+    transaction_lost_ = true;
+    return fail(Code::refused, "a function cannot undo changes of temporary and other tables while the calling statement reads rows",
+                "call it from a loop of PL/pgSQL: FOR r IN SELECT ... LOOP");
+  }
   installed_ = false;
   return install(schema_);
 }
@@ -392,7 +470,8 @@ SqlResult<void> Executor::defer_constraints(bool defer) {
   checks_.defer(defer);
   temporary_keys_.defer(defer);
   deferred_unique_.defer_all(defer);
-  return defer || !txn_ ? SqlResult<void>{} : check_immediate();
+  const auto checked = defer || !txn_ ? SqlResult<void>{} : check_immediate();
+  return checked && txn_ ? run_deferred_triggers(false) : checked;
 }
 
 SqlResult<void> Executor::defer_constraint(std::string_view constraint, bool defer) {
@@ -444,7 +523,8 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
 void Executor::interrupt() {
   if (idle_) return;
   lock_limits.interrupted = true;
-  sqlite3_interrupt(db_.get());
+  // That would also fail the statements that clean up behind a nested one, until the outermost has ended.
+  if (!nests_) sqlite3_interrupt(db_.get());
 }
 
 SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
@@ -453,6 +533,8 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
 }
 
 SqlResult<std::shared_ptr<Plan>> Executor::make_plan(const ParsedStatement& s) {
+  if (auto may = s.head.kind != StatementKind::select && (is_writing_ || in_stage_) && is_nested() ? may_write_within() : SqlResult<void>{}; !may)
+    return std::unexpected(may.error());
   if (auto may = permits(s); !may) return make_secured_plan(s, std::move(may.error()));
   const bool outer_joins = planner_.may_join_outer(s);
   read_tables_->expect_outer_joins(outer_joins);
@@ -545,10 +627,20 @@ void Executor::bind_run(const Query& query, const Bound& bound, size_t run) cons
 
 SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool check_unique) {
   DDB_ASSERT(txn_ != nullptr);
-  running_ = request.sql;
+  const uint64_t lasting = lasting_changes_;
+  const size_t deferred = triggers_.deferred();
+  const bool is_outermost = !is_running();
+  auto outcome = is_outermost ? run_outermost(request, sink, check_unique) : run_nested(request, sink);
+  left_changes_ = lasting != lasting_changes_;
+  if (!outcome) triggers_.forget_deferred(deferred);
+  if (is_outermost && transaction_lost_) rollback();
+  return outcome;
+}
+
+SqlResult<Outcome> Executor::run_outermost(const Request& request, RowSink& sink, bool check_unique) {
+  const Restore running{running_, request.sql.empty() ? " " : request.sql};
   lock_limits.interrupted = false;
-  const auto over = [this](const void*) { running_ = {}; };
-  const std::unique_ptr<const void, decltype(over)> running{this, over};
+  now_.check_unique = check_unique;
   kept_changes_ = false;
   const bool commits_reads = isolation == env::Isolation::read_committed;
   if (commits_reads) txn_->next_statement(std::exchange(repeats_, false));
@@ -556,6 +648,10 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
   read_tables_->lock_several(locks_found_);
   random_.forget();
   read_tables_->take_error();
+  return run_planned(request, sink, check_unique);
+}
+
+SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, bool check_unique) {
   if (request.parsed != nullptr && request.parsed->head.kind == StatementKind::pragma)
     return run_number_pragma(*request.parsed, *this, std::exchange(next_locks_, env::LockMode::none) != env::LockMode::none);
   auto bound = bind(request);
@@ -569,14 +665,19 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
     counters.changes = 0;
     return std::unexpected(read_only_session());
   }
-  read_tables_->reads_for_one_query(one_statement_ && !bound->plan->changes());
+  if (auto may = is_nested() && bound->plan->changes() ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
+  const Plan& plan = *bound->plan;
+  const Restore is_running{bound->plan->is_running, true};
+  if (plan.calls || triggers_.any()) nests_ = true;
+  read_tables_->reads_for_one_query(one_statement_ && !plan.changes() && !plan.calls && !is_nested());
   read_tables_->expect_outer_joins(bound->plan->outer_joins);
   read_tables_->expect_other_values(bound->plan->reads_temporary || bound->plan->temporary);
   const env::LockMode locks = std::exchange(next_locks_, env::LockMode::none);
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
-  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change(*bound, check_unique) : query(*bound, locks, sink);
+  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change(*bound, check_unique)
+                 : plan.calls ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
   read_tables_->lock_rows(env::LockMode::none);
-  if (!waits()) read_tables_->end_statement();
+  if (!waits() && !is_nested()) read_tables_->end_statement();
   if (!one_statement_) judged_ = {};
   return outcome;
 }
@@ -588,11 +689,32 @@ SqlError Executor::failure() {
   const auto of_stage = stages_.take_error();
   const auto of_read = read_tables_->take_error();
   const auto of_sequence = sequences_.take_error();
+  if (now_.raised) return *std::exchange(now_.raised, std::nullopt);
   if (of_stage) return in_words(*of_stage);
   if (of_sequence) return in_words(*of_sequence);
   if (of_read) return in_words(*of_read);
-  error.message = strip_stage_names(error.message);
+  error.message = strip_stage_names(without_check_guard(std::move(error.message)));
   return to_sql_error(std::move(error), code);
+}
+
+/// It does not pause, because functions need a running statement. If it fails, it undoes what they have written.
+SqlResult<Outcome> Executor::query_with_calls(const Bound& whole, env::LockMode locks, RowSink& sink) {
+  if (const auto pausing = waiting_ ? waiting_->rows.lock() : nullptr) pausing->take_all();
+  const Restore checks{now_.check_unique, true};
+  const auto schema = schema_;
+  const WriteBuffer::Mark mark = txn_->buffer().mark();
+  HeldBack held{sink};
+  auto bound = whole.plan->ahead ? call_ahead({whole.plan, whole.values, 1, {}}) : Bound{whole.plan, whole.values, 1, {}};
+  auto outcome = [&]() -> SqlResult<Outcome> {
+    if (!bound) return std::unexpected(bound.error());
+    const Restore is_running{bound->plan->is_running, true};
+    const Reading reading{*this, *bound->plan};
+    return query(*bound, locks, held);
+  }();
+  if (outcome) outcome->rows = std::move(held.rows);
+  else txn_->buffer().undo_to(mark);
+  if (!txn_->has_savepoints() && !is_nested()) txn_->buffer().forget_marks();
+  return outcome;
 }
 
 SqlResult<Outcome> Executor::query(const Bound& bound, env::LockMode locks, RowSink& sink) {
@@ -618,7 +740,7 @@ SqlResult<Outcome> Executor::query(const Bound& bound, env::LockMode locks, RowS
   const auto reset = [](const Query* query) { query->reset(); };
   std::unique_ptr<const Query, decltype(reset)> guard{&rows, reset};
   bind_run(rows, bound, 0);
-  const auto pausing = waiting_ && *totals == nullptr ? waiting_->rows.lock() : nullptr;
+  const auto pausing = waiting_ && *totals == nullptr && !plan.calls ? waiting_->rows.lock() : nullptr;
   if (plan.first) read_tables_->read_first(first_read(bound));
   const auto ended = give_rows(rows, sink, outcome.result.rows, pausing.get());
   if (plan.first) read_tables_->read_first(std::nullopt);
@@ -695,36 +817,41 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   WriteBuffer& buffer = txn_->buffer();
   const WriteBuffer::Mark mark = buffer.mark();
   Outcome outcome;
-  stages_.begin_statement(!one_statement_);
+  std::optional<ForeignKeyChecks::Suspended> of_caller;
+  if (is_nested()) of_caller.emplace(checks_), stages_.forget_absent();
+  else stages_.begin_statement(!one_statement_);
+  const auto schema = bound.plan->calls || triggers_.any() ? schema_ : nullptr;  // a program may replace it
   kept_rows_ = 0;
-  total_before_ = sqlite3_total_changes64(db_.get());
+  total_before_ = sqlite3_total_changes64(db_.get()) - stages_.paged_rows();
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
-  if (options_.triggers_run) options_.triggers_run(TriggerPass::begins);
-  const auto changed = change_rows(bound, outcome.rows);
+  const PassTold told{options_.triggers_run};
+  const auto begun = begin_triggers(*bound.plan);
+  const auto changed = begun ? change_rows(bound, outcome.rows) : std::unexpected(begun.error());
   const bool keeps = changed || kept_changes_;
-  const auto finished = keeps ? finish_change(mark, check_unique) : SqlResult<void>{};
+  auto finished = keeps ? finish_change(mark, check_unique) : SqlResult<void>{};
+  if (keeps && finished) finished = end_triggers();
+  if (triggers_.any()) triggers_.statement() = {};
   if (!changed && !kept_changes_) checks_.abandon_statement();
   if (!changed && !finished) kept_changes_ = false;
   const auto rows_changed = static_cast<uint64_t>(std::max(changed_so_far(), changed.value_or(0)));  // with triggers and cascades
   count(changed, finished);
   if (!keeps || !finished) buffer.undo_to(mark);
-  if (!txn_->has_savepoints()) buffer.forget_marks();
-  if (transaction_lost_) rollback();
+  if (!txn_->has_savepoints() && !is_nested()) buffer.forget_marks();
   for (const uint64_t table : stages_.take_written()) {
-    if (txn_ == nullptr) break;
+    if (transaction_lost_) break;
     txn_->touch(table);
     if (!one_statement_) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table);
     optimizer_->note_changes(table, rows_changed);
   }
   rows_since_ |= draft_ != nullptr;
-  if (draft_ && changed && finished) {
+  if (draft_ && changed && finished && !is_nested()) {
     if (auto placed = place_own(); !placed) return std::unexpected(placed.error());
   }
 
   if (!finished) return std::unexpected(finished.error());  // of what ON CONFLICT FAIL has kept, too
   if (!changed) return std::unexpected(changed.error());
   const Plan& plan = *bound.plan;
-  if (plan.empties && *changed > 0 && !made(schema_->tables.at(plan.table)) && std::ranges::count(emptied_, plan.table) == 0)
+  if (plan.empties && *changed > 0 && schema_->tables.contains(plan.table) && !made(schema_->tables.at(plan.table)) && std::ranges::count(emptied_, plan.table) == 0)
     emptied_.push_back(plan.table);
   outcome.result = {plan.kind, plan.tag, outcome.rows.size(), counters.changes, counters.last_insert_rowid};
   outcome.columns = plan.columns;
@@ -740,9 +867,10 @@ SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_uniqu
   if (!done) {
     const auto of_read = read_tables_->take_error();
     checks_.abandon_statement();
+    if (now_.raised) return std::unexpected(*std::exchange(now_.raised, std::nullopt));
     return std::unexpected(in_words(of_read.value_or(done.error())));
   }
-  if (auto checked = check_immediate(); !checked) return checked;
+  if (auto checked = now_.within_change ? SqlResult<void>{} : check_immediate(); !checked) return checked;
   done = stages_.end_statement();
   if (!done) return std::unexpected(to_sql_error(done.error()));
   if (auto clash = txn_->buffer().take_clash()) {
@@ -803,12 +931,30 @@ Result<std::shared_ptr<Plan>> Executor::plan_action(const ForeignKeyChecks::Chan
 /// Behind the user's statement.
 Result<void> Executor::run_action(const ForeignKeyChecks::Change& change) {
   if (auto ready = stages_.prepare(change.child.name, false); !ready) return ready;
+  if (triggers_.of(change.child.name, false) != nullptr) return run_action_with_programs(change);
   auto plan = plan_action(change, false);
   if (!plan) return std::unexpected(plan.error());
   const Bound bound{.plan = *std::move(plan), .values = {change.parameters.begin(), change.parameters.end()}, .runs = 1, .owned = {}};
   std::vector<std::vector<Value>> rows;
   const auto changed = on_stage(bound, rows);
   return changed ? Result<void>{} : std::unexpected(changed.error().error);
+}
+
+Result<void> Executor::run_action_with_programs(const ForeignKeyChecks::Change& change) {
+  const std::string table = "main." + quote_name(change.child.name);
+  const std::string verb = change.set.empty() ? "DELETE FROM " + table : "UPDATE OR ABORT " + table + " SET " + change.set;
+  const auto changed = [&]() -> SqlResult<int64_t> {
+    auto plan = plan_own(verb + " WHERE " + change.where, true);
+    if (!plan) return std::unexpected(plan.error());
+    const Bound bound{.plan = *std::move(plan), .values = {change.parameters.begin(), change.parameters.end()}, .runs = 1, .owned = {}};
+    const Restore is_running{bound.plan->is_running, true}, pins{now_.pins_schema, true}, rests{now_.rests, false};
+    std::vector<std::vector<Value>> rows;
+    if (auto begun = begin_triggers(*bound.plan); !begun) return std::unexpected(begun.error());
+    return change_rows(bound, rows);
+  }();
+  if (changed) return {};
+  now_.raised = changed.error();
+  return std::unexpected(changed.error().error);
 }
 
 /// Between two rows of it, or of another action.
@@ -828,6 +974,7 @@ Result<void> Executor::run_within(const ForeignKeyChecks::Change& change) {
 }
 
 Result<void> Executor::act_now() {
+  if (now_.defers_actions) return {};
   const bool defer = defer_foreign_keys || options_.unique_check == UniqueCheck::at_commit;
   return while_validating(
       [&] { return checks_.act_now([this](const ForeignKeyChecks::Change& change) { return run_within(change); }, defer); });
@@ -853,7 +1000,10 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
   if (bound.plan->source) return row_by_row(bound, rows);
   int64_t changed = 0;
   stages_.forget_noted();
-  const bool follows = foreign_keys && bound.plan->table != 0 && checks_.acts_at_once(bound.plan->table);
+  const bool at_once = foreign_keys && bound.plan->table != 0 && checks_.acts_at_once(bound.plan->table);
+  const Restore defers{now_.defers_actions, at_once && has_programs_below(bound.plan->table)};
+  const Restore writing{is_writing_, true}, rests{now_.rests, false};
+  const bool follows = at_once && !now_.defers_actions;
   const bool by_keys = bound.plan->plain_erase && stages_.note_keys(bound.plan->table, foreign_keys);
   if (bound.plan->in_pieces && !follows && !by_keys) stages_.page_at_most(piece_rows);
   do {
@@ -861,7 +1011,7 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
       return std::unexpected(to_sql_error(begun.error()));
     }
     const auto passed = passes(bound, follows, rows, changed);
-    transaction_lost_ = stages_.end_run();
+    transaction_lost_ |= stages_.end_run();
     checks_.forget_children();
     if (passed) continue;
     stages_.forget_noted();

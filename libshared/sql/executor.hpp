@@ -31,6 +31,9 @@
 #include "sql/write/temporary_keys.hpp"
 #include "sql/write/transaction.hpp"
 
+struct sqlite3_context;
+struct sqlite3_value;
+
 namespace ddb::sql {
 
 class Optimizer;
@@ -171,9 +174,6 @@ class Executor {
 
   /// What the statement is and returns.
   SqlResult<std::shared_ptr<Plan>> plan(std::string_view sql);
-  /// As Session::query_within().
-  SqlResult<std::shared_ptr<Plan>> plan_within(std::string_view sql);
-  SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
   /// The text has a plan: it is a query or a change.
   bool knows(std::string_view sql) { return planner_.find(sql) != nullptr; }
   /// It is a query with a plan.
@@ -184,6 +184,27 @@ class Executor {
   /// X3: the highest timestamp that the session has read or committed at; unknown_commit: ask for the present.
   Timestamp seen() const { return txn_ ? std::max(seen_, txn_->seen()) : seen_; }
   void set_seen(Timestamp ts) { seen_ = ts; }
+
+  /// Before the first statement; nullptr: there is no interpreter. It must outlive the statements.
+  void use_routines(Routines* routines);
+  /// A statement runs, so another one is nested in it (write/routines.hpp).
+  bool is_running() const { return !running_.empty(); }
+  SqlResult<Session::Description> describe_within(std::string_view sql, Session::Description description);
+  /// Its transaction stays open behind it.
+  void stay_open() { one_statement_ = false; }
+  /// The next nested statement reads at a time of its own.
+  bool renews_snapshot() const;
+  /// The statement that has failed has left nothing behind, not even by its nested ones.
+  bool may_repeat_alone() const { return !transaction_lost_ && !left_changes_; }
+  /// Before a nested definition. 0A000.
+  SqlResult<void> may_define_within();
+  /// As Session::as_owner().
+  SqlResult<void> as_owner(uint64_t view, const std::function<void(uint64_t)>& body);
+  /// Triggers that wait for the commit; false: only those that are no longer deferred.
+  SqlResult<void> run_deferred_triggers(bool all = true);
+  ProgramTriggers& program_triggers() { return triggers_; }
+  /// As Session's.
+  void continue_change() { continues_ = true; }
 
   /// The last statement has ended the whole transaction: ON CONFLICT ROLLBACK, or a schema that moved on.
   bool transaction_lost() const { return transaction_lost_; }
@@ -254,6 +275,53 @@ class Executor {
     std::vector<Value> owned;  // what `values` refer to, when lifted from the text
   };
 
+  class Reading;
+  class Aside;
+  class RowByRow;
+  /// Of the running statement, which a nested one sets aside.
+  struct Frame {
+    bool check_unique = false;            // for its nested statements
+    bool is_nested = false;
+    bool within_change = false;           // a statement around it is one
+    bool is_stable = false;               // so is the function that it has called, or that has called it (RT1)
+    bool pins_schema = false;             // it or a statement around it has cursors open, or refers to the schema's objects
+    bool rests = true;                    // none of them depends on its snapshot any more
+    bool defers_actions = false;          // foreign keys act when it is over
+    const TriggerSet* fired = nullptr;    // for the next row that is written
+    std::vector<Value> kept = {};         // by "$keep"()
+    std::optional<SqlError> raised = {};  // by a function, and told to SQLite
+  };
+  /// What a savepoint restores besides rows.
+  struct AtSavepoint {
+    Deferring deferring;
+    size_t deferred_triggers = 0;
+    uint64_t temporary_uses = 0;
+  };
+
+  // executor_within.cpp
+  bool is_nested() const { return now_.is_nested; }
+  SqlResult<Outcome> run_nested(const Request& request, RowSink& sink);
+  SqlResult<void> may_write_within();
+  SqlResult<Bound> call_ahead(Bound bound);
+  void call(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable);
+  void give(sqlite3_context* context, SqlResult<Value> result);
+
+  // executor_rows.cpp
+  SqlResult<int64_t> change_each_row(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  void leave_stage();
+  /// As Planner::make_own(). Nobody's rights count.
+  SqlResult<std::shared_ptr<Plan>> plan_own(const std::string& sql, bool whole = false);
+  SqlResult<void> begin_triggers(const Plan& plan);
+  SqlResult<void> end_triggers();
+  bool defers(const Routines::Traits& traits) const;
+  bool has_programs_below(uint64_t parent);
+  SqlResult<bool> before_staged_row(uint64_t table, Event event);
+
+  SqlResult<Outcome> run_outermost(const Request& request, RowSink& sink, bool check_unique);
+  SqlResult<Outcome> run_planned(const Request& request, RowSink& sink, bool check_unique);
+  SqlResult<Outcome> query_with_calls(const Bound& bound, env::LockMode locks, RowSink& sink);
+  void forget_plans();
+  Result<void> roll_back_temporary(std::string_view name);
   Result<void> catch_up();
   bool minds(const InDoubtSchema& doubt) const;
   SqlResult<void> permits(const ParsedStatement& s);
@@ -308,6 +376,7 @@ class Executor {
   ForeignKeyChecks::FindParents find_parents(const WriteBuffer::Mark* mark);
   Result<std::shared_ptr<Plan>> plan_action(const ForeignKeyChecks::Change& change, bool within);
   Result<void> run_action(const ForeignKeyChecks::Change& change);
+  Result<void> run_action_with_programs(const ForeignKeyChecks::Change& change);
   Result<void> run_within(const ForeignKeyChecks::Change& change);
   Result<void> act_now();
   SqlResult<void> fetch_children();
@@ -335,9 +404,11 @@ class Executor {
   PrivateDb db_;
   ForeignKeyChecks checks_;
   DeferredUnique deferred_unique_;
-  Savepoints<Deferring> deferring_at_;
+  Savepoints<AtSavepoint> at_savepoints_;
   RandomNumbers random_;
   SequenceFunctions sequences_;
+  Routines* routines_ = nullptr;
+  ProgramTriggers triggers_;
   Stages stages_;
   Temporary temporary_;
   TemporaryKeys temporary_keys_;
@@ -345,6 +416,7 @@ class Executor {
   Planner planner_;
   std::unique_ptr<Optimizer> optimizer_;
   std::unordered_map<std::string, std::shared_ptr<Plan>> actions_;  // of foreign keys, by their text
+  std::unordered_map<std::string, std::shared_ptr<Plan>> own_plans_;  // of plan_own()
   Query real_;  // SELECT CAST(? AS REAL): SQLite's own reading of a number
   std::shared_ptr<const Schema> schema_;  // the installed one
   bool installed_ = false;  // everywhere
@@ -355,6 +427,14 @@ class Executor {
   std::set<std::string> numbers_set_;  // by txn_
   bool one_statement_ = false;  // is all that it does
   std::string_view running_;    // the statement, as long as it runs
+  Frame now_;
+  std::atomic<bool> nests_ = false;  // some statement of the session may have run programs
+  bool is_writing_ = false;       // SQLite runs a change (RT2)
+  void forget_parts() { continues_ = false, triggers_.forget_parts(); }
+  bool continues_ = false;        // the change goes on in the next statement
+  bool in_stage_ = false;         // a RowByRow has a run open
+  uint64_t lasting_changes_ = 0;  // by nested statements, which the failure of their caller does not undo
+  bool left_changes_ = false;     // the last statement has had some
   bool locks_found_ = false;    // rows that a change has found by a scan: others may wait for the transaction
   env::LockMode next_locks_ = env::LockMode::none;  // how the next query locks what it reads
   bool locks_all_ = false;      // lock_all_reads() was called, in a transaction at read committed

@@ -23,7 +23,7 @@ SqlResult<std::optional<Bytes>> Executor::unless_interrupted(Result<std::optiona
 
 SqlResult<uint64_t> Executor::query_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
   Reader& reader = txn_->reader();
-  const auto value = unless_interrupted(one_statement_ ? reader.get_now(key) : reader.get(key));
+  const auto value = unless_interrupted(one_statement_ && !is_nested() ? reader.get_now(key) : reader.get(key));
   if (!value) return std::unexpected(value.error());
   if (!*value) return 0;
   const auto row = plan.selected(key, **value);
@@ -34,6 +34,7 @@ SqlResult<uint64_t> Executor::query_by_key(ByKey& plan, const Bytes& key, RowSin
 
 SqlResult<int64_t> Executor::change_rows(const Bound& bound, std::vector<std::vector<Value>>& rows) {
   const Plan& plan = *bound.plan;
+  if (plan.rows) return change_each_row(bound, rows);
   if (log_ != nullptr || (!plan.by_key && !plan.plain_insert) || checks_.acts_at_once(plan.table)) return on_stage(bound, rows);
   if (!plan.by_key || bound.runs != 1) {
     const bool plain = plan.plain_insert && plan.plain_insert->takes(bound.values);

@@ -3,6 +3,7 @@
 
 #include "base/assert.hpp"
 #include "sql/executor.hpp"
+#include "sql/executor_frame.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -25,6 +26,7 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   const Plan& plan = *bound.plan;
   if (auto begun = temporary_.use(txn_->savepoint_names()); !begun) return std::unexpected(to_sql_error(begun.error()));
   const bool defines = plan.kind >= StatementKind::create;
+  if (is_nested() || plan.rows) ++lasting_changes_;
   if (plan.kind == StatementKind::drop) {  // what the table's rows lack is not to go with them unsaid
     const Head head = parse_statement(sqlite3_sql(plan.main.get())).head;
     const auto kept = head.object.empty() ? Result<void>{} : temporary_keys_.check_deferred(head.object.back());
@@ -38,28 +40,35 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   const std::string newest = plan.tag == "CREATE TABLE" ? temporary_.newest_table() : std::string{};
   const int64_t total_before = sqlite3_total_changes64(db_.get());
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
-  bind_run(plan.main, bound, 0);
   Outcome outcome;
-  const auto ran = step_to_end(plan.main, plan.columns.empty() ? nullptr : &outcome.rows);
-  const int64_t changed = sqlite3_changes64(db_.get());
-  transaction_lost_ = sqlite3_get_autocommit(db_.get()) != 0;
+  const auto ran = [&]() -> SqlResult<int64_t> {
+    if (auto begun = begin_triggers(plan); !begun) return std::unexpected(begun.error());
+    if (plan.rows) return change_each_row(bound, outcome.rows);
+    const Restore writing{is_writing_, true}, rests{now_.rests, false};
+    bind_run(plan.main, bound, 0);
+    const auto stepped = step_to_end(plan.main, plan.columns.empty() ? nullptr : &outcome.rows);
+    return stepped ? SqlResult<int64_t>{sqlite3_changes64(db_.get())} : std::unexpected(stepped.error());
+  }();
+  transaction_lost_ |= sqlite3_get_autocommit(db_.get()) != 0;
   const auto kept = keeps && ran ? keep_temporary(plan) : SqlResult<void>{};
   if (keeps && !ran) temporary_keys_.abandon_statement();
   if (keeps && !transaction_lost_) {
     const auto ended = db_.run(ran && kept ? "RELEASE \"$temporary\"" : "ROLLBACK TO \"$temporary\"; RELEASE \"$temporary\"");
     DDB_ASSERT(ended.has_value());  // nothing is open that could refuse
   }
-  if (transaction_lost_) rollback();
-  if (!ran) return std::unexpected(ran.error());
+  if (ran && kept && plan.triggers) ++lasting_changes_;
+  const auto fired = ran && kept ? end_triggers() : SqlResult<void>{};
+  triggers_.statement() = {};
+  if (!ran || !fired) return std::unexpected(ran ? fired.error() : ran.error());
   if (!kept) {
     temporary_keys_.forget();
     return std::unexpected(kept.error());
   }
   if (plan.tag == "CREATE TABLE") temporary_.note_made(newest);
   if (plan.kind >= StatementKind::create) {
-    planner_.use_schema(*schema_);  // names may mean something else now
+    forget_plans();
   } else {
-    counters.changes = changed;
+    counters.changes = *ran;
     counters.total_changes += sqlite3_total_changes64(db_.get()) - total_before;
     counters.last_insert_rowid = sqlite3_last_insert_rowid(db_.get());
   }

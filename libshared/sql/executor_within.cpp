@@ -1,54 +1,244 @@
-// Queries of a function that the running statement has called.
+// Statements that run within another one, for the functions and triggers that it calls (write/routines.hpp).
 #include <sqlite3.h>
 
 #include "sql/executor.hpp"
+#include "sql/executor_frame.hpp"
+#include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {
 
+namespace {
+
+std::unexpected<SqlError> not_within(std::string message, std::string hint) {
+  return std::unexpected(SqlError{{Code::refused, std::move(message), std::move(hint), {}}, "0A000", std::nullopt});
+}
+
+SqlResult<void> check_is_query(const Executor& executor, std::string_view sql) {
+  if (executor.is_running() && parse_statement(sql).head.kind == StatementKind::select) return {};
+  return refuse("a function can only run queries on the connection that calls it", Code::refused);
+}
+
+}  // namespace
+
 SqlResult<Session::Description> Session::describe_within(std::string_view sql) {
-  const auto plan = impl_->executor.plan_within(sql);
-  if (!plan) return std::unexpected(plan.error());
-  return Description{StatementKind::select, (*plan)->columns, (*plan)->parameters};
+  auto may = check_is_query(impl_->executor, sql);
+  if (!may) may.error().error.hint = "run other statements after the call, or on another connection";
+  return may ? describe(sql) : std::unexpected(may.error());
 }
 
 SqlResult<StatementResult> Session::query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink) {
-  return impl_->executor.query_within(sql, parameters, sink);
+  const auto may = describe_within(sql);
+  return may ? execute(sql, parameters, sink) : std::unexpected(may.error());
 }
 
-SqlResult<std::shared_ptr<Plan>> Executor::plan_within(std::string_view sql) {
-  const ParsedStatement s = parse_statement(sql);
-  // A change would need the stages, which hold the rows of the running statement.
-  if (s.head.kind != StatementKind::select || running_.empty() || txn_ == nullptr)
-    return std::unexpected(to_sql_error({Code::refused,
-                                         "a function can only run queries on the connection that calls it",
-                                         "run other statements after the call, or on another connection",
-                                         {}}));
-  const auto known = planner_.find(sql);
-  auto plan = known != nullptr && sqlite3_stmt_busy(known->main.get()) == 0 ? known : make_plan(s);
-  // The read tables serve both statements from now on, so they assume the least about each.
-  read_tables_->expect_outer_joins(true);
-  read_tables_->expect_other_values(true);
-  read_tables_->reads_for_one_query(false);
-  return plan;
+bool Session::is_running() const { return impl_ && impl_->executor.is_running(); }
+
+SqlResult<void> Session::as_owner(uint64_t view, const std::function<void(uint64_t)>& body) {
+  return impl_->executor.as_owner(view, body);
 }
 
-SqlResult<StatementResult> Executor::query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink) {
-  auto plan = plan_within(sql);
-  if (!plan) return std::unexpected(plan.error());
-  const auto bound = bind_plan(*std::move(plan), parameters);
-  if (!bound) return std::unexpected(bound.error());
-  const Query& query = bound->plan->main;
-  const ResetGuard guard{query};
-  bind_run(query, *bound, 0);
-  if (auto taken = sink.columns(bound->plan->columns); !taken) return std::unexpected(to_sql_error(taken.error()));
-  StatementResult result{.kind = StatementKind::select, .tag = bound->plan->tag};
-  TotalsRead* const totals = read_tables_->read_totals(nullptr);
-  const auto given = give_rows(query, sink, result.rows, nullptr);
-  read_tables_->read_totals(totals);
-  if (!given) return std::unexpected(given.error());
-  return result;
+/// BEGIN keeps the transaction of the running statement open behind it.
+SqlResult<StatementResult> Session::Impl::control_within(const ParsedStatement& s) {
+  if (s.head.kind == StatementKind::commit || s.head.kind == StatementKind::rollback)
+    return std::unexpected(SqlError{{Code::refused, "invalid transaction termination", {}, {}}, "2D000", std::nullopt});
+  if (s.head.kind != StatementKind::begin) {
+    if (auto changed = change_savepoints(s.head.kind, s.head.transaction.savepoint); !changed)
+      return std::unexpected(changed.error());
+  } else if (!std::exchange(open, true)) {
+    opened_within = true;
+    replayable = false;
+    executor.stay_open();
+  }
+  return result_of(s);
+}
+
+/// At read committed it is repeated by itself if it has a snapshot of its own.
+SqlResult<StatementResult> Session::Impl::run_within(const Request& request, Delivery& delivery) {
+  const env::LockMode locks = executor.next_locks();
+  for (int tries = 1;;) {
+    const size_t locked = executor.transaction().locked_keys();
+    delivery.restart();
+    auto outcome = executor.run(request, delivery, true);
+    const bool again = !outcome && worth_restarting(outcome.error().error) && outcome.error().error.code != Code::deadlock &&
+                       executor.renews_snapshot() && executor.may_repeat_alone() && !delivery.started() &&
+                       tries < options.attempts_max;
+    if (!again) return deliver(std::move(outcome), delivery);
+    if (executor.transaction().locked_keys() == locked) ++tries;
+    executor.repeat_statement();
+    if (locks != env::LockMode::none) executor.lock_reads(locks);
+  }
+}
+
+Executor::Reading::Reading(Executor& executor, const Plan& plan)
+    : buffer_{executor.txn_->buffer()},
+      pins_{executor.now_.pins_schema, executor.now_.pins_schema || plan.has_cursors},
+      rests_{executor.now_.rests, executor.now_.rests && !plan.reads_relations} {
+  if (plan.calls && plan.reads_relations && buffer_.seen() == nullptr) buffer_.see(&past_.emplace(buffer_));
+}
+
+Executor::Reading::~Reading() {
+  if (past_) buffer_.see(nullptr);
+}
+
+Executor::Aside::Aside(Executor& executor, bool sees_past)
+    : buffer_{executor.txn_->buffer()}, past_{buffer_.seen()}, reads_{*executor.read_tables_} {
+  if (!sees_past) buffer_.see(nullptr);
+}
+
+Executor::Aside::~Aside() { buffer_.see(past_); }
+
+bool Executor::renews_snapshot() const { return isolation == env::Isolation::read_committed && now_.rests && !now_.is_stable; }
+
+SqlResult<void> Executor::may_write_within() {
+  if (is_writing_)
+    return not_within("a function cannot change rows while a row is being written",
+                      "it is called by a CHECK, RETURNING, ON CONFLICT, a rule or a trigger of SQLite's: use an AFTER trigger");
+  leave_stage();
+  txn_->buffer().see(nullptr);
+  return {};
+}
+
+SqlResult<void> Executor::may_define_within() {
+  if (now_.pins_schema || is_writing_)
+    return not_within("a function cannot change the schema while the calling statement reads rows",
+                      "call it from a loop of PL/pgSQL: FOR r IN SELECT ... LOOP");
+  ++lasting_changes_;
+  return may_write_within();
+}
+
+SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink) {
+  if (auto goes_on = unless_interrupted({}); !goes_on) return std::unexpected(goes_on.error());
+  if (transaction_lost_) return std::unexpected(to_sql_error({Code::conflict, "the transaction has ended", {}, {}}));
+  const Aside aside{*this, now_.is_stable};
+  const bool renews = renews_snapshot();
+  if (renews) txn_->next_statement(std::exchange(repeats_, false));
+  if (renews) stages_.forget_absent();
+  const bool check_unique = now_.check_unique || txn_->has_savepoints();
+  const Restore now{now_,
+                    {.check_unique = check_unique,
+                     .is_nested = true,
+                     .within_change = now_.within_change || total_before_.has_value(),
+                     .is_stable = now_.is_stable,
+                     .pins_schema = now_.pins_schema,
+                     .rests = now_.rests}};
+  const Restore running{running_, request.sql};
+  const Restore judged{judged_, {}};
+  const Restore has_policies{has_policies_, false};
+  const Restore truncating{truncates, false};
+  const Restore filling{fills_new_table, false};
+  const Restore locks_found{locks_found_, locks_found_ || !one_statement_};
+  const Restore kept{kept_changes_, false};
+  const Restore kept_rows{kept_rows_, 0};
+  const Restore waiting{waiting_, std::nullopt};
+  const Restore fired{triggers_.statement(), {}};
+  const Restore counted{counters, counters};
+  const int64_t last_rowid = sqlite3_last_insert_rowid(db_.get());
+  const Restore total{total_before_, std::nullopt};
+  read_tables_->lock_several(locks_found_);
+  auto outcome = run_planned(request, sink, check_unique);
+  sqlite3_set_last_insert_rowid(db_.get(), last_rowid);
+  return outcome;
+}
+
+SqlResult<Session::Description> Executor::describe_within(std::string_view sql, Session::Description description) {
+  const Aside aside{*this};
+  const Restore nested{now_.is_nested, true};
+  const auto made = plan(sql);
+  if (!made) return std::unexpected(made.error());
+  description.columns = (*made)->columns;
+  return description;
+}
+
+/// The function of a query that reads nothing else runs before the query is opened, so that it may change the schema.
+SqlResult<Executor::Bound> Executor::call_ahead(Bound bound) {
+  const auto held = bound.plan;
+  {
+    const Reading reading{*this, *held};
+    const ResetGuard guard{held->ahead};
+    bind_run(held->ahead, bound, 0);
+    if (held->ahead.step() != SQLITE_ROW) return std::unexpected(failure());
+    bound.owned.push_back(codec::to_owned(held->ahead.column(0)));
+  }
+  auto rest = plan(held->behind);
+  if (!rest) return std::unexpected(rest.error());
+  bound.plan = *std::move(rest);
+  bound.values.push_back(codec::to_view(bound.owned.back()));
+  optimizer_->choose(*bound.plan, {bound.values, false, nullptr});
+  return bound;
+}
+
+SqlResult<void> Executor::as_owner(uint64_t view, const std::function<void(uint64_t)>& body) {
+  const auto grants = catalog_.access();
+  if (!grants) return std::unexpected(to_sql_error(grants.error()));
+  // One that is not committed has no owner yet, which would mean all rights.
+  const uint64_t role = catalog_.schema(migration)->views.contains(view) ? (*grants)->owner_of(view) : role_;
+  if (role == role_) return body(role), SqlResult<void>{};
+  const auto become = [this](uint64_t next) {
+    role_ = next;
+    rights_in_.reset();
+    hidden_.reset();
+    if (next == everybody) rights_ = {};
+    planner_.plan_for(next);
+    return rights();
+  };
+  const uint64_t caller = role_;
+  const Restore judged{judged_, {}};
+  const auto known = become(role);
+  if (known) body(role);
+  const auto back = become(caller);
+  return known && back ? SqlResult<void>{} : std::unexpected(to_sql_error((known ? back : known).error()));
+}
+
+void Executor::use_routines(Routines* routines) {
+  routines_ = routines;
+  triggers_.run_by(routines);
+  if (routines == nullptr) return;
+  using Body = void (*)(sqlite3_context*, int, sqlite3_value**);
+  const auto add = [&](std::string_view name, int flags, Body body) {
+    sqlite3_create_function_v2(db_.get(), unquote(name).c_str(), -1, SQLITE_UTF8 | flags, this, body, nullptr, nullptr, nullptr);
+  };
+  static constexpr auto self = [](sqlite3_context* context) -> Executor& {
+    return *static_cast<Executor*>(sqlite3_user_data(context));
+  };
+  add(call_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    self(context).call(context, {values, static_cast<size_t>(count)}, false);
+  });
+  add(stable_call_function, SQLITE_DETERMINISTIC, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    self(context).call(context, {values, static_cast<size_t>(count)}, true);
+  });
+  add(internal::keep_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    for (int i = 0; i < count; ++i) self(context).now_.kept.push_back(codec::to_owned(view_of(values[i])));
+    sqlite3_result_int(context, 0);
+  });
+  add(internal::before_function, 0, [](sqlite3_context* context, int, sqlite3_value** values) {
+    const auto goes_on = self(context).before_staged_row(static_cast<uint64_t>(sqlite3_value_int64(values[0])),
+                                                         static_cast<Event>(sqlite3_value_int(values[1])));
+    self(context).give(context, goes_on ? SqlResult<Value>{int64_t{*goes_on}} : std::unexpected(goes_on.error()));
+  });
+  // The stored text of a trigger on a temporary table asks whether it has to fail (RT4).
+  add("pg_fires", 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    const Executor& executor = self(context);
+    const auto* const relation = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;
+    const auto triggers = relation == nullptr ? nullptr : executor.triggers_.of(relation, true);
+    sqlite3_result_int(context, triggers != nullptr && triggers.get() != executor.now_.fired ? 1 : 0);
+  });
+}
+
+void Executor::call(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable) {
+  if (!is_running()) return sqlite3_result_error(context, "a stored function cannot be called here", -1);
+  std::vector<ValueView> arguments;
+  arguments.reserve(values.size());
+  for (sqlite3_value* const value : values) arguments.push_back(view_of(value));
+  const Restore stable{now_.is_stable, is_stable};
+  give(context, routines_->call(arguments));
+}
+
+void Executor::give(sqlite3_context* context, SqlResult<Value> result) {
+  if (result) return set_result(context, codec::to_view(*result));
+  sqlite3_result_error(context, result.error().error.message.c_str(), -1);
+  now_.raised = std::move(result.error());
 }
 
 }  // namespace ddb::sql

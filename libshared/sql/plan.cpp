@@ -69,6 +69,7 @@ void Planner::use_schema(const Schema& schema) {
   schema_ = &schema;
   const auto joins_outer = [](const auto& item) { return has_outer_join(parse_statement(item.second.sql)); };
   stored_outer_joins_ = std::ranges::any_of(schema.views, joins_outer) || std::ranges::any_of(schema.triggers, joins_outer);
+  views_call_ = std::ranges::any_of(schema.views, [](const auto& item) { return calls_routine(item.second.sql); });
   has_decimals_ = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
 }
 
@@ -85,11 +86,18 @@ std::shared_ptr<Plan> Planner::find(std::string_view sql) {
   const auto found = by_text_.find(sql);
   if (found == by_text_.end()) return nullptr;
   kept_.splice(kept_.begin(), kept_, found->second);
-  return found->second->plan;
+  const std::shared_ptr<Plan>* plan = &found->second->plan;
+  while (*plan != nullptr && ((*plan)->is_running || (*plan)->role != role_)) plan = &(*plan)->next;
+  return *plan;
 }
 
 std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, std::shared_ptr<Plan> shared) {
-  if (s.text.size() > text_bytes_max || by_text_.contains(s.text)) return shared;
+  if (s.text.size() > text_bytes_max || is_own_) return shared;
+  shared->role = role_;
+  if (const auto known = by_text_.find(s.text); known != by_text_.end()) {
+    if (find(s.text) == nullptr) shared->next = std::exchange(known->second->plan, shared);
+    return shared;
+  }
   kept_.push_front({std::string{s.text}, shared});
   by_text_.emplace(kept_.front().text, kept_.begin());
   if (kept_.size() > plans_max) {
@@ -99,11 +107,78 @@ std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, std::shared_ptr<Pl
   return shared;
 }
 
+bool Plan::is_busy() const { return is_running || sqlite3_stmt_busy(main.get()) != 0; }
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_own(const ParsedStatement& s, bool whole) {
+  is_own_ = true, is_one_row_ = !whole;
+  auto plan = make(s);
+  is_own_ = is_one_row_ = false;
+  return plan;
+}
+
+/// Itself, or by way of views.
+bool Planner::may_call(const ParsedStatement& s, int depth) const {
+  constexpr int depth_max = 8;
+  if (calls_routine(s.text) || depth == depth_max) return true;
+  if (depth == 0 && names_temporary(s) && temporary_.has_text(call_function)) return true;
+  std::set<const View*> views;
+  for (size_t i = depth == 0 ? 0 : 3; views_call_ && i < s.tokens.size(); ++i)
+    if (const View* const view = s.is_name(i) ? schema_->find_view(s.name(i)) : nullptr) views.insert(view);
+  return std::ranges::any_of(views, [&](const View* view) { return view->sql != s.text && may_call(parse_statement(view->sql), depth + 1); });
+}
+
+void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
+  plan.calls = plan.kind <= StatementKind::erase && may_call(s);
+  if (!plan.calls) return;
+  plan.has_cursors = plan.reads_relations = false;
+  for (const SourceName& source : sources_of(s)) {
+    if (s.is(source.name, "SELECT") || s.is(source.name, "VALUES")) continue;
+    const std::string name = s.name(source.name);
+    plan.has_cursors = true;
+    plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
+  }
+  plan.reads_relations |= has_word(s, "IN") && std::ranges::any_of(schema_->tables, [&](const auto& table) { return has_word(s, table.second.name); });
+  plan.has_cursors |= plan.reads_relations;
+  for (size_t i = 0; plan.kind == StatementKind::select && !is_own_ && !plan.reads_relations && i < s.tokens.size(); ++i) {
+    if (!s.is(i, internal::ahead_function) || !s.symbol(i + 1, "(")) continue;
+    const size_t begin = s.tokens[i].offset, end = s.tokens[skip_parentheses(s, i + 1, s.tokens.size()) - 1].end();
+    Edits edits{s.text};
+    number_parameters(s, edits);
+    auto ahead = Query::prepare(db_, "SELECT " + edits.apply(begin, end), true);
+    if (!ahead) return;
+    plan.ahead = *std::move(ahead);
+    plan.behind = edits.apply(0, begin) + "?" + std::to_string(plan.parameters.size() + 1) + edits.apply(end, s.text.size());
+    plan.has_cursors = false;
+    return;
+  }
+}
+
+SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const {
+  if (is_one_row_ || plan.kind < StatementKind::insert || plan.kind > StatementKind::erase) return {};
+  const DmlHead& d = s.head.dml;
+  plan.triggers = programs_.of(d.table, table == nullptr && temporary_.owns(d.schema, d.table));
+  const bool inserts = plan.kind == StatementKind::insert;
+  const auto has_call = [](const Column& column) { return calls_routine(column.default_sql); };
+  const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.has_text(call_function));
+  plan.calls = by_default || may_call(s);
+  if (!plan.triggers && !plan.calls) return {};
+  plan.assigned = assigned_by(s);
+  plan.can_lift = false;
+  const Event event = inserts ? Event::insert : plan.kind == StatementKind::update ? Event::update : Event::erase;
+  const bool before = plan.triggers && (plan.triggers->has(Timing::before, event) || (plan.assigned && plan.triggers->has(Timing::before, Event::update)));
+  if (!before && (!plan.calls || target == RowChange::Target::view)) return {};
+  auto rows = RowChange::of(s, target, table, db_);
+  if (!rows) return std::unexpected(rows.error());
+  plan.source_calls = plan.calls && may_call(parse_statement(rows->source));
+  plan.rows = *std::move(rows);
+  return {};
+}
+
 SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
   if (!is_blank(s.text.substr(s.tail))) {
     return std::unexpected(error_at(s, s.tail, {Code::usage, "more than one statement", "give one at a time", {}}));
   }
-  if (const auto name = internal_name(s, *schema_)) {
+  if (const auto name = is_own_ ? std::nullopt : internal_name(s, *schema_)) {
     const std::string text{s.text.substr(name->offset, name->size)};
     return std::unexpected(error_at(s, name->offset, {Code::refused, "the name " + text + " is reserved", {}, {}}));
   }
@@ -124,7 +199,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
   if (!change || dml.target.empty()) return make_select(s);
   if (temporary_.owns(dml.schema, dml.table)) return s.head.kind == StatementKind::explain ? make_select(s) : make_temporary(s);
   if (const Table* table = schema_->find_table(dml.table)) {
-    const auto changed = with_new_values(s, head, *table, *schema_);
+    const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_);
     if (!changed) return std::unexpected(changed.error());
     return *changed ? make_changed(s, **changed, *table) : make_dml(s, head, *table, s);
   }
@@ -177,7 +252,13 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
   plan.reads_temporary = names_temporary(s);
   plan.columns = columns_of(*query);
   plan.main = *std::move(query);
-  if (plan.kind == StatementKind::select) {
+  note_calls(s, plan);
+  if (const DmlHead& d = s.head.dml; !d.target.empty()) {
+    const bool is_table = temporary_.owns(d.schema, d.table) && !temporary_.text_of(d.table).empty();
+    if (auto noted = note_programs(s, is_table ? RowChange::Target::temporary : RowChange::Target::view, nullptr, plan); !noted)
+      return std::unexpected(noted.error());
+  }
+  if (plan.kind == StatementKind::select && !plan.calls) {
     if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
     auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
     if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
@@ -287,6 +368,8 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     plan.in_pieces = goes_in_pieces(s, head, table, *schema_);
     plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
   }
+  if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
+  if (plan.rows || is_one_row_) return keep(said, std::move(plan));
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);

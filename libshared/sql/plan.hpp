@@ -18,6 +18,7 @@
 #include "sql/row/query.hpp"
 #include "sql/session.hpp"
 #include "sql/write/plain_insert.hpp"
+#include "sql/write/row_change.hpp"
 #include "sql/write/stage.hpp"
 #include "sql/write/temporary.hpp"
 
@@ -60,6 +61,21 @@ struct Plan {
   std::shared_ptr<optimize::PlanVariants> variants{};  // of its queries, from its first run on (optimizer.hpp)
   bool skips_totals = false;            // `main` now reads less than `totals` would
 
+  // Stored functions and their triggers (write/routines.hpp).
+  bool calls = false;                           // it may call some
+  bool source_calls = false;                    // so may the source of `rows`
+  bool reads_relations = true;                  // false: it certainly names no table or view
+  bool has_cursors = true;                      // false: nor any other source of rows
+  Query ahead{};                                // the argument of pg_ahead()
+  std::string behind{};                         // the statement with one more parameter in its place
+  std::shared_ptr<const TriggerSet> triggers{};  // of the relation that it changes
+  Assigned assigned{};                          // known if there are any
+  std::optional<RowChange> rows{};              // it runs row by row
+  uint64_t role = everybody;                    // whose rights it was made with
+  bool is_running = false;
+  std::shared_ptr<Plan> next{};                 // of the same text: for another role, or for a run within this one's
+
+  bool is_busy() const;
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
   /// Of the rows that an UPDATE or DELETE finds (K5).
   env::LockMode lock_mode() const { return kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update; }
@@ -69,8 +85,8 @@ struct Plan {
 class Planner {
  public:
   /// `tells_decimals`: as SessionOptions has it.
-  Planner(sqlite3* db, Stages& stages, const Temporary& temporary, bool tells_decimals)
-      : db_{db}, stages_{stages}, temporary_{temporary}, tells_decimals_{tells_decimals} {}
+  Planner(sqlite3* db, Stages& stages, const Temporary& temporary, const ProgramTriggers& programs, bool tells_decimals)
+      : db_{db}, stages_{stages}, temporary_{temporary}, programs_{programs}, tells_decimals_{tells_decimals} {}
 
   /// Forgets all plans. The schema must outlive its use.
   void use_schema(const Schema& schema);
@@ -79,16 +95,23 @@ class Planner {
   /// The statement has an outer join, or may read a view or fire a trigger that has.
   bool may_join_outer(const ParsedStatement& s);
 
-  /// A plan made before; nullptr: none.
+  /// Plans are kept and found for this role from now on.
+  void plan_for(uint64_t role) { role_ = role; }
+  /// A plan made before that does not run now; nullptr: none.
   std::shared_ptr<Plan> find(std::string_view sql);
   /// Prepares a statement that is none of transaction control, PRAGMA, and DDL but for temporary objects.
   SqlResult<std::shared_ptr<Plan>> make(const ParsedStatement& s);
+  /// The same of the executor's own text, which may have reserved names and is not kept. `whole`: false if it writes one row of a RowChange.
+  SqlResult<std::shared_ptr<Plan>> make_own(const ParsedStatement& s, bool whole);
   /// From now on find() gives this plan for the statement.
   std::shared_ptr<Plan> keep(const ParsedStatement& s, std::shared_ptr<Plan> shared);
 
  private:
   SqlResult<std::shared_ptr<Plan>> make_query(const ParsedStatement& s, Edits& edits);
   bool names_temporary(const ParsedStatement& s) const;
+  bool may_call(const ParsedStatement& s, int depth = 0) const;
+  void note_calls(const ParsedStatement& s, Plan& plan) const;
+  SqlResult<void> note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const;
   /// Of a table or view that is read, or changed, under a schema's name, and is not there.
   std::optional<SourceName> misplaced_name(const ParsedStatement& s, const DmlHead& change) const;
   /// So it is in every table that the statement names and that has such a column.
@@ -113,7 +136,12 @@ class Planner {
   sqlite3* db_;
   Stages& stages_;
   const Temporary& temporary_;
+  const ProgramTriggers& programs_;
   const bool tells_decimals_;
+  uint64_t role_ = everybody;
+  bool is_own_ = false;      // make_own() is at work
+  bool is_one_row_ = false;  // for one row
+  bool views_call_ = false;  // some call stored functions
   const Schema* schema_ = nullptr;
   bool has_decimals_ = false;           // a table has columns of them
   bool stored_outer_joins_ = false;     // in the schema's views and triggers

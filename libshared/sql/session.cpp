@@ -23,7 +23,7 @@ std::optional<SqlError> parse_error(sqlite3* db, std::string_view sql) {
 }
 
 SqlResult<StatementResult> Session::Impl::execute(const Request& request, Delivery& delivery) {
-  if (named && named->committed() && !open) {
+  if (named && named->committed() && !open && !executor.is_running()) {
     executor.commit_through(nullptr);
     named.reset();
   }
@@ -75,6 +75,11 @@ static std::optional<Error> about_files(const ParsedStatement& s) {
 SqlResult<StatementResult> Session::Impl::execute_parsed(const ParsedStatement& s, const Request& request,
                                                          Delivery& delivery) {
   if (!is_blank(s.text.substr(s.tail))) return refuse("more than one statement", Code::usage);
+  const bool defines = s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter;
+  if (executor.is_running() && (defines || s.head.kind == StatementKind::analyze) && !executor.temporary().owns(s)) {
+    if (!open) return refuse("a function can change the schema only in a transaction", Code::refused);
+    if (auto may = executor.may_define_within(); !may) return std::unexpected(may.error());
+  }
   if (const auto access = access_statement(s)) {
     auto changed = change_access(s, *access);
     note_for_audit(access->tag, s, changed);
@@ -131,6 +136,7 @@ SqlResult<StatementResult> Session::Impl::deliver(SqlResult<Outcome> outcome, De
 }
 
 SqlResult<StatementResult> Session::Impl::run(const Request& request, Delivery& delivery) {
+  if (executor.is_running()) return run_within(request, delivery);
   if (open) return in_open(request, delivery);
   if (as_of_setting.empty()) return autocommit(request, delivery, as_of_setting);
   const bool queries = request.parsed != nullptr ? request.parsed->head.kind == StatementKind::select : executor.knows_query(request.sql);
@@ -148,6 +154,10 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
   for (int tries = 1;; ++tries) {
     delivery.restart();
     auto outcome = attempt(request, delivery, *at, std::move(locks));
+    if (std::exchange(opened_within, false)) {
+      if (executor.transaction_lost()) close();
+      return deliver(std::move(outcome), delivery);
+    }
     if (outcome) return executor.rollback(), deliver(std::move(outcome), delivery);
     const Error& why = outcome.error().error;
     // Another gateway's row may have brought the very rowid that was drawn here.
@@ -170,7 +180,8 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
   if (!begun) return std::unexpected(to_sql_error(begun.error()));
   const Executor::Counters before = executor.counters;
   auto outcome = executor.run(request, delivery, false);
-  if (outcome || executor.kept_changes()) {
+  if (auto fired = outcome && !opened_within ? executor.run_deferred_triggers() : SqlResult<void>{}; !fired) return std::unexpected(fired.error());
+  if (!opened_within && (outcome || executor.kept_changes())) {
     bool still_open = false;
     if (auto committed = executor.commit(still_open); !committed) {
       outcome = std::unexpected(executor.unless_freed(std::move(committed.error())));
@@ -192,7 +203,11 @@ Result<std::unique_ptr<Session>> Session::open(env::Kv& kv, Catalog& catalog, co
   auto impl = std::make_unique<Impl>(kv, catalog, options);
   impl->executor.act_as(options.role);
   if (auto opened = impl->executor.open(); !opened) return std::unexpected(opened.error());
-  return std::unique_ptr<Session>{new Session{std::move(impl)}};
+  std::unique_ptr<Session> session{new Session{std::move(impl)}};
+  Impl& inside = *session->impl_;
+  if (options.routines == nullptr) inside.own_routines = make_routines(*session);
+  inside.executor.use_routines(options.routines != nullptr ? options.routines : inside.own_routines.get());
+  return session;
 }
 
 /// An error is told to the rows. What ends the transaction is told to whoever wants to go on with it, too.
@@ -209,7 +224,11 @@ SqlResult<void> Session::start_query(std::string_view sql, std::span<const Param
                                      const std::shared_ptr<PausingRows>& rows) {
   if (auto settled = impl_->settle(); !settled) return settled;
   Executor& executor = impl_->executor;
-  if (!impl_->open) rows->take_all();
+  if (!impl_->open || executor.is_running()) rows->take_all();
+  if (executor.is_running()) {
+    const auto done = execute(sql, parameters, *rows);
+    return done ? (rows->end(nullptr), SqlResult<void>{}) : std::unexpected(done.error());
+  }
   executor.let_wait(rows, parameters);
   const auto done = execute(sql, executor.kept_parameters(), *rows);
   if (done && executor.waits()) return {};
@@ -226,7 +245,7 @@ SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<cons
   if (auto settled = impl_->settle(); !settled) return std::unexpected(settled.error());
   if (auto known = look_for(sql); !known) return std::unexpected(to_sql_error(known.error()));
   Delivery delivery{sink};
-  const bool counts = impl_->catalog.counts_statements();
+  const bool counts = impl_->catalog.counts_statements() && !is_running();
   const auto began = std::chrono::steady_clock::now();
   if (impl_->options.yield && began - impl_->yielded > yield_pause) {
     impl_->options.yield();
@@ -234,7 +253,7 @@ SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<cons
   }
   auto result = impl_->execute({sql, parameters, nullptr}, delivery);
   // Whoever has seen rows of another gateway's transaction may ask for its tables before they are known here.
-  if (!result && !impl_->open && !delivery.started() && result.error().error.message.starts_with("no such ")) {
+  if (!result && !impl_->open && !is_running() && !delivery.started() && result.error().error.message.starts_with("no such ")) {
     const auto before = impl_->catalog.schema();
     if (impl_->catalog.newest_schema() && impl_->catalog.schema() != before) result = impl_->execute({sql, parameters, nullptr}, delivery);
   }
@@ -265,6 +284,7 @@ SqlResult<Session::Description> Session::describe(std::string_view sql) {
   if (!planned && s.head.kind != StatementKind::explain) return description;
   Executor& executor = impl_->executor;
   const auto clause = find_as_of(s);
+  if (executor.is_running()) return executor.describe_within(sql, std::move(description));
   const auto at = impl_->open ? impl_->as_of : impl_->time_of(clause ? clause->when : impl_->fixed_setting()).value_or(env::Past{});
   if (auto begun = executor.begin(at); !begun) return std::unexpected(to_sql_error(begun.error()));
   const auto plan = clause ? executor.plan(without(s, *clause)) : executor.plan(sql);
@@ -282,7 +302,7 @@ Result<std::shared_ptr<const Schema>> Session::schema() {
 
 /// What is wrong with the time is told when the statement runs.
 std::shared_ptr<const Schema> Session::past_schema(std::string_view statement) {
-  if (!impl_ || impl_->open) return nullptr;
+  if (!impl_ || impl_->open || is_running()) return nullptr;
   const bool may_have_clause = !std::ranges::search(statement, std::string_view{"system"}, {}, lower).empty();
   const auto clause = may_have_clause ? find_as_of(parse_statement(statement)) : std::nullopt;
   const auto at = impl_->time_of(clause ? clause->when : impl_->fixed_setting());
@@ -308,9 +328,10 @@ void Session::check_unique(UniqueCheck when) {
 void Session::check_unique_at_commit() {
   if (impl_->open) impl_->options.unique_check = UniqueCheck::at_commit;
 }
+void Session::continue_change() { impl_->executor.continue_change(), note_effect(); }
 void Session::fill_new_table(bool on) { impl_->executor.fills_new_table = on; }
 bool Session::isolation(env::Isolation level) {
-  const bool begun = impl_->open && impl_->executor.in_transaction() && impl_->executor.transaction().begun();
+  const bool begun = (impl_->open || is_running()) && impl_->executor.in_transaction() && impl_->executor.transaction().begun();
   if (begun) return level == impl_->isolation;
   impl_->isolation = impl_->executor.isolation = level;
   return true;
@@ -343,7 +364,7 @@ void Session::find_roles_in(Catalog& main) { impl_->options.roles = &main; }
 void Session::empty_at_commit() { impl_->executor.empty_at_commit(); }
 std::string Session::temporary_text(std::string_view table) const { return impl_->executor.temporary().text_of(table); }
 void Session::lock_reads(env::LockMode mode) {
-  if (impl_->open) impl_->executor.lock_reads(mode);
+  if (impl_->open || is_running()) impl_->executor.lock_reads(mode);
 }
 Result<bool> Session::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
   if (!waits) impl_->replayable = false;  // a repetition would wait for them

@@ -23,6 +23,7 @@ namespace ddb::sql {
 class Catalog;
 class PausingRows;
 class PolicyReader;
+class Routines;
 class RowWatcher;
 struct Schema;
 struct Table;
@@ -37,7 +38,8 @@ enum class UniqueCheck : uint8_t {
 enum class TriggerPass : uint8_t {
   begins,  // the statement begins, maybe once more: what they have said so far is void
   looks,   // only to learn which rows the statement needs
-  changes  // for good
+  changes,  // for good
+  ends     // the statement is over; those of a nested one come between its begins and this
 };
 
 struct SessionOptions {
@@ -72,6 +74,7 @@ struct SessionOptions {
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
   Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
   RowWatcher* watcher = nullptr;  // outlives the session
+  Routines* routines = nullptr;   // the same; nullptr: as make_routines() says
   PolicyReader* policies = nullptr;  // the same; nullptr: statements that row-level security applies to are refused (SE13)
 };
 
@@ -109,6 +112,11 @@ class Session {
     std::vector<std::string> parameters;  // by position; empty for bare ones
   };
   virtual SqlResult<Description> describe(std::string_view sql);
+  /// A statement has called a function or a trigger, so execute() and describe() are nested in it (write/routines.hpp). They cannot end the
+  /// transaction then. BEGIN keeps that open behind the statement, which definitions need.
+  bool is_running() const;
+  /// The statements of `body` have the rights of the view's owner, whom it is told. refused: that role is gone.
+  SqlResult<void> as_owner(uint64_t view, const std::function<void(uint64_t role)>& body);
   /// For a function that the running statement has called: a query in the same transaction. Other statements are refused.
   SqlResult<Description> describe_within(std::string_view sql);
   SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
@@ -133,6 +141,8 @@ class Session {
   virtual void check_unique(UniqueCheck when);
   /// UniqueCheck::at_commit for the rest of the open transaction. Foreign keys wait for the commit, too.
   void check_unique_at_commit();
+  /// The change after the next one goes on with it, as the batches of COPY do: triggers take both for one statement.
+  void continue_change();
   /// While on: the transaction has made the table that an INSERT writes to, and does not keep it if that fails. So its rows need not wait for its end.
   void fill_new_table(bool on);
   /// Of the open transaction, if it has not read yet, and of those to come. False: it has read, at another level, and keeps that.

@@ -98,15 +98,22 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
   const auto schema = executor.present_schema();
   const Table* const table = executor.temporary().owns("", name) ? nullptr : schema->find_table(name);
-  if (table == nullptr) return run({statement, {}, nullptr}, delivery);
+  const auto run_muted = [&] {
+    executor.program_triggers().mute(true);
+    auto done = run({statement, {}, nullptr}, delivery);
+    executor.program_triggers().mute(false);
+    if (executor.program_triggers().any()) replayable = false;  // the DELETE would fire them
+    return done;
+  };
+  if (table == nullptr) return run_muted();
   const bool may_all = (*rights)->everything();
   if (!may_all && !(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
   if (auto waited = await_writers(table->id); !waited) return std::unexpected(waited.error());
-  if (may_all) return run({statement, {}, nullptr}, delivery);
+  if (may_all) return run_muted();
   executor.act_as(executor.role());  // a plan of the same DELETE may have policies
   replayable = false;                // earlier statements would not be judged either
   executor.truncates = true;
-  auto done = run({statement, {}, nullptr}, delivery);
+  auto done = run_muted();
   executor.truncates = false;
   executor.act_as(executor.role());
   return done;

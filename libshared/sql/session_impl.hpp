@@ -96,6 +96,10 @@ struct Session::Impl {
   StatementSqlResult autocommit(const Request& request, Delivery& delivery, const std::string& when);
   SqlResult<Outcome> attempt(const Request& request, Delivery& delivery, const env::Past& at, std::optional<env::HeldLocks> locks);
 
+  // Within a running statement (executor_within.cpp).
+  StatementSqlResult run_within(const Request& request, Delivery& delivery);
+  StatementSqlResult control_within(const ParsedStatement& s);
+
   // PRAGMAs.
   StatementSqlResult pragma(const ParsedStatement& s, Delivery& delivery);
   StatementSqlResult foreign_key_check(const ParsedStatement& s, Delivery& delivery);
@@ -213,6 +217,7 @@ struct Session::Impl {
   SessionOptions options;
   UniqueCheck next_unique_check = options.unique_check;  // once no transaction is open
   std::unique_ptr<NamedKv> named;  // what the next transaction that writes commits through
+  std::unique_ptr<Routines> own_routines;  // if the options name none
   Executor executor;
   std::chrono::steady_clock::time_point yielded{};  // to the program's other work
 
@@ -228,6 +233,7 @@ struct Session::Impl {
   // The explicit transaction.
   bool open = false;
   env::Past as_of{};  // if there is one, it only reads, at this
+  bool opened_within = false;  // by a function of the last statement that began without one
   bool opened_by_savepoint = false;  // whose RELEASE commits
   int attempts = 0;
   size_t locks_passed = 0;  // to the last one

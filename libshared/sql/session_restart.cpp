@@ -17,7 +17,7 @@ SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delive
     const Error& why = result.error().error;
     const bool again = worth_restarting(why) && !as_of && (why.code != Code::deadlock || !options.tells_deadlocks);
     const bool alone = again && commits_reads && why.code != Code::deadlock && tries < options.attempts_max;
-    if (alone && executor.in_transaction() && !executor.transaction_lost() && !delivery.started()) {
+    if (alone && executor.in_transaction() && executor.may_repeat_alone() && !delivery.started()) {
       if (executor.transaction().locked_keys() == locked) ++tries;  // rows that it has locked cannot change under the next try
       executor.repeat_statement();
       continue;

@@ -28,6 +28,7 @@ SqlResult<StatementResult> Session::Impl::control(const ParsedStatement& s) {
   if (auto error = one_word ? std::nullopt : parse_error(executor.connection(), clause ? without(s, *clause) : std::string{s.text})) {
     return std::unexpected(*std::move(error));
   }
+  if (executor.is_running()) return control_within(s);
   switch (s.head.kind) {
     case StatementKind::begin: return begin(s);
     case StatementKind::commit: return commit(s);
@@ -60,6 +61,12 @@ SqlResult<StatementResult> Session::Impl::begin(const ParsedStatement& s) {
 /// to mean that the rows are not there.
 SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
   if (!open) return refuse("cannot commit - no transaction is active");
+  const auto fire_deferred = [&] {
+    auto fired = executor.run_deferred_triggers();
+    if (!fired) close();
+    return fired;
+  };
+  if (auto fired = fire_deferred(); !fired) return std::unexpected(fired.error());
   if (auto fits = judge_later(); !fits) return std::unexpected(fits.error());
   std::string state;  // SQLSTATE of a GRANT that fails
   const Draft::EditAccess edit = changes_access() ? [&](const Schema& after, Access& access) { return edit_access(after, access, state); } : Draft::EditAccess{};
@@ -89,6 +96,7 @@ SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
     }
     const SqlError taken = to_sql_error({Code::conflict, "another gateway has used a rowid that this transaction drew", {}, {}});
     if (auto restarted = restart(unlucky ? taken : committed.error(), !draws_anew); !restarted) return std::unexpected(restarted.error());
+    if (auto fired = fire_deferred(); !fired) return std::unexpected(fired.error());
   }
 }
 

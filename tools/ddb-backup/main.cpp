@@ -12,7 +12,7 @@
 #include "backup/save.hpp"
 #include "backup/times.hpp"
 #include "history_rows.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 
 namespace {
 

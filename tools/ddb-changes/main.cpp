@@ -7,7 +7,7 @@
 #include "backup/file.hpp"
 #include "backup/program.hpp"
 #include "backup/times.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "typed_json.hpp"
 
 int main(int argc, char** argv) {

@@ -2,7 +2,7 @@
 #include <filesystem>
 
 #include "dump.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "server/cluster.hpp"
 
 int main(int argc, char** argv) {

@@ -3,7 +3,7 @@
 
 #include "lint.hpp"
 #include "list.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "plan.hpp"
 #include "roll_out.hpp"
 

@@ -5,7 +5,7 @@
 #include "filter.hpp"
 #include "import.hpp"
 #include "outcome.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "serve.hpp"
 #include "server/cluster.hpp"
 #include "sessions.hpp"

@@ -2,7 +2,7 @@
 #include "adopt.hpp"
 #include "cli/tool.hpp"
 #include "give_back.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "run.hpp"
 #include "serve.hpp"
 #include "status.hpp"

@@ -1,5 +1,5 @@
 // The library proper, which the preloaded one loads when a program opens an adopted file: one function, see sqlite/calls.hpp.
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "sqlite/call.hpp"
 
 extern "C" __attribute__((visibility("default"))) const ddb::sqlite::Calls* ddb_sqlite_attach(const ddb::sqlite::Calls* own) {

@@ -127,15 +127,20 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
     add(oid_of(id), pg::place_of(schema, routine->name).name, namespace_oid(schema, routine->name),
         routine->language == "sql" ? sql_language : plpgsql_language, *routine);
   }
+  const auto built_in = [](std::string_view body, const char* returns) {
+    Routine routine{};
+    routine.body = body, routine.returns = returns;
+    return routine;
+  };
   // Drivers tell arrays by the function that reads them.
   for (const std::string& name : type_functions())
-    add(type_function_number(name), name, catalog_namespace, internal_language, {.returns = "text", .body = name});
+    add(type_function_number(name), name, catalog_namespace, internal_language, built_in(name, "text"));
   int64_t oid = first_built_in;
   for (const queries::Signature& signature : queries::signatures()) {
     if (queries::is_operator(signature.name)) continue;
     for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size();
          ++count) {
-      add(oid++, signature.name, catalog_namespace, internal_language, {.body = std::string{signature.name}});
+      add(oid++, signature.name, catalog_namespace, internal_language, built_in(signature.name, ""));
       describe_built_in(signature, count, out.back());
     }
   }
@@ -237,7 +242,7 @@ std::vector<CatalogRow> pg_trigger(const Environment&, const sql::Schema& schema
     if (!said || std::ranges::find(seen, key) != seen.end()) continue;
     seen.push_back(key);
     const sql::Table* const table = schema.find_table(trigger.table);
-    const auto function = Routine::find(schema, said->function, 0);
+    const auto function = Routine::find(schema, said->function);
     const sql::View* const view = function ? schema.find_view(function->stored_name()) : nullptr;
     out.push_back({number(oid_of(id)), number(table == nullptr ? 0 : oid_of(table->id)), number(0), text(said->name),
                    number(view == nullptr ? 0 : oid_of(view->id)), number(trigger_bits(*said)), text("O"), boolean(false),

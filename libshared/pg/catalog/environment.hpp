@@ -15,6 +15,7 @@
 #include "proto/range.hpp"
 #include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/write/routines.hpp"
 
 struct sqlite3;
 
@@ -64,6 +65,8 @@ struct Environment {
   /// Of all gateways, added up; and a call that has them forget it.
   std::function<std::vector<gateway::StatementTotals>()> statements = {};
   std::function<void()> reset_statements = [] {};
+  sql::Routines* routines = nullptr;  // calls users' functions
+  std::function<int64_t()> trigger_depth = [] { return 0; };
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

@@ -343,7 +343,11 @@ std::vector<Settings::Shown> Settings::take_changes() {
   return out;
 }
 
-void Settings::begin() { at_begin_ = state_; }
+bool Settings::begin() {
+  if (at_begin_) return false;
+  at_begin_ = state_;
+  return true;
+}
 
 void Settings::touch() {
   ++version_;

@@ -84,7 +84,7 @@ class Settings {
 
   /// SET is undone by ROLLBACK, also to a savepoint; SET LOCAL by the end of the transaction in any case. A setting that the transaction was
   /// the first to name stays, without a value.
-  void begin();
+  bool begin();  // false: a transaction has begun before, and goes on
   void savepoint(std::string_view name) { savepoints_.set(name, state_); }
   void release(std::string_view savepoint) { savepoints_.release(savepoint); }
   void roll_back_to(std::string_view savepoint);

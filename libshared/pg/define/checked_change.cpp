@@ -63,11 +63,6 @@ SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const
   if (head.rows.size() != 1 && sql::find_word(s, head.upsert, "UPDATE") < head.upsert.last)
     checks.push_back("pg_affects(" + row_identity(s, *table) + ")");
   if (const auto partition = table->id < temporary_ids ? Partition::find(schema, head.table) : std::nullopt) {
-    const auto is_program = [](const sql::Trigger* one) { return one->sql.contains("pg_fires("); };
-    if (std::ranges::any_of(schema.triggers_of(partition->parent), is_program))
-      return refuse("0A000",
-                    "changing partition \"" + partition->name + "\" by its name is not supported: its triggers are programs",
-                    "change table \"" + partition->parent + "\"");
     turn_to_parent(s, *partition, edits);
     const std::string message = "new row for relation \"" + partition->name + "\" violates partition constraint";
     checks.push_back(s.head.kind == sql::StatementKind::erase

@@ -8,7 +8,6 @@
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
-#include "pg/translate/routine_calls.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/collation.hpp"
@@ -131,35 +130,6 @@ std::optional<std::string> shared_default(const Node& node) {
   return std::nullopt;
 }
 
-/// The x of (SELECT x) and of (SELECT * FROM x()), also within casts to `type`; nullptr: it is another expression.
-const Node* selected_value(const Node& node, uint32_t type) {
-  if (node.is("TypeCast") && checked_type(node["typeName"]["names"].back().text()) == type)
-    return selected_value(node["arg"], type);
-  const Node &select = node["subselect"], &value = select["targetList"].at(0)["val"], &from = select["fromClause"];
-  const auto is_plain = [](const Node& clause) {
-    return std::ranges::count(std::array<std::string_view, 4>{"targetList", "fromClause", "limitOption", "op"}, clause.member()) >
-           0;
-  };
-  if (node["subLinkType"].text() != "EXPR_SUBLINK" || select["targetList"].size() != 1 || !std::ranges::all_of(select, is_plain))
-    return nullptr;
-  const bool is_call = from.size() == 1 && from.at(0)["functions"].size() == 1 && value["fields"].back().is("A_Star");
-  if (from && !is_call) return nullptr;
-  const Node& found = from ? from.at(0)["functions"].at(0).at(0) : value;
-  const Node* const inner = selected_value(found, type);
-  return inner == nullptr ? &found : inner;
-}
-
-/// SQLite takes no subquery in a DEFAULT, but the call of a user's function becomes one. nullopt: it is no such call.
-std::optional<queries::Value> called_default(const Expression& value, const sql::Column& column, size_t depth = 0) {
-  if (auto edits = depth < calls_depth_max ? must(expanded(value.node, value.text.reading())) : std::nullopt) {
-    const Parsed again{"SELECT " + edits->apply(value.part.begin, value.part.end), value.text};
-    return called_default(sole_expression(again), column, depth + 1);
-  }
-  const Node* const selected = depth == 0 ? nullptr : selected_value(value.node, checked_type(column.type));
-  if (selected == nullptr) return std::nullopt;
-  return Expression{value.text, *selected, value.part}.for_column({}, column);
-}
-
 /// Of an expression that SQLite can compute by itself, as `loose`: that, if it gives the value that PostgreSQL does.
 std::string exact_default(const Expression& value, const sql::Column& column, const std::string& loose) {
   try {
@@ -204,11 +174,8 @@ std::string default_value(const Expression& value, const std::string& declared) 
   const bool differs =
       portable.sql.contains("random()") || portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
   const sql::Column column{.name = "default", .type = declared, .default_sql = {}, .missing = {}};
-  const auto called = portable.sql.contains("(SELECT ") ? called_default(value, column) : std::nullopt;
-  const bool is_sqlites = !called && !differs && queries::session_function(portable.sql).empty();
-  const std::string sql = called       ? called->sql
-                          : is_sqlites ? exact_default(value, column, portable.sql)
-                                       : value.for_column({}, column).sql;
+  const bool is_sqlites = !differs && queries::session_function(portable.sql).empty();
+  const std::string sql = is_sqlites ? exact_default(value, column, portable.sql) : value.for_column({}, column).sql;
   if (is_sqlites && sql == portable.sql) return "(" + sql + ")";
   std::string said = without_comments(value.text.words(value.part));
   for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");

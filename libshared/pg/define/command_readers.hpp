@@ -82,10 +82,10 @@ SqlResult<void> name_types(const Node& node, const Reading& reading, sql::Edits&
 // routine_commands.cpp
 Read create_routine(const Node& node, const Reading& reading);
 Read drop_routines(const Node& node, const Reading& reading);
+Read change_routine_owner(const Node& node, const Reading& reading);
 Read create_trigger(const Node& node, const Reading& reading);
 Read create_rule(const Node& node, const Reading& reading);
 Read drop_trigger_or_rule(const Node& node, const Reading& reading);
 Read run_block(const Node& node, const Reading& reading);
-Read call(const Node& node, const Reading& reading);
 
 }  // namespace ddb::pg::commands

@@ -105,13 +105,13 @@ Read drop_extensions(const Node& node, const Reading&) {
 }
 
 /// Only databases and relations have owners here.
-Read change_owner(const Node& node, const Reading&) {
+Read change_owner(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
   if (kind == "DATABASE")
     return DatabaseCommand{.name = text_of(node, "object"), .owner = role_name(node["newowner"]), .alters = true};
-  static constexpr std::array<std::string_view, 6> kinds{"SCHEMA", "TYPE", "DOMAIN", "FUNCTION", "PROCEDURE", "ROUTINE"};
-  if (std::ranges::count(kinds, kind) == 0) return unsupported("the owner of such an object");
+  if (kind == "FUNCTION" || kind == "PROCEDURE" || kind == "ROUTINE") return change_routine_owner(node, reading);
+  if (kind != "SCHEMA" && kind != "TYPE" && kind != "DOMAIN") return unsupported("the owner of such an object");
   return NoCommand{"ALTER " + kind};
 }
 

@@ -101,7 +101,6 @@ constexpr auto command_kinds = std::to_array<CommandKind>({
     {"RuleStmt", "", create_rule},
     {"DropStmt", "OBJECT_RULE", drop_trigger_or_rule},
     {"DoStmt", "", run_block},
-    {"CallStmt", "", call},
 });
 
 const CommandKind* kind_of_command(const Node& root) {
@@ -186,9 +185,9 @@ static std::shared_ptr<Statement> with_keywords_as_names(const Reading& reading,
 
 SqlResult<std::shared_ptr<Statement>> respelled_command(const Reading& reading, const SqlError& refusal) {
   static constexpr auto verbs = std::to_array<std::string_view>(
-      {"begin",    "start",   "commit", "end",  "abort", "rollback", "set",     "reset",      "show", "discard",
-       "copy",     "declare", "fetch",  "move", "close", "prepare",  "execute", "deallocate", "lock", "listen",
-       "unlisten", "notify",  "vacuum", "do",   "call",  "reindex",  "grant",   "revoke"});
+      {"begin",   "start",  "commit",   "end",    "abort",  "rollback", "set",     "reset",   "show",
+       "discard", "copy",   "declare",  "fetch",  "move",   "close",    "prepare", "execute", "deallocate",
+       "lock",    "listen", "unlisten", "notify", "vacuum", "do",       "reindex", "grant",   "revoke"});
   static constexpr auto objects = std::to_array<std::string_view>(
       {"database", "schema", "extension", "type", "domain", "function", "procedure", "rule", "role", "user"});
   const auto word = [&](size_t number) {

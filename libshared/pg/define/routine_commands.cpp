@@ -1,4 +1,4 @@
-// Functions, procedures, the triggers that call them, rules, DO and CALL. A routine and a trigger are stored as their text: this gives the
+// Functions, procedures, the triggers that call them, rules and DO. A routine and a trigger are stored as their text: this gives the
 // names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
 #include "pg/define/command_readers.hpp"
 #include "pg/parse/scan.hpp"
@@ -6,6 +6,23 @@
 #include "pg/translate/folding.hpp"
 
 namespace ddb::pg::commands {
+
+namespace {
+
+SqlResult<DropFunctionCommand::Name> named_routine(const Node& function, std::string_view kind, const Reading& reading) {
+  Routine named{};
+  for (const Node& argument : function["objfuncargs"]) {
+    if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
+    const Node& type = argument["argType"];
+    sql::Edits edits{reading.text};
+    if (auto known = name_types(type, reading, edits); !known) return std::unexpected(known.error());
+    named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
+  }
+  return DropFunctionCommand::Name{routine_name(function["objname"], reading.schema, reading.path),
+                                   function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}};
+}
+
+}  // namespace
 
 namespace {
 
@@ -37,18 +54,26 @@ Read drop_routines(const Node& node, const Reading& reading) {
   const std::string kind = text_of(node, "removeType").substr(std::string_view{"OBJECT_"}.size());
   DropFunctionCommand out{.tag = "DROP " + kind, .names = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
   for (const Node& function : node["objects"]) {
-    Routine named;
-    for (const Node& argument : function["objfuncargs"]) {
-      if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
-      const Node& type = argument["argType"];
-      sql::Edits edits{reading.text};
-      if (auto known = name_types(type, reading, edits); !known) return std::unexpected(known.error());
-      named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
-    }
-    out.names.push_back({routine_name(function["objname"], reading.schema, reading.path),
-                         function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}});
+    auto named = named_routine(function, kind, reading);
+    if (!named) return std::unexpected(named.error());
+    out.names.push_back(*std::move(named));
   }
   return RoutineCommand{std::move(out)};
+}
+
+/// A function has the owner of the view that holds it.
+Read change_routine_owner(const Node& node, const Reading& reading) {
+  const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
+  const auto named = named_routine(node["object"], kind, reading);
+  if (!named) return std::unexpected(named.error());
+  const std::vector<std::string> found = named->views_in(reading.schema);
+  if (found.empty()) return refuse("42883", "function " + named->name + "(" + named->types.value_or("") + ") does not exist");
+  if (found.size() > 1) return refuse("42725", "function name \"" + named->name + "\" is not unique");
+  const std::string owner = text_of(node["newowner"], "rolename");
+  return AccessCommand{
+      .sql = "ALTER VIEW " + sql::quote_name(found[0]) + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
+      .tag = "ALTER " + kind,
+      .owner = owner};
 }
 
 Read create_trigger(const Node& node, const Reading& reading) {
@@ -108,16 +133,6 @@ Read run_block(const Node& node, const Reading&) {
   auto block = block_of(body);
   if (!block) return std::unexpected(block.error());
   return DoCommand{*std::move(block)};
-}
-
-Read call(const Node& node, const Reading& reading) {
-  node.skip();
-  const std::string called{reading.text.substr(node["funccall"].offset())};
-  CallsCommand out{.text = "SELECT * FROM " + called, .procedure = true};
-  const auto calls = routine_calls(out.text, reading.schema, reading.path);
-  if (!calls) return std::unexpected(calls.error());
-  if (calls->empty()) return refuse("42883", "procedure " + called + " does not exist");
-  return out;
 }
 
 }  // namespace ddb::pg::commands

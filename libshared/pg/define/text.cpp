@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "pg/translate/folding.hpp"
-#include "pg/translate/routine_calls.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
@@ -126,16 +125,7 @@ Expression sole_expression(const Parsed& select) {
   return {select.text(), select.root()["targetList"].at(0)["val"], {select.text().tokens()[1].offset, select.text().end()}};
 }
 
-queries::Value Expression::value(const sql::Table& table, queries::Stored stored, const sql::Column* column, size_t depth) const {
-  if (auto edits = node ? must(expanded(node, text.reading())) : std::nullopt) {
-    if (depth == calls_depth_max) stop("54001", "so many calls of functions in one definition are not supported");
-    node.skip();
-    const Parsed again{"SELECT " + edits->apply(part.begin, part.end), text};
-    const Expression meant = sole_expression(again);
-    queries::Value out = meant.value(table, stored, column, depth + 1);
-    check_read(meant.node);
-    return out;
-  }
+queries::Value Expression::value(const sql::Table& table, queries::Stored stored, const sql::Column* column) const {
   std::vector<queries::Source> row{queries::source_of(table, "")};
   row.front().name = place_of(text.schema(), table.name).name;
   return text.reading().part(node, std::move(row), stored, column);

@@ -18,8 +18,6 @@ namespace ddb::pg::define {
 using queries::append, queries::stop, queries::unsupported;
 using Part = DefinitionSource::Part;
 
-constexpr size_t calls_depth_max = 16;  // of users' functions that call each other
-
 /// Throws the error.
 template <class Result>
 Result must(SqlResult<Result> result) {
@@ -104,8 +102,7 @@ struct Expression {
   Part part;
 
   /// Over a row of the table. `column`: that stores it.
-  queries::Value value(const sql::Table& table, queries::Stored stored, const sql::Column* column = nullptr,
-                       size_t depth = 0) const;
+  queries::Value value(const sql::Table& table, queries::Stored stored, const sql::Column* column = nullptr) const;
   /// As the column stores it, with PostgreSQL's functions; loosely if it is in SQLite's dialect.
   queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
 };

@@ -1,4 +1,4 @@
-// SQLite's CREATE TRIGGER, as clients write it and as rules and triggers of PL/pgSQL become. PostgreSQL's grammar reads its condition and each of its
+// SQLite's CREATE TRIGGER, as clients write it and as rules become. PostgreSQL's grammar reads its condition and each of its
 // statements; what that refuses is SQLite's already.
 #include <algorithm>
 
@@ -51,23 +51,15 @@ class TriggerWriter {
 
   void rewrite(size_t first, size_t end, bool condition) {
     const Part part{offset(first), text_.tokens()[end - 1].end()};
-    std::string said = (condition ? "SELECT " : "") + text_.text(part);
+    const std::string said = (condition ? "SELECT " : "") + text_.text(part);
     const std::span tokens{&text_.tokens()[first], end - first};
     const bool casts = std::ranges::count(tokens, Form::cast, &Token::form) > 0;  // so SQLite cannot take it as it is
     for (size_t i = first; i + 2 < end; ++i)                                      // the table may get more columns
       if ((text_.word(offset(i)) == "new" || text_.word(offset(i)) == "old") && text_.at(i + 1) == "." && text_.at(i + 2) == "*")
         unsupported("NEW.* or OLD.* in this trigger", std::string_view::npos, "name the columns");
-    for (size_t depth = 0; condition && depth < calls_depth_max; ++depth) {
-      auto bodies = must(expanded(said, text_.schema(), text_.reading().path));
-      if (!bodies) break;
-      said = bodies->apply();
-    }
     try {
       const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, text_};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();
-      if (must(expanded(node, parsed.text().reading())))  // its body may change
-        unsupported("a call of a user's function, or a cast to a domain, in this trigger", std::string_view::npos,
-                    "write the trigger in PL/pgSQL");
       std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::loosely).sql;
       check_read(node);
       sql = exact(parsed, node, std::move(sql));

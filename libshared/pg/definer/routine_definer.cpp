@@ -11,10 +11,12 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/routine/built_in_triggers.hpp"
+#include "pg/translate/block.hpp"
 #include "pg/translate/command.hpp"
-#include "pg/translate/plpgsql.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/write/routines.hpp"
 
 namespace ddb::pg {
 
@@ -37,6 +39,20 @@ std::vector<TriggerCommand> triggers_calling(const sql::Schema& schema, std::str
   return out;
 }
 
+/// A view, or a table by a DEFAULT or a CHECK, that calls the function with this stored name; empty: there is none.
+std::string caller_of(const sql::Schema& schema, const std::string& function) {
+  const std::string name = sql::quote_text(function);
+  const auto calls = [&](const std::string& sql) {
+    return sql.contains(fmt::format("{}({}", sql::call_function, name)) ||
+           sql.contains(fmt::format("{}({}", sql::stable_call_function, name));
+  };
+  for (const auto& [id, table] : schema.tables)
+    if (calls(table.sql)) return "table " + table.name;
+  for (const auto& [id, view] : schema.views)
+    if (calls(view.sql)) return "view " + view.name;
+  return {};
+}
+
 std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
   std::vector<std::string> out;
   for (const auto& [id, trigger] : schema.triggers) {
@@ -48,20 +64,8 @@ std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view na
   return out;
 }
 
-/// In a trigger of SQLite's, the table that a statement changes can have no alias, and is no partition.
-bool fits_trigger(std::string_view create, const sql::Schema& schema) {
-  const sql::ParsedStatement s = sql::parse_statement(create);
-  for (size_t i = sql::find_word(s, {0, s.tokens.size()}, "BEGIN") + 1; i < s.tokens.size(); ++i) {
-    const bool updates = s.is(i, "UPDATE") && !s.is(i - 1, "DO") && !s.is(i - 1, "FOR"),
-               deletes = s.is(i, "FROM") && s.is(i - 1, "DELETE");
-    if (!updates && !deletes && !s.is(i, "INTO")) continue;
-    const size_t name = s.symbol(i + 2, ".") ? i + 3 : i + 1;
-    const bool alias = updates   ? !s.is(name + 1, "SET")
-                       : deletes ? s.is_name(name + 1) && !s.is(name + 1, "WHERE") && !s.is(name + 1, "USING")
-                                 : s.is(name + 1, "AS");
-    if (alias || Partition::find(schema, s.name(name))) return false;
-  }
-  return true;
+bool has_numbered_parameter(std::string_view statement) {
+  return std::ranges::count(scan(statement), Form::numbered, &Token::form) > 0;
 }
 
 /// nullptr: none has its name and the types of its arguments, however these are spelled.
@@ -80,9 +84,14 @@ bool gives_rows(std::string_view statement) {
   return changes && sql::find_word(s, {0, s.tokens.size()}, "RETURNING") < s.tokens.size();
 }
 
-/// 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
+/// 42601: a body in PL/pgSQL cannot be parsed. 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
 /// its calls to find out.
 SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) {
+  if (const auto block = routine.language == "plpgsql" ? block_of(routine.body) : nullptr; !block) {
+    SqlError error = block.error();
+    error.position.reset();
+    return std::unexpected(std::move(error));
+  }
   if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return {};
   const uint32_t declared = type_of_cast(routine.returns), sole = declared == oid::record ? oid::unknown : declared;
   const auto wrong = [&](std::string detail) {
@@ -119,6 +128,26 @@ SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) 
   return {};
 }
 
+/// SQLite would notice a wrong column only at the next ALTER TABLE, of any table.
+SqlResult<void> check_columns(const TriggerCommand& command, const sql::Table& table) {
+  const auto absent = [&](const std::string& column) {
+    return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", column, table.name));
+  };
+  const sql::ParsedStatement s = sql::parse_statement(command.condition);
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if ((!s.is(i, "OLD") && !s.is(i, "NEW")) || !s.symbol(i + 1, ".")) continue;
+    if (!command.each_row) return refuse("42P17", "statement trigger's WHEN condition cannot reference column values");
+    if (const std::string event = s.is(i, "OLD") ? "INSERT" : "DELETE"; std::ranges::count(command.events, event) > 0)
+      return refuse("42P17",
+                    fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
+    if (!s.symbol(i + 2, "*") && table.find_column(s.name(i + 2)) == nullptr) return absent(s.name(i + 2));
+  }
+  const sql::ParsedStatement update = sql::parse_statement(command.events.back());
+  for (size_t i = 2; i < update.tokens.size(); i += 2)
+    if (table.find_column(update.name(i)) == nullptr) return absent(update.name(i));
+  return {};
+}
+
 std::string stored_rule(std::string_view name, std::string_view table) {
   return "rule " + std::string{name} + " on " + std::string{table};
 }
@@ -148,9 +177,7 @@ SqlResult<std::vector<TriggerCommand>> RoutineDefiner::take_triggers(const Alter
 
 SqlResult<void> RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) {
   for (const TriggerCommand& one : triggers) {
-    const auto routine = Routine::find(*schema(), one.function, 0);
-    if (!routine) return refuse("42883", "function " + one.function + "() does not exist");
-    const auto made = trigger_statements(one, *routine);
+    const auto made = trigger_statements(one);
     if (!made) return std::unexpected(made.error());
     for (const std::string& text : *made)
       if (auto done = execute_own(text); !done) return done;
@@ -182,12 +209,11 @@ Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
   std::vector<std::string> statements;
   if (exists) statements.push_back("DROP VIEW " + sql::quote_name(stored->name));
   statements.push_back(routine.create_text());
-  for (const TriggerCommand& trigger : exists ? triggers_calling(*schema, routine.name) : std::vector<TriggerCommand>{}) {
-    std::ranges::move(drops_of(*schema, trigger.name, trigger.table), std::back_inserter(statements));
-    auto made = trigger_statements(trigger, routine);
-    if (!made) return std::unexpected(made.error());
-    std::ranges::move(*made, std::back_inserter(statements));
-  }
+  const auto roles = state().roles();
+  const uint64_t owner = exists && schema->access ? schema->access->owner_of(stored->id) : sql::everybody;
+  if (const sql::Role* const kept = roles && owner != state().environment.role ? roles->find(owner) : nullptr)
+    statements.push_back(
+        fmt::format("ALTER VIEW {} OWNER TO {}", sql::quote_name(routine.stored_name()), sql::quote_name(kept->name)));
   if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
   return routine.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
 }
@@ -195,15 +221,11 @@ Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
 Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
   const auto schema = this->schema();
   std::vector<std::string> statements;
-  for (const auto& [name, types] : command.names) {
+  for (const DropFunctionCommand::Name& named : command.names) {
+    const auto& [name, types] = named;
     const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
     if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
-    std::vector<std::string> found;
-    for (const auto& [id, view] : schema->views) {
-      const auto routine = Routine::of(view);
-      if (routine && sql::same_name(routine->name, name) && (!types || routine->signature() == *types))
-        found.push_back(view.name);
-    }
+    const std::vector<std::string> found = named.views_in(*schema);
     if (found.size() > 1)
       return refuse("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
     if (found.empty() && !command.if_exists)
@@ -212,7 +234,11 @@ Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alon
       notice(Severity::notice, "00000", "function " + name + "(" + types.value_or("") + ") does not exist, skipping");
       continue;
     }
-    const auto triggers = triggers_calling(*schema, name);
+    if (const std::string user = caller_of(*schema, found[0]); !user.empty())
+      return refuse(command.cascades ? "0A000" : "2BP01",
+                    "cannot drop function " + found[0] + " because other objects depend on it",
+                    user + " does: change or drop that first");
+    const auto triggers = found[0].ends_with("()") ? triggers_calling(*schema, name) : std::vector<TriggerCommand>{};
     if (!triggers.empty() && !command.cascades)
       return refuse(
           "2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
@@ -230,53 +256,45 @@ Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alon
 }
 
 /// One for each event, in SQLite's words.
-SqlResult<std::vector<std::string>> RoutineDefiner::trigger_statements(const TriggerCommand& command, const Routine& routine) {
+SqlResult<std::vector<std::string>> RoutineDefiner::trigger_statements(const TriggerCommand& command) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
-  if (table == nullptr && schema->find_view(command.table) != nullptr)
-    return refuse("0A000", "a trigger of a view that calls a function is not supported", "write a rule with DO INSTEAD");
-  if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
-  if (table->id < temporary_ids && Partition::find(*schema, command.table))
+  const bool is_instead = command.timing == "INSTEAD OF";
+  if (table == nullptr && schema->find_view(command.table) == nullptr)
+    return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  if (table != nullptr && is_instead) return refuse("42809", "\"" + command.table + "\" is a table");
+  if (table == nullptr && !is_instead && command.each_row) return refuse("42809", "\"" + command.table + "\" is a view");
+  if (table == nullptr && !is_instead) return refuse("0A000", "a trigger FOR EACH STATEMENT on a view is not supported");
+  if (auto known = table != nullptr ? check_columns(command, *table) : SqlResult<void>{}; !known)
+    return std::unexpected(known.error());
+  const bool temporary = table != nullptr && table->id >= temporary_ids;
+  if (!temporary && Partition::find(*schema, command.table))
     return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
+  if (!temporary && command.function.starts_with(temporary_prefix))
+    return refuse("0A000", "a temporary function can only serve the triggers of temporary tables");
   std::vector<std::string> out;
-  for (const std::string& event : command.events) {
-    const std::string operation = event.substr(0, event.find(' '));
-    const bool temporary = table->id >= temporary_ids;  // whose triggers are this session's, with its functions
-    const TriggerRun run{command, operation, *table, place_of(*schema, table->name)};
-    const auto written = [&](const SqlResult<std::string>& text) {
-      return text ? trigger_in_sqlite({*text, *schema, state().settings.zone(), schemas().search_path(*schema)}) : text;
-    };
-    const auto text = !command.each_row                       ? SqlResult<std::string>{statement_trigger_text(run)}
-                      : temporary || routine.minds_settings() ? refuse("0A000", "")
-                                                              : trigger_text(routine, run);
-    auto sql = written(text);
-    if (text ? !sql || !fits_trigger(*sql, *schema) : text.error().sqlstate == "0A000")
-      sql = written(fired_trigger_text(routine, run));
-    if (!sql) return std::unexpected(sql.error());
-    out.push_back(*std::move(sql));
-  }
+  for (const std::string& event : command.events) out.push_back(command.create_text(event, temporary));
   return out;
 }
 
 Tag RoutineDefiner::define_temporary(const sql::Table& table, const std::vector<std::string>& triggers) {
-  for (std::string text : triggers) {
-    const sql::ParsedStatement s = sql::parse_statement(text);
-    sql::Trigger made{.name = s.name(2), .table = table.name, .sql = text};
-    if (auto done = execute_own(text.insert(text.find("TRIGGER"), "TEMP ")); !done) return std::unexpected(done.error());
-    schemas().edit_temporary_triggers().push_back(std::move(made));
+  for (const std::string& text : triggers) {
+    if (auto done = execute_own(text); !done) return std::unexpected(done.error());
+    schemas().edit_temporary_triggers().push_back({.name = sql::parse_statement(text).name(3), .table = table.name, .sql = text});
   }
   return "CREATE TRIGGER";
 }
 
 Tag RoutineDefiner::define_routine(const TriggerCommand& command, bool alone) {
   const auto schema = with_temporaries();
-  const auto routine = Routine::find(*schema, command.function, 0);
+  auto routine = Routine::find(*schema, command.function);
+  if (!routine) routine = routines::built_in_trigger(command);
   if (!routine) return refuse("42883", "function " + command.function + "() does not exist");
   if (routine->returns != "trigger") return refuse("42P17", "function " + command.function + " must return type trigger");
   std::vector<std::string> statements = drops_of(*schema, command.name, command.table);
   if (!statements.empty() && !command.replaces)
     return refuse("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
-  auto made = trigger_statements(command, *routine);
+  auto made = trigger_statements(command);
   if (!made) return std::unexpected(made.error());
   const sql::Table* const table = schema->find_table(command.table);
   if (table != nullptr && table->id >= temporary_ids) return define_temporary(*table, *made);

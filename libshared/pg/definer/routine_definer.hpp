@@ -17,14 +17,14 @@ class RoutineDefiner : public Definer {
   Tag define_routine(const DropTriggerCommand& command, bool alone);
   Tag define_routine(const RuleCommand& command, bool alone);
   Tag define_routine(const DropRuleCommand& command, bool alone);
-  /// Drops the triggers whose programs get a row's columns one by one, for an ALTER TABLE that adds or drops columns.
+  /// Drops the triggers that an earlier release has stored with a list of all columns, for an ALTER TABLE that adds or drops columns.
   SqlResult<std::vector<TriggerCommand>> take_triggers(const AlterCommand& command);
   /// Creates them again.
   SqlResult<void> give_triggers(const std::vector<TriggerCommand>& triggers);
 
  private:
   Tag define_temporary(const Routine& routine, bool replaces);
-  SqlResult<std::vector<std::string>> trigger_statements(const TriggerCommand& command, const Routine& routine);
+  SqlResult<std::vector<std::string>> trigger_statements(const TriggerCommand& command);
   Tag define_temporary(const sql::Table& table, const std::vector<std::string>& triggers);
 };
 

@@ -57,7 +57,10 @@ Result<void> AffectedRows::add_to(sqlite3* db) {
 
 void AffectedRows::begin(sql::TriggerPass pass) {
   looks_ = pass == sql::TriggerPass::looks;
-  if (pass == sql::TriggerPass::begins) keys_.clear();
+  if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(keys_, {}));
+  if (pass != sql::TriggerPass::ends) return;
+  keys_ = std::move(of_callers_.back());
+  of_callers_.pop_back();
 }
 
 }  // namespace ddb::pg

@@ -6,6 +6,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/result.hpp"
 #include "sql/session.hpp"
@@ -22,7 +23,8 @@ class AffectedRows {
  private:
   struct Function;
   std::set<std::string> keys_;
-  bool looks_ = false;  // the statement only finds out which rows it needs, and will run again
+  std::vector<std::set<std::string>> of_callers_;  // of the statements that this one is nested in
+  bool looks_ = false;                             // the statement only finds out which rows it needs, and will run again
 };
 
 }  // namespace ddb::pg

@@ -83,24 +83,42 @@ Executor::Executor(SessionState& state, SqlConnection& connection, SchemaView& s
       errors_{errors},
       notices_{notices},
       planner_{planner} {
-  firings_.on_fire = [this] { connection_->note_effect(); };
-  connection_.extend(
-      {[this](sqlite3* db) { return firings_.add_to(db); }, [this](sql::TriggerPass pass) { firings_.begin(pass); }});
   connection_.extend(
       {[this](sqlite3* db) { return affected_.add_to(db); }, [this](sql::TriggerPass pass) { affected_.begin(pass); }});
 }
 
 Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const bool savepoints = statement.kind >= StatementKind::savepoint && statement.kind <= StatementKind::rollback_to;
+  const bool savepoints = is_savepoint(statement);
   if (savepoints && !transaction_.in_block()) return refuse("25P01", "savepoints are for transaction blocks");
   if (savepoints && !connection_->in_transaction())
     return refuse("25P02", "the transaction was rolled back as a whole", "end the block, and run it again");
   if (!alone && !savepoints) {
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   }
-  auto result = execute_sql(statement, parameters, rows);
+  const bool own = !transaction_.is_open() && !connection_->is_running();
+  return own ? run_alone(statement, parameters, rows) : run_in_transaction(statement, parameters, rows);
+}
+
+/// A function may turn the statement's transaction into the implicit one (routine/client_host.hpp), which the session does not repeat.
+Tag Executor::run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
+  const size_t said = notices_.mark();
+  state_.settings.begin();
+  Tag tag = run_in_transaction(statement, parameters, rows);
+  if (!transaction_.is_open()) return state_.settings.end(tag.has_value()), tag;
+  if (!rows.weak_from_this().expired()) return tag;  // it may have paused, and Sync commits
+  if (const auto ended = tag ? transaction_.end_implicit() : SqlResult<void>{}; !ended) tag = std::unexpected(ended.error());
+  if (tag || tag.error().sqlstate != "40001" || rows.sent() > 0) return tag;
+  transaction_.fail();
+  notices_.take_back(said);
+  return atomically(true, [&] { return run_in_transaction(statement, parameters, rows); }, &rows);
+}
+
+Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
+  NoRows none;
+  auto result = execute_sql(statement, parameters, is_silent_call(statement) ? none : rows);
   if (!result) return std::unexpected(result.error());
-  if (savepoints) transaction_.follow_savepoint(statement);
+  if (statement.written.is_call) return "CALL";
+  if (is_savepoint(statement)) transaction_.follow_savepoint(statement);
   if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop ||
       statement.kind == StatementKind::alter) {
     const sql::Head head = sql::parse_statement(statement.sql()).head;
@@ -142,17 +160,13 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   const bool changes = changes_rows(statement);
   auto ready = planner_.add_functions_for(statement);
   if (ready && changes) ready = planner_.check_target(statement);
-  if (ready) ready = connection_.isolate();
+  if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(sql::parse_statement(statement.sql()).head.dml.table);
   if (!ready) return std::unexpected(ready.error());
   if (statement.locks()) connection_->lock_reads(statement.written.lock_mode);
-  const StatementTriggers around =
-      changes && planner_.has_program_triggers() ? routines_->triggers_around(statement.sql()) : StatementTriggers{};
-  if (auto fired = routines_->fire_all(around.before); !fired) return std::unexpected(fired.error());
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    const Firings::Pass pass{firings_, around};
     if (changes) return execute_change(statement.sql(), parameters, rows);
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
@@ -164,10 +178,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
     PlanLines lines{rows};
     return connection_->execute(statement.sql(), parameters, lines);
   }();
-  auto fired = result && firings_.any() ? routines_->run_fired(statement, parameters, rows, *result, around) : SqlResult<void>{};
-  if (result && fired) fired = routines_->fire_all(around.after);
-  if (!fired) result = std::unexpected(fired.error());
-  else if (!result) result.error() = told(statement, std::move(result.error()));
+  if (!result) result.error() = told(statement, std::move(result.error()));
   return result;
 }
 

@@ -1,4 +1,4 @@
-// Runs SQL on the session, with the checks and triggers that PostgreSQL has around it.
+// Runs SQL on the session, with the checks that PostgreSQL has around it.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,7 @@
 
 #include "pg/execute/affected_rows.hpp"
 #include "pg/execute/planner.hpp"
+#include "pg/execute/receiver.hpp"
 #include "pg/session/error_reports.hpp"
 
 namespace ddb::pg {
@@ -18,19 +19,15 @@ class Executor {
  public:
   Executor(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
            TriggerSwitches& switches, ErrorReports& errors, Notices& notices, Planner& planner);
-  /// Before any other call.
-  void use(Routines& routines) { routines_ = &routines; }
-  Routines& routines() { return *routines_; }
-  Firings& firings() { return firings_; }
 
   /// A statement that is SQL, in the transaction that it belongs to.
   Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   /// One with data-modifying CTEs.
   Tag run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
-  /// One statement of SQLite's, with its triggers. It begins no transaction block.
+  /// One statement of SQLite's. It begins no transaction block.
   SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                               Receiver& rows);
-  /// INSERT, UPDATE or DELETE with its checks, but without the programs of its triggers.
+  /// INSERT, UPDATE or DELETE with its checks.
   SqlResult<sql::StatementResult> execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
                                                  Receiver& rows);
   /// SQL that the client did not write, so errors have no position.
@@ -40,6 +37,8 @@ class Executor {
   Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);
 
  private:
+  Tag run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
+  Tag run_in_transaction(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   SqlError told(const Statement& statement, SqlError error);
 
   SessionState& state_;
@@ -50,8 +49,6 @@ class Executor {
   ErrorReports& errors_;
   Notices& notices_;
   Planner& planner_;
-  Routines* routines_ = nullptr;
-  Firings firings_;
   AffectedRows affected_;
 };
 

@@ -52,18 +52,27 @@ bool nests_too_deeply(std::string_view text) {
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (connection_.is_open() && !transaction_.has_failed())
     if (auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
-  if (nests_too_deeply(text))
-    return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
   if (!connection_.is_open() && !transaction_.has_failed() && sql::find_as_of(sql::parse_statement(text)))
     (void)transaction_.ready_session();  // which knows dropped tables
   auto schema = schemas_.with_temporaries();
   if (auto past = connection_.is_open() && !transaction_.has_failed() ? schemas_.past(text) : nullptr) schema = std::move(past);
+  return read({.text = text,
+               .schema = *schema,
+               .zone = state_.settings.zone(),
+               .path = schemas_.search_path(*schema),
+               .parameters = parameter_types,
+               .unix_microseconds = state_.surroundings.unix_microseconds()});
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
+  if (nests_too_deeply(reading.text))
+    return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
   if (schemas_.has_partitions())
-    if (auto whole = reads_all_partitions(text, *schema, schemas_.search_path(*schema)); !whole)
+    if (auto whole = reads_all_partitions(reading.text, reading.schema, reading.path); !whole)
       return std::unexpected(whole.error());
   std::optional<SqlError> broken;  // what went wrong with the session, and not with a statement
-  const auto columns_of = [&](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
+  reading.describe = [&](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
     auto ready = transaction_.has_failed() ? aborted() : transaction_.ready_session();
     if (ready) ready = add_functions_for(sql);
     auto described = ready ? describe_sql(sql) : std::unexpected(ready.error());
@@ -73,13 +82,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::
       broken = described.error();
     return std::unexpected(described.error());
   };
-  auto made = read_statement({.text = text,
-                              .schema = *schema,
-                              .zone = state_.settings.zone(),
-                              .path = schemas_.search_path(*schema),
-                              .parameters = parameter_types,
-                              .unix_microseconds = state_.surroundings.unix_microseconds(),
-                              .describe = columns_of});
+  auto made = read_statement(reading);
   if (broken) return std::unexpected(*std::move(broken));
   if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
   return made;
@@ -106,8 +109,6 @@ SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whol
   if (!made) return made;
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
-  if (std::holds_alternative<CallsCommand>((*made)->command))
-    return refuse("0A000", "functions that run statements are not supported here", "put their rows into a temporary table");
   if (!(*made)->is_sql() || (*made)->kind != sql::StatementKind::select) return refuse("42601", "a SELECT is expected here");
   return made;
 }
@@ -115,10 +116,6 @@ SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whol
 SqlResult<void> Planner::describe(Statement& statement) {
   if (const auto* show = std::get_if<ShowCommand>(&statement.command); show != nullptr && !sql::equal_nocase(show->name, "all")) {
     statement.columns = {{shown_setting(state_.settings, show->name), "text"}};
-  }
-  if (const auto* const calls = std::get_if<CallsCommand>(&statement.command)) {
-    if (auto readied = transaction_.ready_session(); !readied) return readied;
-    return routines_->describe_calls(statement, *calls);
   }
   const bool has_plan = (statement.kind >= StatementKind::select && statement.kind <= StatementKind::erase) ||
                         statement.kind == StatementKind::explain;
@@ -147,6 +144,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
   auto description = describe_sql(sql);
   if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
+  if (is_silent_call(statement)) statement.columns->clear();
   statement.described.reset();
   if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
@@ -222,7 +220,6 @@ SqlResult<void> Planner::add_functions_for(std::string_view sql) {
   bool added = sql.empty() || connection_.add_table_functions(sql);
   if (auto schema = schemas_.schema(); schema != known_views_) {
     materialized_ = false;
-    fires_ = std::ranges::any_of(schema->triggers, [](const auto& entry) { return entry.second.sql.contains("pg_fires("); });
     for (const auto& [id, view] : schema->views) {
       added = connection_.add_table_functions(view.sql) && added;
       materialized_ = materialized_ || !materialized_by(view.name).empty();

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "pg/execute/prepared_statements.hpp"
-#include "pg/execute/routines.hpp"
 #include "pg/session/transaction.hpp"
+#include "pg/translate/reading.hpp"
 
 namespace ddb::pg {
 
@@ -20,11 +20,11 @@ class Planner {
   Planner(const SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
           PreparedStatements& prepared)
       : state_{state}, connection_{connection}, schemas_{schemas}, transaction_{transaction}, prepared_{prepared} {}
-  /// Before any other call.
-  void use(Routines& routines) { routines_ = &routines; }
 
   /// `parameter_types`: as far as the client has declared them.
   SqlResult<std::shared_ptr<Statement>> read(std::string_view text, std::span<const uint32_t> parameter_types = {});
+  /// Of a function, which gives the schema and its variables.
+  SqlResult<std::shared_ptr<Statement>> read(Reading reading);
   /// The query of DECLARE or COPY, whose errors have their place in the whole statement.
   SqlResult<std::shared_ptr<Statement>> inner_query(const Statement& whole, const std::string& query);
   /// Fills in its columns and parameter types.
@@ -40,9 +40,7 @@ class Planner {
   /// Before SQLite plans SQL: adds the table functions that it and the schema's views call (table_functions.hpp).
   SqlResult<void> add_functions_for(std::string_view sql);
   SqlResult<void> add_functions_for(const Statement& statement);
-  /// As of the last add_functions_for().
-  bool has_program_triggers() const { return fires_ || schemas_.has_temporary_triggers(); }
-  /// The same. 42809: the statement changes a materialized view.
+  /// As of the last add_functions_for(). 42809: the statement changes a materialized view.
   SqlResult<void> check_target(const Statement& change) const;
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
   SqlResult<std::optional<std::string>> with_checks(const std::string& sql);
@@ -57,10 +55,8 @@ class Planner {
   SchemaView& schemas_;
   Transaction& transaction_;
   PreparedStatements& prepared_;
-  Routines* routines_ = nullptr;
   std::shared_ptr<const sql::Schema> known_views_;  // whose functions are there
   bool materialized_ = false;                       // it has materialized views
-  bool fires_ = false;                              // it has triggers that are programs
 };
 
 }  // namespace ddb::pg

@@ -5,18 +5,6 @@
 
 namespace ddb::pg {
 
-namespace {
-
-/// The number that ends a tag such as "INSERT 0 3"; zero: there is none.
-uint64_t rows_in_tag(std::string_view tag) {
-  uint64_t rows = 0;
-  for (uint64_t unit = 1; !tag.empty() && sql::is_digit(tag.back()); unit *= 10, tag.remove_suffix(1))
-    rows += unit * static_cast<uint64_t>(tag.back() - '0');
-  return rows;
-}
-
-}  // namespace
-
 Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   if (auto runs = performer_.ready_to_run(statement); !runs) return std::unexpected(runs.error());
   // The session may refuse a setting, and the client has to be able to change that.

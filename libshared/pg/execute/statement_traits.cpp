@@ -19,6 +19,13 @@ bool changes_data(StatementKind kind) {
 
 }  // namespace
 
+uint64_t rows_in_tag(std::string_view tag) {
+  uint64_t rows = 0;
+  for (uint64_t unit = 1; !tag.empty() && sql::is_digit(tag.back()); unit *= 10, tag.remove_suffix(1))
+    rows += unit * static_cast<uint64_t>(tag.back() - '0');
+  return rows;
+}
+
 bool writes(const Statement& statement) {
   if (ModifyingCte::of(statement.sql())) return true;
   if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select ||
@@ -49,9 +56,8 @@ bool is_definition(const Statement& statement) {
   return std::visit(
       []<class One>(const One&) {
         return !(std::is_same_v<One, CopyCommand> || std::is_same_v<One, DeclareCommand> || std::is_same_v<One, FetchCommand> ||
-                 std::is_same_v<One, ExecuteCommand> || std::is_same_v<One, DoCommand> || std::is_same_v<One, CallsCommand> ||
-                 std::is_same_v<One, CreateAsCommand> || std::is_same_v<One, MaterializedCommand> ||
-                 std::is_same_v<One, EndCommand>);
+                 std::is_same_v<One, ExecuteCommand> || std::is_same_v<One, DoCommand> || std::is_same_v<One, CreateAsCommand> ||
+                 std::is_same_v<One, MaterializedCommand> || std::is_same_v<One, EndCommand>);
       },
       statement.command);
 }

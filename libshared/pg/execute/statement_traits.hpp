@@ -9,6 +9,14 @@ namespace ddb::pg {
 inline bool changes_rows(const Statement& statement) {
   return statement.kind >= sql::StatementKind::insert && statement.kind <= sql::StatementKind::erase;
 }
+/// CALL of a procedure without output parameters. Its query has a row all the same.
+inline bool is_silent_call(const Statement& statement) { return statement.written.is_call && statement.written.columns.empty(); }
+/// SAVEPOINT, RELEASE or ROLLBACK TO.
+inline bool is_savepoint(const Statement& statement) {
+  return statement.kind >= sql::StatementKind::savepoint && statement.kind <= sql::StatementKind::rollback_to;
+}
+/// The number that ends a tag such as "INSERT 0 3"; zero: there is none.
+uint64_t rows_in_tag(std::string_view tag);
 /// Also by a sequence, a PRAGMA, or EXPLAIN ANALYZE of a statement that does.
 bool writes(const Statement& statement);
 /// SET, RESET, SHOW or DISCARD.

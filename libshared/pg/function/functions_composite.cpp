@@ -53,7 +53,10 @@ void domain(const Call& call) {
   call.give_value(call.view(0));
 }
 
+void trigger_depth(const Call& call) { call.give(call.environment().trigger_depth()); }
+
 constexpr std::array of_composites{
+    Function{"pg_trigger_depth", entry<trigger_depth>}.needing(Needs::session),
     Function{"pg_domain", entry<domain>},
     Function{"pg_composite", 2, strict<composite>}.needing(Needs::session),
     Function{"pg__composite", 2, strict<composite_array>}.needing(Needs::session),

@@ -10,8 +10,6 @@
 
 namespace ddb::pg {
 
-namespace {
-
 std::unique_ptr<Environment> environment_without_client() {
   // Parsed at once, since all threads read them.
   static Settings defaults;
@@ -26,7 +24,7 @@ std::unique_ptr<Environment> environment_without_client() {
   return out;
 }
 
-void add_shared_function(sqlite3* db, std::string_view name) {
+static void add_shared_function(sqlite3* db, std::string_view name) {
   const std::string called{name};
   if (name.starts_with(sql::postgres_function_prefix)) name.remove_prefix(sql::postgres_function_prefix.size());
   bool is_scalar = false;
@@ -48,9 +46,5 @@ void add_from_library(sqlite3* db, sql::Missed kind, std::string_view name) {
   else if (name.starts_with("pg_")) (void)add_aggregates_and_orders(db);
   else add_language_order(db, std::string{name}.c_str());
 }
-
-}  // namespace
-
-void share_functions() { sql::use_function_library(add_from_library); }
 
 }  // namespace ddb::pg

@@ -1,6 +1,7 @@
 #include "pg/protocol/copy_in.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -40,6 +41,7 @@ SqlError null_in(const std::string& table, const std::string& column) {
 std::string insert_text(const std::string& table, const std::vector<std::string>& columns, size_t rows) {
   std::string out = "INSERT INTO " + sql::quote_name(table) + " (";
   for (size_t i = 0; i < columns.size(); ++i) out += (i == 0 ? "" : ", ") + sql::quote_name(columns[i]);
+  if (rows == 0) return fmt::format("{}) SELECT {} WHERE 0", out, fmt::join(std::vector<std::string_view>(columns.size(), "NULL"), ", "));
   out += ") VALUES ";
   for (size_t row = 0; row < rows; ++row) {
     for (size_t i = 0; i < columns.size(); ++i) out += i > 0 ? ",?" : row > 0 ? ",(?" : "(?";
@@ -69,8 +71,7 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
     copy_->declared.push_back(copy_->types.back() == oid::unknown ? DeclaredType{} : declared_type(declaration_of(*table, *column)));
   }
   for (const sql::Column* column : *columns) copy_->filled.push_back(column->not_null && column->id != table->rowid_alias && column->default_sql.empty());
-  copy_->triggers = executor_.routines().triggers_around(insert_text(command.table, copy_->columns, 1));
-  if (auto fired = executor_.routines().fire_all(copy_->triggers.before); !fired) return copy_.reset(), fired;
+  copy_->has_triggers = std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
   copy_->batch_rows = std::clamp<size_t>(batch_values / std::max<size_t>(columns->size(), 1), 1, batch_rows_max);
   put_copy_response(output_.bytes(), 'G', columns->size(), command.binary ? Format::binary : Format::text);
   output_.flush();
@@ -135,16 +136,16 @@ SqlResult<void> CopyIn::copy_rows() {
       parameter.value = *std::move(value);
     }
     if (++copy.waiting < copy.batch_rows) continue;
-    if (auto inserted = insert_copied(); !inserted) return inserted;
+    if (auto inserted = insert_copied(false); !inserted) return inserted;
   }
 }
 
-SqlResult<void> CopyIn::insert_copied() {
+SqlResult<void> CopyIn::insert_copied(bool is_last) {
   Progress& copy = *copy_;
-  if (copy.waiting == 0) return {};
+  if (copy.waiting == 0 && !copy.has_triggers) return {};
+  if (copy.has_triggers && !is_last && !copy.command.freeze) connection_->continue_change();
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
-  const Firings::Pass pass{executor_.firings(), copy.triggers};
   if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
   auto inserted = executor_.execute_change(copy.insert, copy.values, none);
   if (!inserted) {
@@ -152,10 +153,6 @@ SqlResult<void> CopyIn::insert_copied() {
     errors_.blame(copy.command.table);
     if (!state_.environment.raised.empty()) inserted.error().sqlstate = std::exchange(state_.environment.raised, {});
     return std::unexpected(inserted.error());
-  }
-  if (executor_.firings().any()) {
-    const auto statement = Statement::of_sql(copy.insert);
-    if (auto fired = executor_.routines().run_fired(*statement, copy.values, none, *inserted, {}); !fired) return fired;
   }
   copy.rows += std::exchange(copy.waiting, 0);
   copy.values.clear();
@@ -173,8 +170,7 @@ SqlResult<void> CopyIn::finish() {
   auto taken = read_copied({}, true);
   copy_->reader.finish();
   if (taken) taken = copy_rows();
-  if (taken) taken = insert_copied();
-  if (taken) taken = executor_.routines().fire_all(copy_->triggers.after);
+  if (taken) taken = insert_copied(true);
   if (!taken || !copy_->commits) return taken;
   errors_.blame(copy_->command.table);
   return transaction_.end_implicit();

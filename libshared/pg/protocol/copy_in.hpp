@@ -56,12 +56,12 @@ class CopyIn {
     uint64_t rows = 0;                   // inserted
     uint64_t committed = 0;              // of them, with FREEZE
     bool commits = false;                // no statement follows it in its transaction
-    StatementTriggers triggers{};
+    bool has_triggers = false;           // the schema has some that call functions
   };
 
   SqlResult<void> read_copied(BytesView bytes, bool all);
   SqlResult<void> copy_rows();
-  SqlResult<void> insert_copied();
+  SqlResult<void> insert_copied(bool is_last);
   SqlResult<void> finish();
   Tag end(const SqlResult<void>& done);
 

@@ -15,10 +15,30 @@ constexpr size_t scrolled_bytes_max = 64 << 20;  // rows of a cursor that goes b
 SqlResult<Portal*> Portals::find(const std::string& name) {
   const auto found = portals_.find(name);
   if (found != portals_.end()) return &found->second;
+  if (const auto cursor = cursors_->take(name)) return adopt(name, *cursor);
   return refuse("34000", "portal \"" + name + "\" does not exist");
 }
 
+SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenCursor& cursor) {
+  Portal portal{.statement = Statement::of_sql(cursor.statement->sql(), *cursor.rows.columns), .started = true, .scrolls = true};
+  portal.place = static_cast<size_t>(cursor.place);
+  std::vector<sql::ColumnInfo> columns;
+  for (const NamedKind& column : *cursor.rows.columns) columns.push_back({column.name, {}});
+  PortalRows rows{state_, connection_, output_, portal, 0};
+  auto taken = rows.columns(columns);
+  std::vector<sql::ValueView> values;
+  for (const auto& row : cursor.rows.rows) {
+    values.clear();
+    for (const codec::Value& value : row) values.push_back(codec::to_view(value));
+    if (taken) taken = rows.row(values);
+  }
+  if (!taken) return std::unexpected(rows.take_refusal().value_or(SqlError{taken.error(), "58030", {}}));
+  rows.finish();
+  return &portals_.try_emplace(name, std::move(portal)).first->second;
+}
+
 void Portals::end_transaction() {
+  cursors_->clear();
   std::erase_if(portals_, [](const auto& item) { return !item.second.hold; });
 }
 

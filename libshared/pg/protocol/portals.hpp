@@ -7,6 +7,7 @@
 
 #include "pg/execute/executor.hpp"
 #include "pg/protocol/portal.hpp"
+#include "pg/routine/cursors.hpp"
 
 namespace ddb::pg {
 
@@ -21,6 +22,8 @@ class Portals {
         planner_{planner},
         executor_{executor},
         output_{output} {}
+  /// Before any other call. A cursor that a function has opened becomes a portal when the client names it.
+  void use(routines::Cursors& cursors) { cursors_ = &cursors; }
 
   /// 34000.
   SqlResult<Portal*> find(const std::string& name);
@@ -41,6 +44,7 @@ class Portals {
 
  private:
   SqlResult<void> hold_rows(Portal& portal);
+  SqlResult<Portal*> adopt(const std::string& name, const routines::OpenCursor& cursor);
   Tag scroll(const FetchCommand& command, Portal& portal);
 
   SessionState& state_;
@@ -49,6 +53,7 @@ class Portals {
   Planner& planner_;
   Executor& executor_;
   Output& output_;
+  routines::Cursors* cursors_ = nullptr;
   std::map<std::string, Portal> portals_;
 };
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "pg/parse/tree.hpp"
+#include "pg/query/callee.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
@@ -44,6 +45,9 @@ struct Context {
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
   std::function<SqlResult<Tree>(const sql::View&)> query_of_view = {};  // where columns_of_view is set
   Describe describe = {};  // without it, only the schema and the table of functions tell what there is
+  std::function<std::vector<Callee>(const Node& names)> routines = {};  // users' functions that this name may mean
+  std::function<std::string(const std::string& stored)> domain = {};    // its definition; empty: it is none
+  Variables* variables = nullptr;                                       // of the function that the statement belongs to
 
   bool is_stored() const { return stored != Stored::no; }
   bool is_loose() const { return stored == Stored::loosely; }

@@ -89,7 +89,9 @@ Value Writer::expression(const Node& node, Scope& scope) {
     return node.skip(), ++scope.references, scope.groups->column(*key);
   const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
                              (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
-  Value value = returns_query          ? returned_subquery(node, scope)
+  auto own = users_expression(node, scope);
+  Value value = own                    ? *std::move(own)
+                : returns_query        ? returned_subquery(node, scope)
                 : context_.is_loose()  ? portable(node, scope)
                 : context_.is_stored() ? exact(node, scope)
                                        : any_expression(node, scope);

@@ -597,6 +597,7 @@ constexpr std::string_view scalar_lines[]{
     "num_nulls(any...) int4",
     "num_nonnulls(any...) int4",
     "pg_domain(anyvalue, bool, text, int4?) anyvalue",
+    "pg_trigger_depth() int4",
     "nextval(text) int8",
     "currval(text) int8",
     "lastval() int8",

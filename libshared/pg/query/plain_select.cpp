@@ -140,13 +140,14 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
   for (const Node& item : list) {
     const Node& node = item["val"];
     if (returning_ != nullptr && item["name"].text() == sqlite_mark) continue;  // sqlite_limit() has read it
-    if (node["fields"].back().is("A_Star")) {
+    const bool has_star = node["fields"].back().is("A_Star");
+    if (has_star && (variables_ == nullptr || !variable(node, scope))) {
       star(node, scope, out);
       continue;
     }
     const size_t references = scope.references;
     Value value = expression(node, scope);
-    const bool is_own = scope.references > references, expands = node["indirection"].back().is("A_Star");
+    const bool is_own = scope.references > references, expands = has_star || node["indirection"].back().is("A_Star");
     const auto fields = expands && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
     if (expands && !fields) stop("42809", fmt::format("type {} is not composite", words_of(value.type())), value.offset);
     for (size_t i = 0; expands && i < fields->size(); ++i) out.push_back({(*fields)[i].name, conversions_.field(value, i)});

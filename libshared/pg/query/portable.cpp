@@ -110,17 +110,6 @@ bool is_same_operator(std::string_view symbol, const Value& left, const Value& r
   return is_listed(" ~ !~ ~* !~* ", symbol) && is_plain_text(left) && is_plain_text(right);
 }
 
-bool has_call_of_rows(const Node& node) {
-  const auto known = node.is("FuncCall") ? signatures_of(node["funcname"].back().text()) : std::span<const Signature>{};
-  return (!known.empty() && known.front().role != Role::scalar) || std::ranges::any_of(node, has_call_of_rows);
-}
-
-/// SELECT x, which has exactly one row.
-bool is_bare_value(const Node& select) {
-  const auto is_plain_clause = [](const Node& clause) { return is_listed(" targetList limitOption op ", clause.member()); };
-  return select["targetList"].size() == 1 && std::ranges::all_of(select, is_plain_clause) && !has_call_of_rows(select);
-}
-
 /// What the casts around it are of.
 const Node& uncast(const Node& node) { return node.is("TypeCast") ? uncast(node["arg"]) : node; }
 
@@ -157,10 +146,6 @@ Value Writer::exact(const Node& node, Scope& scope) {
   const bool is_binary = node.is("A_Expr") && node["lexpr"] && !node["lexpr"].is("RowExpr");
   if (is_binary && node["kind"].text() != "AEXPR_NULLIF") return portable_operation(node, scope);
   if (auto value = node.is("FuncCall") ? exact_call(node, scope) : std::nullopt) return *std::move(value);
-  if (const Node& select = node["subselect"]; node["subLinkType"].text() == "EXPR_SUBLINK" && is_bare_value(select)) {
-    node.skip();  // the body of a user's function: SQLite takes no subquery in a CHECK
-    return expression(select["targetList"].at(0)["val"], scope);
-  }
   const bool is_hash = node.is("TypeCast") && node["arg"]["funcname"].back().text() == "md5";
   return is_hash && conversions_.named(node["typeName"]).type == oid::uuid ? portable_cast(node, scope)
                                                                            : any_expression(node, scope);

@@ -42,7 +42,11 @@ void Writer::note_locks(const Node& clauses) {
 
 Written Writer::statement(const Node& node) {
   const bool reads = node.is("SelectStmt");
-  Select select = reads ? query(node, nullptr) : change(node, nullptr);
+  const bool calls = node.is("CallStmt");
+  Select select = reads ? query(node, nullptr) : calls ? procedure_call(node) : change(node, nullptr);
+  if (reads && variables_ != nullptr && variables_->rows_max > 0 && select.limit.empty() && !select.single &&
+      select.shape == Select::Shape::plain)
+    select.limit = fmt::format(" LIMIT {}", variables_->rows_max);
   if (reads && select.targets.empty() && select.shape == Select::Shape::plain)
     select.targets.push_back({std::string{no_columns}, text_constant("")});
   if (reads && select.targets.empty()) stop("0A000", "a combination of queries without columns is not supported", 0);
@@ -61,7 +65,9 @@ Written Writer::statement(const Node& node) {
               .parameters = conversions_.parameters(),
               .lock_mode = lock_mode_,
               .minds_locks = minds_locks_,
-              .stars = std::move(stars_)};
+              .stars = std::move(stars_),
+              .is_call = calls};
+  if (calls && select.body.empty()) return out;
   for (Target& target : select.targets) {
     if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;
     out.columns.push_back({std::move(target.name), std::move(target.value.kind)});
@@ -71,6 +77,7 @@ Written Writer::statement(const Node& node) {
 
 Value Writer::part(const Node& node, std::vector<Source> rows, const sql::Column* column) {
   Scope scope{.sources = std::move(rows)};
+  in_definition_ = true;
   for (const Source& row : scope.sources)
     if (row.joined) (void)new_alias(row.name);
   if (node.type().ends_with("Stmt")) {
@@ -88,6 +95,23 @@ Value Writer::part(const Node& node, std::vector<Source> rows, const sql::Column
 
 Value write_part(const Node& node, size_t size, const Context& context, std::vector<Source> rows, const sql::Column* column) {
   return Writer{context, size}.part(node, std::move(rows), column);
+}
+
+Declared declared_type_of(std::string_view words, const Context& context) {
+  return Writer{context, words.size()}.declared(words);
+}
+
+std::vector<Declared> signature_of(const Callee& callee, const Kind& element, const Context& context) {
+  Writer writer{context, callee.definition.size()};
+  std::vector<Declared> out;
+  for (const auto* const list : {&callee.arguments, &callee.columns})
+    for (const Callee::Column& one : *list) out.push_back(writer.instantiated(one.type, element));
+  out.push_back(writer.result_of(callee, element));
+  return out;
+}
+
+std::string write_assignment(const Kind& from, const Declared& to, const Context& context) {
+  return Writer{context, 0}.assigned({.sql = "?1", .kind = from}, to).sql;
 }
 
 std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context) {

@@ -27,7 +27,8 @@ struct Written {
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
   std::map<size_t, std::string> stars = {};
-  bool by_tree = true;  // else SQLite reads it as the client wrote it, and nothing is known of it
+  bool is_call = false;  // CALL: it has no rows if `columns` is empty
+  bool by_tree = true;   // else SQLite reads it as the client wrote it, and nothing is known of it
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.
@@ -37,6 +38,12 @@ std::expected<Written, Refusal> write_statement(const Node& statement, size_t si
 /// absent node stands for its present value. Throws a Refusal.
 Value write_part(const Node& node, size_t size, const Context& context, std::vector<Source> rows,
                  const sql::Column* column = nullptr);
+/// These throw a Refusal, too. The type of a variable, such as t.a%TYPE.
+Declared declared_type_of(std::string_view words, const Context& context);
+/// Of each argument, then of each result column, and last of the result. `element`: what polymorphic types stand for.
+std::vector<Declared> signature_of(const Callee& callee, const Kind& element, const Context& context);
+/// The SQL that makes ?1 a value of that type, as PL/pgSQL assigns it.
+std::string write_assignment(const Kind& from, const Declared& to, const Context& context);
 /// Of a table's columns, read under this alias; empty: by their names alone.
 Source source_of(const sql::Table& table, const std::string& alias);
 

@@ -21,13 +21,16 @@ namespace {
 constexpr std::string_view not_known_yet = "pg_not_known_yet()";
 
 bool is_volatile(std::string_view sql) {
-  static constexpr std::array<std::string_view, 5> calls{"random", "nextval(", "uuid_generate", "clock_timestamp(", "setval("};
+  static constexpr std::array<std::string_view, 6> calls{"pg_call(",      "random",           "nextval(",
+                                                         "uuid_generate", "clock_timestamp(", "setval("};
   return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
 }
 
 bool is_set_by_trigger(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   return std::ranges::any_of(schema.triggers_of(table.name), [&](const sql::Trigger* trigger) {
-    return trigger->sql.contains(fmt::format("set_new({}", sql::quote_text(column.name)));
+    const bool is_program = trigger->sql.contains(" BEFORE UPDATE ") && trigger->sql.contains("pg_fires(") &&
+                            std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) == 0;
+    return is_program || trigger->sql.contains(fmt::format("set_new({}", sql::quote_text(column.name)));
   });
 }
 

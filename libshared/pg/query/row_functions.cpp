@@ -42,6 +42,7 @@ std::string counted(const Resolved& call, std::string_view plus, std::string_vie
 }  // namespace
 
 Writer::Rows Writer::rows(const Node& call, Scope& scope) {
+  if (auto own = user_rows(call, scope, nullptr)) return *std::move(own);
   const std::string_view name = function_name(call);
   const size_t references = scope.references;
   std::vector<Value> given = arguments(call, scope);
@@ -149,22 +150,29 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
   const Node &calls = node["functions"], &first = calls.at(0).at(0);
   const bool numbered = bool{node["ordinality"]}, alone = calls.size() == 1 && !numbered;
   const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = new_alias(name);
-  if (auto own = calls.size() == 1 ? sqlite_rows(node, alias, scope) : std::nullopt) return *std::move(own);
+  std::vector<std::optional<Rows>> of_users;
+  for (const Node& item : calls)
+    of_users.push_back(user_rows(item.at(0), scope, node["coldeflist"] ? &node["coldeflist"] : &item.at(1)));
+  if (auto own = calls.size() == 1 && !of_users[0] ? sqlite_rows(node, alias, scope) : std::nullopt) return *std::move(own);
   std::string sql;
-  if (auto records = alone ? json_records(first, node["coldeflist"] ? node["coldeflist"] : calls.at(0).at(1), alias, scope, sql)
-                           : std::nullopt) {
+  if (auto records = alone && !of_users[0]
+                         ? json_records(first, node["coldeflist"] ? node["coldeflist"] : calls.at(0).at(1), alias, scope, sql)
+                         : std::nullopt) {
     records->name = name;
     return add_source(*std::move(records), node["alias"], scope), From{fmt::format("{} AS {}", sql, alias)};
   }
-  if (node["coldeflist"])
+  if (node["coldeflist"] && !of_users[0])
     stop("42601", "a column definition list is only allowed for functions returning \"record\"", first.offset());
   Source source{.name = name, .columns = {}};
   std::vector<std::string> arrays;
   for (const Node& item : calls) {
     const Node& call = item.at(0);
-    const auto known = signatures_of(call.is("FuncCall") ? function_name(call) : "");
+    auto& of_user = of_users[static_cast<size_t>(&item - &calls.at(0))];
+    const auto known = signatures_of(call.is("FuncCall") && !of_user ? function_name(call) : "");
     Rows found;
-    if (!known.empty() && known.front().role == Role::rows) {
+    if (of_user) {
+      found = *std::move(of_user);
+    } else if (!known.empty() && known.front().role == Role::rows) {
       found = rows(call, scope);
     } else {
       const size_t references = scope.references;

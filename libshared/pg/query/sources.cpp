@@ -202,6 +202,11 @@ Writer::From Writer::derived(const Node& node, Scope& scope) {
     add_source(std::move(source), node["alias"], scope);
     return {fmt::format("({}) AS {}", inner.text(), alias)};
   }
+  // SQLite would merge it into this query, and call a volatile function wherever its column is named.
+  const auto calls = [](const Target& target) { return target.value.sql.contains("pg_call("); };
+  if (inner.limit.empty() && !inner.body.empty() && inner.shape == Select::Shape::plain &&
+      std::ranges::any_of(inner.targets, calls))
+    inner.limit = " LIMIT -1 OFFSET 0";
   const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
   const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
   if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});

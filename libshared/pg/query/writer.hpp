@@ -27,6 +27,11 @@ class Writer {
   Writer(const Context& context, size_t size);
   Written statement(const Node& node);
   Value part(const Node& node, std::vector<Source> rows, const sql::Column* column);
+  // user_calls.cpp: as the functions of query.hpp.
+  Declared declared(std::string_view words);
+  Declared instantiated(const std::string& type, const Kind& element);
+  Declared result_of(const Callee& callee, const Kind& element);
+  Value assigned(Value value, const Declared& type);
 
  private:
   /// Counts a step into the tree. 54001.
@@ -157,6 +162,25 @@ class Writer {
   Value labels(std::string_view name, const Value& value);
   Value extract(std::string_view name, std::vector<Value> given, size_t offset);
 
+  // user_calls.cpp
+  struct UserCall {
+    Callee callee;
+    Value value;  // of a function that returns rows: an array, with the kind of its elements
+  };
+  std::optional<Value> users_expression(const Node& node, Scope& scope);
+  std::optional<Value> variable(const Node& node, Scope& scope);
+  Value with_values(const Node& node, Variables& values, size_t offset);
+  Declared declared(const Node& type);
+  std::string domain_named(const Node& type) const;
+  Value in_domain(Value value, const std::string& domain, size_t offset);
+  std::optional<UserCall> user_call(const Node& node, Scope& scope, const Node* columns = nullptr, bool procedure = false);
+  std::optional<int> fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Kind& element);
+  std::vector<Value> arguments_for(const Callee& callee, const Node& call, std::vector<Value> given, const Kind& element);
+  std::optional<Value> inlined(const Callee& callee, const std::vector<Value>& given, const Declared& result, size_t offset);
+  std::string immutable_call(const Callee& callee, size_t offset);
+  std::optional<Rows> user_rows(const Node& call, Scope& scope, const Node* columns);
+  Select procedure_call(const Node& node);
+
   // aggregates.cpp
   Value aggregate(const Node& node, Scope& scope);
   Value aggregate_call(const Node& node, Scope& scope);
@@ -246,6 +270,9 @@ class Writer {
   std::vector<const sql::Table*> tables_read_;  // nullptr: a view
   std::list<sql::Table> changed_views_;
   Returning* returning_ = nullptr;
+  Variables* variables_ = context_.variables;
+  std::vector<std::string> inlining_;  // the functions whose bodies are being read
+  bool in_definition_ = false;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
   std::map<size_t, std::string> stars_;  // as Written has them

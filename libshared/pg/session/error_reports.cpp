@@ -29,7 +29,13 @@ void reword(SqlError& error, bool& late) {
   if (error.sqlstate == "HY000") error.sqlstate = sqlstate_of(error.error.message);
 }
 
+SqlError ErrorReports::keep(Report report) {
+  kept_ = std::move(report);
+  return {{Code::failed, kept_.message, kept_.hint, kept_.detail}, kept_.sqlstate, std::nullopt};
+}
+
 Report ErrorReports::report_of(const SqlError& error, std::string_view near) {
+  if (error.sqlstate == kept_.sqlstate && error.error.message == kept_.message) return kept_;
   Report report{.severity = Severity::error,
                 .sqlstate = error.sqlstate,
                 .message = worded(error.error.message, near),

@@ -24,10 +24,13 @@ class ErrorReports {
   void blame(std::string table) { changed_ = std::move(table); }
   /// `near`: the client's text from the error's position on; empty: it is not known.
   Report report_of(const SqlError& error, std::string_view near = {});
+  /// The error for which report_of() gives this report, until the next call.
+  SqlError keep(Report report);
 
  private:
   SchemaView& schemas_;
   std::string changed_;
+  Report kept_;
 };
 
 }  // namespace ddb::pg

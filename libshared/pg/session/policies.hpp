@@ -27,9 +27,7 @@ class Policies final : public sql::PolicyReader {
   bool is_cast(std::string_view function) const override { return is_steady_cast(function); }
   sql::SqlResult<void> admits(const std::string& table) const override;
 
-  /// Whether the text calls a SECURITY DEFINER function that names a table with policies. Functions have their caller's rights here.
-  bool calls_definer_of_rows(std::string_view text);
-  /// Runs the statements of a definition, or of such a function: those that have policies are refused meanwhile.
+  /// Runs the statements of a definition: those that have policies are refused meanwhile.
   template <class Run>
   auto needing_all_rows(const Run& run) {
     ++needs_;
@@ -42,8 +40,6 @@ class Policies final : public sql::PolicyReader {
   const Environment& environment_;
   std::function<void(std::string_view)> will_run_;
   int needs_ = 0;  // calls of needing_all_rows() under way
-  std::shared_ptr<const sql::Schema> searched_;
-  bool has_both_ = false;  // it has policies, and SECURITY DEFINER functions
 };
 
 }  // namespace ddb::pg

@@ -41,7 +41,6 @@ class SchemaView {
   /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.
   std::vector<sql::View>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
   std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
-  bool has_temporary_triggers() const { return !temporary_triggers_.empty(); }
 
   void begin_transaction() { routines_at_begin_ = temporary_routines_; }
   /// The session is not asked about temporary tables while its transaction has failed.

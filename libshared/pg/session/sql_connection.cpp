@@ -54,6 +54,7 @@ SqlResult<void> SqlConnection::open() {
   if (session_) return {};
   sql::SessionOptions options = common_options();
   options.table_text = with_typed_defaults;
+  options.routines = routines_;
   options.tells_decimals = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;

@@ -30,6 +30,8 @@ class SqlConnection {
 
   /// Before open().
   void extend(Extension extension) { extensions_.push_back(std::move(extension)); }
+  /// The same.
+  void use(sql::Routines& routines) { routines_ = &routines; }
   /// Does nothing if it is open.
   SqlResult<void> open();
   bool is_open() const { return session_ != nullptr; }
@@ -63,6 +65,7 @@ class SqlConnection {
 
   SessionState& state_;
   std::vector<Extension> extensions_;
+  sql::Routines* routines_ = nullptr;
   Policies policies_;
   std::unique_ptr<sql::Session> session_;
   std::optional<TableFunctions> table_functions_;  // of its connection

@@ -19,7 +19,7 @@ void Transaction::enter(Phase phase) {
 }
 
 SqlResult<void> Transaction::ready_session() {
-  if (auto opened = connection_.open(); !opened) return opened;
+  if (auto opened = connection_.open(); !opened || connection_->is_running()) return opened;
   if (auto followed = connection_.follow_role(is_open()); !followed) return followed;
   if (is_open()) return mind_changed_settings(), SqlResult<void>{};
   if (auto formed = forms_.form_keys(); !formed) return formed;

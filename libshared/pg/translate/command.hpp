@@ -13,7 +13,6 @@
 #include "pg/translate/lock_mode.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/translate/routine_calls.hpp"
 #include "pg/translate/type_command.hpp"
 #include "pg/type/error.hpp"
 
@@ -254,6 +253,6 @@ using Command =
                  RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand,
                  CreateAsCommand, PrepareCommand, ExecuteCommand, DeallocateCommand, DatabaseCommand, SchemaCommand,
                  ExtensionCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand,
-                 AccessCommand, DoCommand, CallsCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
+                 AccessCommand, DoCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
 
 }  // namespace ddb::pg

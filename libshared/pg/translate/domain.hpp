@@ -12,9 +12,6 @@
 
 namespace ddb::pg {
 
-/// An expression is another value, or does something, each time that it is worked out.
-bool draws(std::string_view value);
-
 struct Domain {
   std::string name;
   std::string definition;  // integer DEFAULT 1 CHECK (VALUE > 0)
@@ -24,8 +21,6 @@ struct Domain {
   std::string create_text() const;
   /// What stands for it behind a column's name.
   std::string of_column(std::string_view column) const;
-  /// A value cast to it, in words that go without: pg_domain((x)::integer, (x)::integer > 0, 'posint').
-  std::string cast(const std::string& value) const;
   /// Of its constraint, in whichever table.
   std::string constraint() const { return name + "_check"; }
 };

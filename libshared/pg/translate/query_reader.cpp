@@ -6,9 +6,10 @@
 #include <map>
 
 #include "pg/parse/scan.hpp"
+#include "pg/translate/domain.hpp"
 #include "pg/translate/long_list.hpp"
 #include "pg/translate/respelling.hpp"
-#include "pg/translate/routine_calls.hpp"
+#include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/read/as_of.hpp"
 
@@ -59,17 +60,9 @@ SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
 /// For one statement, and the views that it reads.
 class QueryReader {
  public:
-  SqlResult<std::shared_ptr<Statement>> statement(const Reading& reading, SqlResult<Tree> tree) {
-    finds_calls_ = true;
-    auto written = read(reading, std::move(tree), false);
-    if (!written) return std::unexpected(std::move(written.error()));
-    if (!calling_.empty()) return Statement::of_command(reading.text, CallsCommand{.text = std::move(calling_)});
-    return Statement::of(reading.text, *std::move(written));
-  }
-
   SqlResult<Written> read(const Reading& reading, SqlResult<Tree> tree, bool view) {
-    if (sql::equal_nocase(verb_of(reading.text), "EXPLAIN")) return finds_calls_ = false, explained(reading);
-    if (!tree && tree.error().sqlstate == "54001") return finds_calls_ = false, in_parts(reading, tree.error());
+    if (sql::equal_nocase(verb_of(reading.text), "EXPLAIN")) return explained(reading);
+    if (!tree && tree.error().sqlstate == "54001") return in_parts(reading, tree.error());
     const bool parsed = tree.has_value();
     Draft draft{reading.text};
     auto written = write(reading, draft, std::move(tree), view);
@@ -88,7 +81,11 @@ class QueryReader {
             .alias_prefix = reading.alias_prefix,
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
             .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
-            .describe = reading.describe};
+            .describe = reading.describe,
+            .routines = [&reading](const Node& names) { return routines_named(names, reading.schema, reading.path); },
+            .domain =
+                [&reading](const std::string& name) { return Domain::find(reading.schema, name).value_or(Domain{}).definition; },
+            .variables = reading.variables};
   }
 
  private:
@@ -96,20 +93,6 @@ class QueryReader {
 
   /// `tree`: of the draft.
   SqlResult<Written> write(const Reading& reading, Draft& draft, SqlResult<Tree> tree, bool view) {
-    for (bool first = true; tree; first = false) {
-      Reading edited = reading;
-      edited.text = draft.text();
-      if (finds_calls_ && first && depth_ == 0) {
-        const auto calls = routine_calls(tree->root(), edited);
-        if (!calls) return draft.placed(calls.error());
-        if (!calls->empty()) return calling_ = draft.text(), Written{};
-      }
-      auto step = expanded(tree->root(), edited);
-      if (!step) return draft.placed(step.error());
-      if (!*step || !draft.edit(**std::move(step))) break;
-      if (draft.is_exhausted()) return refuse("54001", "so many calls of functions in one statement are not supported");
-      tree = draft.parsed(reading.schema);  // the body of a function may be in it
-    }
     if (!tree) return draft.placed(tree.error());
     auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
     if (!written) return draft.placed(std::move(written.error().error));
@@ -123,7 +106,6 @@ class QueryReader {
     Draft draft{reading.text};
     const auto past = sql::find_as_of(sql::parse_statement(reading.text));
     if (past) {
-      finds_calls_ = false;  // they would run in the present
       sql::Edits without{reading.text};
       without.replace(past->offset, past->offset + past->size, "");
       draft.edit(std::move(without));
@@ -146,7 +128,8 @@ class QueryReader {
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
                           error.error.message == "subquery has too many columns" ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(reading.text, tokens, error);
-    if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading))
+    if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading) ||
+        (reading.variables != nullptr && parsed))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());
   }
@@ -287,19 +270,19 @@ class QueryReader {
 
   std::map<uint64_t, std::vector<NamedKind>> views_;
   size_t depth_ = 0;  // of views
-  bool finds_calls_ = false;
-  std::string calling_;  // the statement, if it has such calls
 };
 
 }  // namespace
 
 bool is_query(std::string_view statement) {
   return is_among(verb_of(statement),
-                  {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN"});
+                  {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN", "CALL"});
 }
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
-  return QueryReader{}.statement(reading, std::move(tree));
+  auto written = read_query(reading, std::move(tree), false);
+  if (!written) return std::unexpected(std::move(written.error()));
+  return Statement::of(reading.text, *std::move(written));
 }
 
 SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {
@@ -307,6 +290,14 @@ SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool
 }
 
 SqlResult<Written> read_query(const Reading& reading) { return read_query(reading, Tree::of(reading.text)); }
+
+SqlResult<void> Reading::with_context(const std::function<void(const queries::Context&)>& write) const try {
+  QueryReader reader;
+  write(reader.context(*this, false));
+  return {};
+} catch (queries::Refusal& refusal) {
+  return refusal.error.position.reset(), std::unexpected(std::move(refusal.error));
+}
 
 queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
                              const sql::Column* column) const {

@@ -15,13 +15,13 @@
 
 namespace ddb::pg {
 
-/// SELECT, VALUES, TABLE, INSERT, UPDATE or DELETE in either dialect, also behind WITH or EXPLAIN, as far as its first word tells.
+/// SELECT, VALUES, TABLE, INSERT, UPDATE, DELETE or CALL in either dialect, also behind WITH or EXPLAIN, as far as its first word tells.
 bool is_query(std::string_view statement);
 
-/// Of reading.text. `tree`: what Tree::of() has made of that. It is a CallsCommand if functions have to run before it.
+/// Of reading.text. `tree`: what Tree::of() has made of that.
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
 
-/// The same where no function can run before it. `view`: it is stored, and other clients may run it.
+/// The same. `view`: it is stored, and other clients may run it.
 SqlResult<queries::Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view = false);
 SqlResult<queries::Written> read_query(const Reading& reading);
 

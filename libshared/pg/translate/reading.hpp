@@ -28,10 +28,13 @@ struct Reading {
   std::string_view alias_prefix = {};         // as queries::Context has it
   queries::Describe describe = {};            // the same
   bool awaits_tables = false;                 // the same
+  queries::Variables* variables = nullptr;    // the same
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
   queries::Value part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
                       const sql::Column* column = nullptr) const;
+  /// Calls `write` with the context that this stands for. A Refusal becomes the error.
+  SqlResult<void> with_context(const std::function<void(const queries::Context&)>& write) const;
 };
 
 }  // namespace ddb::pg

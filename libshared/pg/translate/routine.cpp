@@ -1,12 +1,11 @@
 #include "pg/translate/routine.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
 
 #include "pg/parse/scan.hpp"
 #include "pg/query/type_rules.hpp"
-#include "pg/translate/block.hpp"
-#include "pg/translate/column_names.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/type/definitions.hpp"
@@ -14,6 +13,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
@@ -21,6 +21,8 @@ namespace {
 
 using sql::TokenKind;
 
+/// Earlier releases ignored SECURITY DEFINER and OWNER TO, so a function without this mark must not get its owner's rights.
+constexpr std::string_view definer_mark = "/* as owner */ ";
 constexpr std::string_view text_column = "function_text";
 
 /// A stored text with its tree. It holds names as they are stored, so it needs no schema.
@@ -112,28 +114,14 @@ void read_options(const Node& options, Routine& out) {
   }
 }
 
-/// In a function in SQL a column hides an argument of its name, and the function's name before it says that it is the argument.
-void number_arguments(Routine& routine, const sql::Schema& schema) {
-  if (routine.language != "sql" || std::ranges::all_of(routine.arguments, &std::string::empty, &Routine::Column::name)) return;
-  const Place place = pg::place_of(schema, routine.name);
-  std::string body;
-  bool needed = false;
-  for (const std::string_view statement : split(routine.body)) {
-    const auto columns = column_names(statement, schema, {std::string{place.schema}});
-    const auto number = [&](const std::string& name, const std::string& field, size_t offset) -> std::optional<std::string> {
-      if (!field.empty() && !sql::same_name(name, place.name)) return std::nullopt;
-      const auto is_it = [&](const Routine::Column& one) { return sql::same_name(one.name, field.empty() ? name : field); };
-      const auto argument = std::ranges::find_if(routine.arguments, is_it);
-      if (argument == routine.arguments.end()) return std::nullopt;
-      needed = needed || !field.empty() || columns.contains(offset);
-      if (columns.contains(offset)) return std::nullopt;
-      return "$" + std::to_string(argument - routine.arguments.begin() + 1);
-    };
-    body += with_variables(statement, number) + "\n;";
-  }
-  if (!needed) return;
-  routine.body = std::move(body);
-  routine.numbered = true;
+constexpr std::string_view not_run_words = "raise_error('this trigger calls a stored function, which cannot run here')";
+
+/// The places of the names behind NEW. and OLD.
+std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0) {
+  std::vector<size_t> out;
+  for (size_t i = first; i < s.tokens.size(); ++i)
+    if ((s.is(i, "NEW") || s.is(i, "OLD")) && s.symbol(i + 1, ".") && s.is_name(i + 2)) out.push_back(i + 2);
+  return out;
 }
 
 }  // namespace
@@ -142,16 +130,21 @@ SqlResult<Routine> Routine::read(std::string definition) {
   const auto stored = StoredText::of(definition, "CreateFunctionStmt");
   if (!stored) return std::unexpected(stored.error());
   const Node& node = stored->tree.root();
-  Routine out{.name = spelled_name(node["funcname"]),
-              .procedure = static_cast<bool>(node["is_procedure"]),
-              .definition = std::move(definition)};
+  Routine out;
+  out.name = spelled_name(node["funcname"]);
+  out.procedure = static_cast<bool>(node["is_procedure"]);
+  out.definition = std::move(definition);
   read_parameters(*stored, out);
   read_options(node["options"], out);
   out.rows = static_cast<bool>(node["returnType"]["setof"]);
   if (node["returnType"]) out.returns = out.table ? "" : written_type(node["returnType"], stored->text);
   else if (!out.columns.empty()) out.returns = out.columns.size() == 1 ? out.columns.front().type : "record";
   else if (out.procedure) out.returns = "void";
-  if (node["sql_body"]) return refuse("0A000", "a function's body without quotes is not supported", "write AS $$ ... $$");
+  if (node["sql_body"] && !node["sql_body"].is("ReturnStmt"))
+    return refuse("0A000", "BEGIN ATOMIC is not supported", "write AS $$ ... $$");
+  if (node["sql_body"])
+    out.language = "sql",
+    out.body = "SELECT " + stored->text.substr(token_behind(stored->text, stored->source().find(0, "RETURN")));
   if (out.language.empty()) return refuse("42P13", "no language specified");
   if (out.body.empty()) return refuse("42P13", "no function body specified");
   if (out.language != "sql" && out.language != "plpgsql")
@@ -173,13 +166,15 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
                      .function = spelled_name(node["funcname"]),
                      .definition = std::move(definition),
                      .replaces = static_cast<bool>(node["replace"]),
-                     .each_row = static_cast<bool>(node["row"])};
+                     .each_row = static_cast<bool>(node["row"]),
+                     .deferrable = static_cast<bool>(node["deferrable"]),
+                     .deferred = static_cast<bool>(node["initdeferred"])};
   if (table["schemaname"] && table["schemaname"].text() != "pg_temp")
     out.table = pg::stored_name(table["schemaname"].text(), table["relname"].text());
   if ((events & truncates) != 0) return refuse("0A000", "triggers on TRUNCATE are not supported");
   if (node["transitionRels"]) return refuse("0A000", "REFERENCING is not supported in triggers");
-  if (!out.each_row && node["whenClause"])
-    return refuse("0A000", "WHEN is not supported in triggers FOR EACH STATEMENT", "let the function look with IF");
+  if (timing == instead && (node["whenClause"] || node["columns"]))
+    return refuse("0A000", "INSTEAD OF triggers cannot have WHEN conditions or column lists");
   if (!out.each_row && timing == instead) return refuse("0A000", "INSTEAD OF triggers must be FOR EACH ROW");
   std::string columns;
   for (const Node& column : node["columns"]) columns += (columns.empty() ? " OF " : ", ") + shown_identifier(column.text());
@@ -210,29 +205,9 @@ std::string Routine::signature() const {
   return shown_columns(types);
 }
 
-std::string Routine::stored_name() const {
-  std::string out = name + "(";
-  for (const Column& argument : arguments) out += (out.ends_with('(') ? "" : ", ") + argument.type;
-  return out + ")";
-}
-
 std::string Routine::create_text() const {
   return "CREATE VIEW " + sql::quote_name(stored_name()) + " (" + std::string{text_column} + ") AS SELECT " +
-         sql::quote_text(definition);
-}
-
-bool Routine::minds_settings() const {
-  static constexpr std::array<std::string_view, 3> known{"timezone", "bytea_output", "session_replication_role"};
-  // What is in these is found anyway.
-  static constexpr std::array<std::string_view, 5> usual{",", "", "public", "pg_catalog", "pg_temp"};
-  return std::ranges::any_of(settings, [&](const auto& setting) {
-    const std::string what = sql::to_lower(setting.first);
-    if (what != "search_path") return std::ranges::count(known, what) > 0 || sql::to_lower(body).contains("current_setting");
-    const sql::ParsedStatement s = sql::parse_statement(setting.second);
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if (std::ranges::count(usual, sql::to_lower(sql::unquote(s.at(i)))) == 0) return true;
-    return false;
-  });
+         (definer ? std::string{definer_mark} : "") + sql::quote_text(definition);
 }
 
 std::optional<Routine> Routine::of(const sql::View& view) {
@@ -241,38 +216,50 @@ std::optional<Routine> Routine::of(const sql::View& view) {
     const sql::ParsedStatement s = sql::parse_statement(view.sql);
     if (s.tokens.empty() || s.tokens.back().kind != TokenKind::string) return std::nullopt;
     auto routine = read(s.name(s.tokens.size() - 1));
+    if (routine && !view.sql.substr(0, s.tokens.back().offset).ends_with(definer_mark)) routine->definer = false;
     return routine ? std::optional{*std::move(routine)} : std::nullopt;
   });
 }
 
-std::vector<Routine> Routine::all(const sql::Schema& schema, std::string_view name, size_t arguments) {
-  std::vector<Routine> out;
+std::optional<Routine> Routine::find(const sql::Schema& schema, std::string_view name) {
+  const sql::View* const view = schema.find_view(std::string{name} + "()");
+  return view == nullptr ? std::nullopt : of(*view);
+}
+
+std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema& schema,
+                                            const std::optional<std::vector<std::string>>& path) {
+  std::vector<queries::Callee> out;
+  if (schema.views.empty() || names.at(0).text() == "pg_catalog") return out;
+  const std::string name = routine_name(names, schema, path);
   for (const auto& [id, view] : schema.views) {
     if (!view.name.ends_with(')') || !sql::same_name(std::string_view{view.name}.substr(0, view.name.find('(')), name)) continue;
-    auto found = of(view);
-    if (!found || (found->arguments.size() < arguments && !found->variadic)) continue;
-    const auto wanted = std::ranges::count_if(found->arguments, [](const Column& one) { return one.fallback.empty(); });
-    if (static_cast<size_t>(wanted) <= arguments + (found->variadic ? 1 : 0))
-      number_arguments(out.emplace_back(*std::move(found)), schema);
+    if (auto found = Routine::of(view)) out.push_back(static_cast<queries::Callee&&>(*found));
   }
   return out;
 }
 
-std::optional<Routine> Routine::find(const sql::Schema& schema, std::string_view name, size_t arguments) {
-  std::vector<Routine> found = all(schema, name, arguments);
-  return found.empty() ? std::nullopt : std::optional{std::move(found.front())};
+std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& schema) const {
+  std::vector<std::string> found;
+  for (const auto& [id, view] : schema.views) {
+    const auto routine = Routine::of(view);
+    if (routine && sql::same_name(routine->name, name) && (!types || routine->signature() == *types)) found.push_back(view.name);
+  }
+  return found;
 }
 
-bool has_effects(const Routine& routine) {
-  static constexpr std::array<std::string_view, 14> words{"INSERT",  "UPDATE", "DELETE", "EXECUTE",   "PERFORM",
-                                                          "NEXTVAL", "SETVAL", "NOTIFY", "PG_NOTIFY", "CREATE",
-                                                          "DROP",    "ALTER",  "CALL",   "TRUNCATE"};
-  for (const Token& token : scan(routine.body)) {
-    const std::string_view text = std::string_view{routine.body}.substr(token.offset, token.size);
-    if (token.kind == TokenKind::word && std::ranges::any_of(words, [&](auto word) { return sql::equal_nocase(word, text); }))
-      return true;
-  }
-  return false;
+std::string TriggerCommand::create_text(const std::string& event, bool temporary) const {
+  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(event.substr(0, event.find(' '))));
+  std::string said = definition, columns;
+  for (size_t at = said.find("*/"); at != said.npos; at = said.find("*/")) said.replace(at, 2, "* ");
+  // SQLite follows the renaming of the columns that the condition names, and keeps them from being dropped.
+  const sql::ParsedStatement s = sql::parse_statement(condition);
+  for (const size_t column : row_columns(s)) columns += fmt::format(", {}.{}", s.at(column - 2), sql::quote_name(s.name(column)));
+  const std::string when = timing == "INSTEAD OF"
+                               ? ""
+                               : fmt::format(" WHEN pg_fires({}{})", sql::quote_text(stored),
+                                             temporary && each_row && timing == "BEFORE" ? ", " + sql::quote_text(table) : "");
+  return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} BEGIN /* {} */ SELECT {}{}; END", temporary ? "TEMP " : "",
+                     sql::quote_name(stored), timing, event, sql::quote_name(table), when, said, not_run_words, columns);
 }
 
 std::string shown_columns(const std::vector<Routine::Column>& columns) {
@@ -291,12 +278,17 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   if (end == std::string::npos) return std::nullopt;
   return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {
     auto command = TriggerCommand::read(trigger.sql.substr(begin + 9, end - begin - 9));
-    return command ? std::optional{*std::move(command)} : std::nullopt;
+    if (!command) return std::nullopt;
+    const sql::ParsedStatement said = sql::parse_statement(command->condition),
+                               body = sql::parse_statement(std::string_view{trigger.sql}.substr(end + 3));
+    const std::vector<size_t> before = row_columns(said), now = row_columns(body);
+    sql::Edits edits{said.text};
+    for (size_t i = 0; body.text.contains(not_run_words) && i < std::min(before.size(), now.size()); ++i)
+      if (said.name(before[i]) != body.name(now[i]))
+        edits.replace(said.tokens[before[i]].offset, said.tokens[before[i]].end(), std::string{body.at(now[i])});
+    command->condition = edits.apply();
+    return *std::move(command);
   });
-}
-
-bool has_numbered_parameter(std::string_view statement) {
-  return std::ranges::count(scan(statement), Form::numbered, &Token::form) > 0;
 }
 
 }  // namespace ddb::pg

@@ -9,60 +9,34 @@
 #include <vector>
 
 #include "pg/parse/tree.hpp"
+#include "pg/query/callee.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
 
-struct Routine {
-  struct Column {
-    std::string name;           // may be empty
-    std::string type;           // in PostgreSQL's words
-    std::string fallback = {};  // of DEFAULT; empty: it has to be given
-  };
-
-  std::string name = {};
-  std::vector<Column> arguments = {};  // that are given: IN, INOUT, VARIADIC
-  std::vector<Column> columns = {};    // RETURNS TABLE (...), OUT, INOUT
-  std::string shown = {};              // all arguments as PostgreSQL shows them: a integer, OUT c integer
-  bool table = false;                  // RETURNS TABLE
-  std::string returns = {};            // "trigger", "integer"
-  bool rows = false;                   // SETOF, or TABLE
-  bool procedure = false;
-  bool variadic = false;      // the last argument takes all that follow, as an array
-  std::string language = {};  // sql, plpgsql
-  std::string body = {};
-  std::string definition = {};                                     // the whole CREATE FUNCTION
-  std::vector<std::pair<std::string, std::string>> settings = {};  // that its calls run with, of SET clauses: name and value
-  bool strict = false;                                             // it returns NULL, or no rows, if an argument is NULL
-  char volatility = 'v';                                           // as pg_proc has it: i, s or v
-  bool definer = false;                                            // SECURITY DEFINER
-  std::vector<Column> declared = {};                               // all arguments and result columns
-  std::string modes = {};  // a letter for each of these, as pg_proc.proargmodes has it: i, o, b, v, t
-  bool numbered = false;   // `body` refers to arguments only as $1, $2...
+struct Routine : queries::Callee {
+  std::string shown;             // all arguments as PostgreSQL shows them: a integer, OUT c integer
+  bool table = false;            // RETURNS TABLE
+  std::vector<Column> declared;  // all arguments and result columns, as `modes` has them
 
   /// Of CREATE FUNCTION or PROCEDURE, whose names are the stored ones. 42601, 42P13, 0A000.
   static SqlResult<Routine> read(std::string definition);
 
-  /// "trim_title(text)"
-  std::string stored_name() const;
   std::string create_text() const;
   /// "integer, text": the same for all spellings of its arguments' types.
   std::string signature() const;
-  /// Some of its settings may change what it answers, so that it has to run by itself.
-  bool minds_settings() const;
 
   static std::optional<Routine> of(const sql::View& view);
-  /// That may be given so many arguments, those that only their types tell apart too. One in SQL is `numbered` if a name in it is not what it seems.
-  static std::vector<Routine> all(const sql::Schema& schema, std::string_view name, size_t arguments);
-  /// The first of them; nullopt: there is none.
-  static std::optional<Routine> find(const sql::Schema& schema, std::string_view name, size_t arguments);
+  /// The one of this name that takes no arguments, as a trigger's does; nullopt: there is none.
+  static std::optional<Routine> find(const sql::Schema& schema, std::string_view name);
 };
 
 /// The stored name of the function that a list of names means, whether there is one or not. `path`: as Reading has it.
 std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path);
-/// It changes rows, or does something else that must happen as often as it is called.
-bool has_effects(const Routine& routine);
+/// All that have that name.
+std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema& schema,
+                                            const std::optional<std::vector<std::string>>& path);
 
 /// a integer, b text
 std::string shown_columns(const std::vector<Routine::Column>& columns);
@@ -77,6 +51,9 @@ struct DropFunctionCommand {
   struct Name {
     std::string name;
     std::optional<std::string> types;  // as Routine::signature(); nullopt: the only one of that name
+
+    /// The names of the views that hold such functions.
+    std::vector<std::string> views_in(const sql::Schema& schema) const;
   };
   std::string tag;  // DROP FUNCTION, PROCEDURE or ROUTINE
   std::vector<Name> names;
@@ -95,9 +72,13 @@ struct TriggerCommand {
   std::string definition;
   bool replaces = false;
   bool each_row = true;  // false: FOR EACH STATEMENT
+  bool deferrable = false;
+  bool deferred = false;
 
   /// As Routine::read().
   static SqlResult<TriggerCommand> read(std::string definition);
+  /// The trigger of SQLite's that stands for one of its events. It holds the definition, and fails if SQLite runs it (RT4).
+  std::string create_text(const std::string& event, bool temporary) const;
 };
 /// DROP TRIGGER [IF EXISTS] name ON table
 struct DropTriggerCommand {
@@ -123,13 +104,10 @@ struct DropRuleCommand {
   bool if_exists = false;
 };
 
-/// What CREATE TRIGGER said, which the trigger holds; nullopt: it calls no function.
+/// What CREATE TRIGGER said, which the trigger holds, with the present names of the columns in its condition; nullopt: it calls no function.
 std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger);
 
 using RoutineCommand =
     std::variant<FunctionCommand, DropFunctionCommand, TriggerCommand, DropTriggerCommand, RuleCommand, DropRuleCommand>;
-
-/// Of a body. Read without the types of the arguments, coalesce($1, $2) is a text, so the type of its result says nothing.
-bool has_numbered_parameter(std::string_view statement);
 
 }  // namespace ddb::pg

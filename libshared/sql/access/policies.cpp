@@ -289,8 +289,6 @@ class Securer {
     const std::string query = without_truth_words(in_main(head + read->sql));
     const std::set<Touch> touched = found(judge_.touched_by(query));
     require(judge_.check_rights(touched, rights));
-    if (read->by_definer && !judge_.check_unrestricted(touched, rights))
-      cannot("table " + table.name, "a policy calls a SECURITY DEFINER function that reads a table with policies");
     const std::string whole = secured({.s = parse_statement(query), .rights = rights, .stored = true});
     if (error_) return {};
     const std::string sql = whole.substr(head.size());

@@ -27,9 +27,8 @@ class PolicyReader {
   virtual ~PolicyReader() = default;
 
   struct Condition {
-    std::string sql;          // in SQLite's words; every column has an alias before it
-    std::string alias;        // of the policy's table
-    bool by_definer = false;  // a function in it should have its owner's rights
+    std::string sql;    // in SQLite's words; every column has an alias before it
+    std::string alias;  // of the policy's table
   };
   /// All its aliases begin with `prefix`. 0A000: it cannot be evaluated.
   virtual SqlResult<Condition> condition(const Schema& schema, const Table& table, std::string_view expression,

@@ -172,7 +172,7 @@ void ForeignKeyChecks::read_keys() {
   const Schema& schema = *std::exchange(unread_, nullptr);
   keys_.clear();
   for (auto& roles : by_table_) roles.clear();
-  if (deferred_.empty()) numbers_.clear();
+  if (deferred_.empty() && demands_.empty() && gone_.empty() && suspended_ == 0) numbers_.clear();
   std::vector<ForeignKey> keys = foreign_keys(schema);
   at_once_ = parents_that_show(schema, keys);
   add(std::move(keys));

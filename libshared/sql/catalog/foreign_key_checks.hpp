@@ -91,6 +91,7 @@ class ForeignKeyChecks {
   Result<void> check_deferred(uint64_t child = 0, const FindParents& find = {});
   bool has_deferred() const { return !deferred_.empty(); }
   void end_transaction();
+  class Suspended;
 
  private:
   /// A constraint by its child table's id and a number: the same in every version of the schema that has it, so that what a
@@ -160,6 +161,35 @@ class ForeignKeyChecks {
   std::optional<KeyId> lacking_;                  // it touched one whose parent table is not there
   std::set<std::pair<KeyId, Bytes>> restricted_;  // FK5: parents' keys that have gone in the run so far
   Result<void> restrained_;
+  int suspended_ = 0;
+};
+
+/// Sets aside what the running statement demands, for as long as another one runs within it.
+class ForeignKeyChecks::Suspended {
+ public:
+  explicit Suspended(ForeignKeyChecks& checks) : checks_{checks} { exchange(1); }
+  ~Suspended() { exchange(-1); }
+  Suspended(const Suspended&) = delete;
+  Suspended& operator=(const Suspended&) = delete;
+
+ private:
+  void exchange(int change) {
+    checks_.suspended_ += change;
+    std::swap(depth_, checks_.depth_), std::swap(defers_all_, checks_.defers_all_);
+    std::swap(gone_, checks_.gone_), std::swap(newer_, checks_.newer_), std::swap(demands_, checks_.demands_);
+    std::swap(broken_, checks_.broken_), std::swap(lacking_, checks_.lacking_);
+    std::swap(restricted_, checks_.restricted_), std::swap(restrained_, checks_.restrained_);
+  }
+
+  ForeignKeyChecks& checks_;
+  int depth_ = 0;
+  bool defers_all_ = false;
+  std::vector<Gone> gone_;
+  NewerRows newer_;
+  std::set<Demand> demands_;
+  Result<void> broken_, restrained_;
+  std::optional<KeyId> lacking_;
+  std::set<std::pair<KeyId, Bytes>> restricted_;
 };
 
 }  // namespace ddb::sql

@@ -18,7 +18,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 11;
+constexpr uint32_t known_level = 12;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -40,6 +40,7 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record.
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
 ///  11  a table is in a group, or is joining or leaving one: an earlier program would find it empty
+///  12  a table or an index calls a function of a user (write/routines.hpp): as in 6
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

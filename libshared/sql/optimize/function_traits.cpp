@@ -27,6 +27,7 @@ FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
   // SQLite has no flag for PostgreSQL's clock, which stands still in a transaction.
   if (s.is_any(call, {"now", "transaction_timestamp", "pg_current_timestamp", "pg_localtimestamp", "pg_current_date"}))
     return FunctionKind::stable;
+  if (s.is(call, "pg_call_stable")) return FunctionKind::other;  // it runs statements, which a key query must not
   const size_t close = s.skip(call + 1) - 1;
   const size_t count = s.symbol(call + 2, "*") ? 0 : s.list({call + 2, s.find({call + 2, close}, {"ORDER"})}).size();
   const auto [at, is_new] = known_.try_emplace({to_lower(s.name(call)), static_cast<int64_t>(count)});

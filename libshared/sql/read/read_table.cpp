@@ -333,6 +333,29 @@ void ReadTables::end_statement() {
   impl_->context.hints.reset();
 }
 
+struct ReadTables::Suspended::State {
+  ReadContext kept;
+
+  void exchange(ReadContext& context) {
+    const auto swap = [&](auto... members) { (std::swap(kept.*members, context.*members), ...); };
+    using C = ReadContext;
+    swap(&C::error, &C::hints, &C::one_query, &C::outer_joins, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
+    swap(&C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
+    std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);
+    std::swap(kept.cache_resources.work, context.cache_resources.work);
+  }
+};
+
+ReadTables::Suspended::Suspended(ReadTables& tables) : tables_{tables}, state_{std::make_unique<State>()} {
+  state_->exchange(tables.impl_->context);
+}
+
+ReadTables::Suspended::~Suspended() {
+  ReadContext& context = tables_.impl_->context;
+  if (context.reopens) context.forget();
+  state_->exchange(context);
+}
+
 TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }
 
 void ReadTables::read_first(std::optional<FirstRead> read) { impl_->context.first = std::move(read); }

@@ -76,6 +76,20 @@ class ReadTables {
   Mechanisms& mechanisms();
   KeyQueries& key_queries();
 
+  /// Sets the cursors and caches of the running statement aside, for as long as another one runs within it.
+  class Suspended {
+   public:
+    explicit Suspended(ReadTables& tables);
+    ~Suspended();
+    Suspended(const Suspended&) = delete;
+    Suspended& operator=(const Suspended&) = delete;
+
+   private:
+    struct State;
+    ReadTables& tables_;
+    std::unique_ptr<State> state_;
+  };
+
   /// The user's statement is over: what was learned for it goes.
   void end_statement();
 

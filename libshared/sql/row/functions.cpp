@@ -140,7 +140,17 @@ void add_functions(sqlite3* db) {
         sqlite3_result_error(context, count > 0 ? std::string{text_of(arguments[0])}.c_str() : "", -1);
       },
       nullptr, nullptr, nullptr);
-  // Of triggers that are programs (pg/firings.hpp).
+  add("pg_ahead", 1, nullptr,
+      [](sqlite3_context* context, int, sqlite3_value** arguments) { sqlite3_result_value(context, arguments[0]); });
+  // RT4. A session with an interpreter replaces these.
+  for (const char* name : {"pg_call", "pg_call_stable"})
+    sqlite3_create_function_v2(
+        db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
+        [](sqlite3_context* context, int count, sqlite3_value** arguments) {
+          const std::string function = count > 0 ? std::string{text_of(arguments[0])} : std::string{};
+          sqlite3_result_error(context, ("function " + function + " needs a session, and cannot be called here").c_str(), -1);
+        },
+        nullptr, nullptr, nullptr);
   for (const char* name : {"pg_fires", "pg_fire"})
     sqlite3_create_function_v2(
         db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,

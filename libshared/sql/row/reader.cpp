@@ -17,14 +17,16 @@ constexpr size_t together_max = 2'048;  // rows and their parents in one round t
 
 /// Merges own writes into snapshot rows, both in scan order.
 template <class Iterator, class Before>
-std::vector<env::KeyValue> overlay(std::vector<env::KeyValue> rows, Iterator own, Iterator end, Before before) {
+std::vector<env::KeyValue> overlay(std::vector<env::KeyValue> rows, const WriteBuffer& buffer, Iterator own, Iterator end, Before before) {
   std::vector<env::KeyValue> merged;
   merged.reserve(rows.size());
   auto row = rows.begin();
   for (; own != end; ++own) {
+    const WriteBuffer::Entry* const entry = buffer.visible(*own);
+    if (entry == nullptr) continue;
     while (row != rows.end() && before(row->key, own->first)) merged.push_back(std::move(*row++));
     if (row != rows.end() && row->key == own->first) ++row;
-    if (own->second.kind != env::WriteKind::erase) merged.push_back({own->first, own->second.value});
+    if (entry->kind != env::WriteKind::erase) merged.push_back({own->first, entry->value});
   }
   std::move(row, rows.end(), std::back_inserter(merged));
   return merged;
@@ -45,7 +47,7 @@ void merge_up(const env::ScanRequest& request, const env::KeySpan& span, const W
     page.rest = env::KeySpan{end->first, request.span.end};
     std::erase_if(page.rows, [&](const env::KeyValue& row) { return row.key >= end->first; });
   }
-  page.rows = overlay(std::move(page.rows), begin, end, std::less<>{});
+  page.rows = overlay(std::move(page.rows), own, begin, end, std::less<>{});
 }
 
 void merge_down(const env::ScanRequest& request, const env::KeySpan& span, const WriteBuffer& own, env::ScanPage& page) {
@@ -59,7 +61,7 @@ void merge_down(const env::ScanRequest& request, const env::KeySpan& span, const
     page.rest = env::KeySpan{request.span.start, first->first};
     std::erase_if(page.rows, [&](const env::KeyValue& row) { return row.key < first->first; });
   }
-  page.rows = overlay(std::move(page.rows), std::make_reverse_iterator(last), std::make_reverse_iterator(first),
+  page.rows = overlay(std::move(page.rows), own, std::make_reverse_iterator(last), std::make_reverse_iterator(first),
                       std::greater<>{});
 }
 

@@ -44,6 +44,8 @@ void WriteBuffer::erase(BytesView key) {
 }
 
 const WriteBuffer::Entry* WriteBuffer::find(BytesView key) const {
+  if (seen_ != nullptr)
+    if (const auto then = seen_->changed_.find(key); then != seen_->changed_.end()) return then->second ? &*then->second : nullptr;
   const auto at = entries_.find(key);
   return at == entries_.end() ? nullptr : &at->second;
 }
@@ -91,6 +93,7 @@ void WriteBuffer::invalidate_watched() {
 
 void WriteBuffer::log(Map::iterator at, std::optional<Entry> before) {
   if (!watched_.empty()) count_change(at->first);
+  for (Past* const past : pasts_) past->changed_.try_emplace(at->first, before);
   if (!marked_ && unlogged_) return;
   undo_.push_back({at, std::move(before)});
   if (marked_ || undo_.size() <= needless_log_max) return;

@@ -28,6 +28,25 @@ class WriteBuffer {
   };
   using Map = std::map<Bytes, Entry, std::less<>>;
 
+  /// The buffer as it was when this was made. It ends before the buffer does, and before older ones.
+  class Past {
+   public:
+    explicit Past(WriteBuffer& buffer) : buffer_{buffer} { buffer.pasts_.push_back(this); }
+    ~Past() { buffer_.pasts_.pop_back(); }
+    Past(const Past&) = delete;
+    Past& operator=(const Past&) = delete;
+
+   private:
+    friend class WriteBuffer;
+    WriteBuffer& buffer_;
+    std::map<Bytes, std::optional<Entry>, std::less<>> changed_;  // since then, with what was there
+  };
+  /// find() and visible() answer as of then; nullptr: as of now.
+  void see(const Past* past) { seen_ = past; }
+  const Past* seen() const { return seen_; }
+  /// Of one of entries(); nullptr: the snapshot decides.
+  const Entry* visible(const Map::value_type& entry) const { return seen_ == nullptr ? &entry.second : find(entry.first); }
+
   /// From now on, what is written was read by this one, which tells when (P13). It must outlive that.
   void read_by(const env::KvTxn* txn) { read_by_ = txn; }
 
@@ -111,6 +130,8 @@ class WriteBuffer {
   uint64_t undos_ = 0;
   mutable std::map<Bytes, Watched, std::less<>> watched_;  // writes by prefix, since generation() was first asked for it
   const env::KvTxn* read_by_ = nullptr;
+  std::vector<Past*> pasts_;
+  const Past* seen_ = nullptr;
 };
 
 }  // namespace ddb::sql

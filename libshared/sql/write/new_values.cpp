@@ -53,11 +53,8 @@ void read_statement(const ParsedStatement& s, TokenSpan statement, const std::st
   }
 }
 
-std::vector<NewValues> values_for(const Table& table, const Schema& schema, const std::vector<std::string>* set) {
+std::vector<NewValues> values_for(const std::vector<const Trigger*>& triggers, const std::vector<std::string>* set) {
   std::vector<NewValues> out;
-  std::vector<const Trigger*> triggers = schema.triggers_of(table.name);
-  std::erase_if(triggers, [](const Trigger* one) { return !to_lower(one->sql).contains(internal::new_values_function); });
-  std::ranges::sort(triggers, {}, &Trigger::name);  // PostgreSQL's order
   for (const Trigger* trigger : triggers) {
     const std::string sql = runnable_sql(*trigger);
     const ParsedStatement s = parse_statement(sql);
@@ -148,8 +145,8 @@ std::string in_update(const std::string& text, const std::map<std::string, std::
 }
 
 /// What stands behind SET.
-SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan set, const DmlHead& d, const Table& table,
-                                             const Schema& schema, Edits& edits) {
+SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan set, const DmlHead& d,
+                                             const std::vector<const Trigger*>& triggers, Edits& edits) {
   std::vector<std::string> columns;
   std::map<std::string, std::string> values;
   bool plain = true;
@@ -163,7 +160,7 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
     columns.push_back(s.name(part.first));
     values[to_lower(columns.back())] = edits.apply(s.tokens[part.first + 2].offset, s.tokens[part.last - 1].end());
   }
-  const std::vector<NewValues> news = values_for(table, schema, &columns);
+  const std::vector<NewValues> news = values_for(triggers, &columns);
   if (news.empty()) return std::nullopt;
   if (!plain)
     return std::unexpected(to_sql_error({Code::refused,
@@ -205,24 +202,26 @@ std::vector<TokenSpan> upserts(const ParsedStatement& s, TokenSpan upsert) {
 }  // namespace
 
 SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, const Head& head, const Table& table,
-                                                      const Schema& schema) {
+                                                      const Schema& schema, const ProgramTriggers& programs) {
   const DmlHead& d = head.dml;
   const bool inserts = head.kind == StatementKind::insert;
-  const bool any = std::ranges::any_of(schema.triggers_of(table.name), [](const Trigger* one) {
-    return to_lower(one->sql).contains(internal::new_values_function);
+  std::vector<const Trigger*> triggers = schema.triggers_of(table.name);
+  std::erase_if(triggers, [&](const Trigger* one) {
+    return !to_lower(one->sql).contains(internal::new_values_function) || programs.runs(*one);
   });
-  if (!any || (!inserts && head.kind != StatementKind::update)) return std::nullopt;
+  std::ranges::sort(triggers, {}, &Trigger::name);  // PostgreSQL's order
+  if (triggers.empty() || (!inserts && head.kind != StatementKind::update)) return std::nullopt;
   Edits edits{s.text};
   number_parameters(s, edits);
   bool changed = false;
   for (const TokenSpan& set : inserts ? upserts(s, d.upsert) : std::vector{d.set}) {
-    auto text = set_of(s, set, d, table, schema, edits);
+    auto text = set_of(s, set, d, triggers, edits);
     if (!text) return std::unexpected(text.error());
     if (!*text) continue;
     edits.replace(s.tokens[set.first].offset, s.tokens[set.last - 1].end(), **std::move(text));
     changed = true;
   }
-  const auto values = inserts ? values_for(table, schema, nullptr) : std::vector<NewValues>{};
+  const auto values = inserts ? values_for(triggers, nullptr) : std::vector<NewValues>{};
   const auto rows = values.empty() ? std::nullopt : rows_of(s, d, table, values, edits);
   if (rows) {
     const size_t first = std::max(d.target.last, d.alias_clause.last);

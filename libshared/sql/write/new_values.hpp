@@ -13,11 +13,12 @@
 #include "sql/parse/answer.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/write/program_triggers.hpp"
 
 namespace ddb::sql {
 
 /// The same change with the values of the table's triggers, its parameters numbered; nullopt: none has any for it. refused: SET (a, b) = ...
 SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, const Head& head, const Table& table,
-                                                      const Schema& schema);
+                                                      const Schema& schema, const ProgramTriggers& programs);
 
 }  // namespace ddb::sql

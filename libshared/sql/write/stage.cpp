@@ -14,6 +14,7 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/write/plain_stage.hpp"
+#include "sql/write/row_change.hpp"
 #include "sql/write/text_writer.hpp"
 
 namespace ddb::sql {
@@ -141,7 +142,30 @@ std::string claimed_value(const Table& table, const Column& column) {
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
+constexpr std::string_view check_guard = "CASE WHEN \"$live\"() = 1 THEN ", check_guard_end = " END";
+
+/// A stored row may fail such a CHECK by now, and paging it in would skip it.
+std::string with_guarded_checks(std::string create) {
+  if (!calls_routine(create)) return create;
+  const ParsedStatement s = parse_statement(create);
+  Edits edits{create};
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const size_t behind = s.is(i, "CHECK") ? skip_parentheses(s, i + 1, s.tokens.size()) : i;
+    if (behind == i || !calls_routine(s.cut({i, behind}))) continue;
+    edits.insert(s.tokens[i + 1].end(), std::string{check_guard});
+    edits.insert(s.tokens[behind - 1].offset, std::string{check_guard_end});
+  }
+  return edits.apply();
+}
+
 }  // namespace
+
+std::string without_check_guard(std::string message) {
+  const size_t at = message.find(check_guard);
+  if (at == std::string::npos || !message.ends_with(check_guard_end)) return message;
+  message.resize(message.size() - check_guard_end.size());
+  return message.erase(at, check_guard.size());
+}
 
 /// SQLite's callbacks, as members' thin clothes.
 struct Stages::Hooks {
@@ -269,18 +293,20 @@ struct Stages::Hooks {
                         sqlite3_int64 new_rowid) {
     Stages& self = *static_cast<Stages*>(stages);
     if (std::string_view{schema} != "temp") return self.on_change(operation, table, old_rowid, new_rowid);
+    if (self.programs_.any()) self.on_temporary_change(operation, table);
     if (self.watcher_ != nullptr) self.watcher_->changes_temporary(operation, table, old_rowid, new_rowid);
     if (self.temporary_keys_ != nullptr) self.temporary_keys_->on_change(operation, table, old_rowid, new_rowid);
   }
 };
 
 Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
-               DeferredUnique& deferred_unique)
+               DeferredUnique& deferred_unique, ProgramTriggers& programs)
     : db_{db},
       row_ids_{row_ids},
       numbers_{numbers},
       foreign_keys_{foreign_keys},
       deferred_unique_{deferred_unique},
+      programs_{programs},
       used_rowids_{row_ids, floors} {
   const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db_, without_quotes(name).c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr,
@@ -346,7 +372,7 @@ Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
                                              .brought = {},
                                              .unnamed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
-    if (auto made = run_once(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)); !made)
+    if (auto made = run_once(with_guarded_checks(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql))); !made)
       return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
@@ -432,6 +458,7 @@ Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
 
 Result<void> Stages::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
+    if (programs_.runs(*trigger) && schema_->find_view(table_or_view) == nullptr) continue;
     const RewrittenTrigger rewritten = rewrite_trigger(runnable_sql(*trigger), *schema_);
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
@@ -446,7 +473,44 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
     if (schema_->find_view(table_or_view) != nullptr) view_triggers_.push_back(trigger->name);
   }
   const Table* const table = schema_->find_table(table_or_view);
+  if (auto made = table != nullptr ? create_programs(*table) : Result<void>{}; !made) return made;
   return table != nullptr && foreign_keys_.acts_at_once(table->id) ? create_actions(*table, writes) : Result<void>{};
+}
+
+/// For the rows that SQLite's own triggers write. All others have met their BEFORE triggers before they come here.
+Result<void> Stages::create_programs(const Table& table) {
+  const auto triggers = programs_.of(table.name, false);
+  for (const auto& [event, verb] : {std::pair{Event::insert, "INSERT"}, {Event::update, "UPDATE"}, {Event::erase, "DELETE"}}) {
+    if (triggers == nullptr || !triggers->has_for_rows(Timing::before, event)) continue;
+    const std::string rowid = rowid_name(table);
+    std::vector<std::string> values{rowid.empty() ? "NULL" : (event == Event::insert ? "NEW." : "OLD.") + quote_name(rowid)};
+    for (const std::string_view row : {"OLD.", "NEW."}) {
+      if (event == (row == "OLD." ? Event::insert : Event::erase)) continue;
+      for (const Column& column : table.columns) values.push_back(std::string{row} + quote_name(column.name));
+    }
+    const std::string sql = fmt::format(
+        "CREATE TRIGGER IF NOT EXISTS {} BEFORE {} ON {} WHEN {}() = 1 BEGIN SELECT RAISE(IGNORE) WHERE NOT {}({}, {}, {}); END",
+        quote_name("$" + table.name + "$before$" + verb), verb, quote_name(stage_name(table.name)), internal::live_function,
+        internal::before_function, table.id, static_cast<int>(event), kept_values(values));
+    if (auto made = run_once(sql); !made) return made;
+  }
+  return {};
+}
+
+void Stages::on_temporary_change(int operation, const char* table) {
+  if (programs_.of(table, true) == nullptr) return;
+  const auto read = [&](int (*get)(sqlite3*, int, sqlite3_value**)) {
+    std::vector<ValueView> values(static_cast<size_t>(sqlite3_preupdate_count(db_)));
+    sqlite3_value* value = nullptr;
+    for (size_t i = 0; i < values.size(); ++i)
+      if (get(db_, static_cast<int>(i), &value) == SQLITE_OK) values[i] = view_of(value);
+    return values;
+  };
+  const auto old_values = operation == SQLITE_INSERT ? std::vector<ValueView>{} : read(sqlite3_preupdate_old);
+  const auto new_values = operation == SQLITE_DELETE ? std::vector<ValueView>{} : read(sqlite3_preupdate_new);
+  const RowView before{0, old_values}, after{0, new_values};
+  programs_.note_row(table, true, {}, operation == SQLITE_INSERT ? nullptr : &before,
+                     operation == SQLITE_DELETE ? nullptr : &after);
 }
 
 /// SQLite runs the trigger that was made last before the others, and actions before all of them. Children are found by their keys.
@@ -781,10 +845,10 @@ Result<void> Stages::claim_new_rowids(Stage& stage) {
   return {};
 }
 
-Result<void> Stages::resolve_claims() {
+Result<void> Stages::resolve_claims(bool draws) {
   pass_ = Pass::paging;
   for (const auto& [id, stage] : stages_)
-    if (auto claimed = claim_new_rowids(*stage); !claimed) return claimed;
+    if (auto claimed = draws ? claim_new_rowids(*stage) : Result<void>{}; !claimed) return claimed;
   return look_up(std::exchange(claimed_, {}));
 }
 
@@ -1012,6 +1076,7 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
   written_.insert(table.id);
   if (stage.text != nullptr) return stage.text->change({*reader_, *buffer_, [this] { return check_size(); }}, before, after);
   if (watcher_ != nullptr) watcher_->changes(table, before, after);
+  if (programs_.any()) programs_.note_row(table.name, false, table.columns, before, after);
   if (foreign_keys_on_) foreign_keys_.on_change(table.id, before, after);
   deferred_unique_.on_change(table.id, before, after);
   const bool tells_beyond = foreign_keys_on_ && stage.beyond != nullptr;  // SC10

@@ -32,6 +32,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/write_buffer.hpp"
 #include "sql/write/noted_rows.hpp"
+#include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"
 #include "sql/write/temporary_keys.hpp"
 #include "sql/write/used_rowids.hpp"
@@ -39,6 +40,9 @@
 struct sqlite3;
 
 namespace ddb::sql {
+
+/// A stage's CHECK calls stored functions only for rows that are written. Returns SQLite's message as if it always did.
+std::string without_check_guard(std::string message);
 
 /// The stages of one connection. Not thread-safe.
 class Stages {
@@ -52,7 +56,7 @@ class Stages {
 
   /// `numbers`: where drawn rowids are noted.
   Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
-         DeferredUnique& deferred_unique);
+         DeferredUnique& deferred_unique, ProgramTriggers& programs);
   ~Stages();
   Stages(const Stages&) = delete;
   Stages& operator=(const Stages&) = delete;
@@ -65,6 +69,7 @@ class Stages {
   void watch_by(RowWatcher* watcher) { watcher_ = watcher; }
   /// Triggers of users are made for stages, or not: those that are there stay as they are. False: it was so.
   bool use_triggers(bool on) { return std::exchange(triggers_, on) != on; }
+  bool uses_triggers() const { return triggers_; }
   /// Called behind each row that has changed where foreign keys have to act at once. Before the first stage.
   void act_by(std::function<Result<void>()> act) { act_ = std::move(act); }
   /// The rows that are paged in from now on are about to be deleted, and the foreign keys want to know.
@@ -83,6 +88,8 @@ class Stages {
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
   /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
   void begin_statement(bool stays_open);
+  /// What was looked up holds no longer: a nested statement reads at a later time, or writes.
+  void forget_absent() { absent_.clear(); }
   Result<void> begin_run(bool claims, bool foreign_keys);
   Pass set_pass(Pass pass) { return std::exchange(pass_, pass); }
   /// The next run writes one row of VALUES, if `alone`: SQLite computes it once more behind BEFORE triggers, with the same rowid.
@@ -108,7 +115,10 @@ class Stages {
   Result<size_t> page_noted(size_t rows, bool erases);
   void forget_noted();
   /// After the dry pass: pages in the rows that hold a claimed key, with at most two requests.
-  Result<void> resolve_claims();
+  /// `draws`: and the rowids that the rows will draw.
+  Result<void> resolve_claims(bool draws = true);
+  /// ST2, for a row that the caller has read.
+  Result<void> page_in(uint64_t table, BytesView key, BytesView value) { return page_in(*stages_.at(table), key, value); }
   /// The first error of hook or page-in; it tells more than SQLite's about the same failure.
   std::optional<Error> take_error();
   /// True when SQLite has rolled back by itself (ON CONFLICT ROLLBACK).
@@ -152,6 +162,8 @@ class Stages {
   Result<void> run_once(const std::string& sql);
   Result<Stage*> stage_of(uint64_t table);
   Result<void> create_triggers(const std::string& table_or_view, std::vector<std::string>& writes);
+  Result<void> create_programs(const Table& table);
+  void on_temporary_change(int operation, const char* table);
   Result<void> create_text(Stage& stage);
   Result<void> call_text(Stage& stage, bool command, int64_t number);
   Result<void> check_size() const;
@@ -185,6 +197,7 @@ class Stages {
   DrawnNumbers& numbers_;
   ForeignKeyChecks& foreign_keys_;
   DeferredUnique& deferred_unique_;
+  ProgramTriggers& programs_;
   TemporaryKeys* temporary_keys_ = nullptr;
   RowWatcher* watcher_ = nullptr;
   bool notes_keys_ = false;

@@ -56,6 +56,7 @@ Result<void> Temporary::begin() {
 
 Result<void> Temporary::use(const std::vector<std::string>& savepoints) {
   used_ = true;
+  ++uses_;
   if (!active_) {
     if (auto begun = begin(); !begun) return begun;
     for (const auto& name : savepoints) {
@@ -73,6 +74,12 @@ std::string Temporary::text_of(std::string_view table) const {
   std::string out;
   while (query && query->step() == SQLITE_ROW) out += query->text(0) + "\n;";
   return out;
+}
+
+bool Temporary::has_text(std::string_view words) const {
+  const auto query = used_ ? Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE instr(sql, ?1)") : Query{};
+  if (query && *query) query->bind(1, words);
+  return query && *query && query->step() == SQLITE_ROW;
 }
 
 std::string Temporary::newest_table() const {

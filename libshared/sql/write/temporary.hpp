@@ -35,10 +35,14 @@ class Temporary {
   Result<void> use(const std::vector<std::string>& savepoints);
   Result<void> savepoint(std::string_view name);
   Result<void> release(std::string_view name);
+  /// Rises with each use().
+  uint64_t uses() const { return uses_; }
   /// True: the main schema has to be made anew.
   Result<bool> roll_back_to(std::string_view name);
   /// The table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string text_of(std::string_view table) const;
+  /// Whether the definition of some object contains these words.
+  bool has_text(std::string_view words) const;
   /// Empty: there is none.
   std::string newest_table() const;
   /// A CREATE TABLE is over, before which `newest` was the newest table.
@@ -55,6 +59,7 @@ class Temporary {
 
   sqlite3* db_;
   bool used_ = false;
+  uint64_t uses_ = 0;
   bool active_ = false;   // a transaction of the connection runs
   bool changed_ = false;  // something in it, so that a rollback is worth its price
   std::string made_;               // by the last CREATE TABLE; empty: it was there

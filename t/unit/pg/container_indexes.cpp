@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "env/random.hpp"
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/container_tokens.hpp"
 #include "unit/pg/talk.hpp"

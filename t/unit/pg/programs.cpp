@@ -39,7 +39,7 @@ TEST_CASE("functions change rows, once for each time that they are called") {
   CHECK(rows(talk, "SELECT put(1, 10)") == "new");
   CHECK(rows(talk, "SELECT put(1, 11), put(2, 5)") == "changed|new");
   CHECK(rows(talk, "SELECT id, n FROM t ORDER BY 1") == "1|11 2|5");
-  CHECK(talk.sql("SELECT put(id, 0) FROM t").contains("E 0A000 function put changes rows"));
+  CHECK(rows(talk, "SELECT put(id, 0) FROM t") == "changed changed");
   CHECK(does(talk, "CREATE PROCEDURE clear(low int) LANGUAGE plpgsql AS $$ BEGIN DELETE FROM t WHERE id >= low; END $$"));
   CHECK(talk.sql("CALL clear(2)").contains("C CALL\n"));
   CHECK(rows(talk, "SELECT id FROM t") == "1");
@@ -171,7 +171,7 @@ TEST_CASE("a function given a column means the caller's, whatever its body reads
   CHECK(rows(talk, "SELECT id FROM orders WHERE total(id, more => id) = 12") == "1");
   CHECK(rows(talk, "SELECT total(more => 100, o => 1), total(2, 1)") == "111|8");
   CHECK(rows(talk, "SELECT o.id, l FROM orders o, lines_of(o.id) ORDER BY 1, 2") == "1|1 1|2 2|3");
-  CHECK(rows(talk, "SELECT o.id, l FROM orders o, lines_of(id)").starts_with("E 0A000"));
+  CHECK(rows(talk, "SELECT o.id, l FROM orders o, lines_of(id) ORDER BY 1, 2") == "1|1 1|2 2|3");
 }
 
 TEST_CASE("a function that returns rows gives none, one or several where it is all that a query has") {
@@ -180,7 +180,7 @@ TEST_CASE("a function that returns rows gives none, one or several where it is a
   CHECK(rows(talk, "SELECT upto(0)").empty());
   CHECK(rows(talk, "SELECT upto(2) AS x") == "1 2");
   CHECK(rows(talk, "SELECT 5 WHERE 2 IN (SELECT upto(3))") == "5");
-  CHECK(rows(talk, "SELECT 5, upto(0)").starts_with("E 0A000"));
+  CHECK(rows(talk, "SELECT 5, upto(2)") == "5|1 5|2");
 }
 
 TEST_CASE("a trigger's OLD is NULL of an INSERT, and its NEW of a DELETE") {

@@ -103,10 +103,12 @@ TEST_CASE("SE13: a policy is not guessed at") {
                "ALTER TABLE ban ENABLE ROW LEVEL SECURITY;"
                "CREATE FUNCTION banned() RETURNS boolean SECURITY DEFINER LANGUAGE sql AS 'SELECT EXISTS (SELECT FROM ban)';"
                "CREATE POLICY unless ON note AS RESTRICTIVE USING (NOT banned())"));
-  CHECK(notes.refuses("SET ROLE eve; SELECT * FROM note"));
+  CHECK(rows(notes, "SET ROLE eve; SELECT id FROM note") == "1");
+  REQUIRE(does(notes, "RESET ROLE; INSERT INTO ban VALUES ('eve')"));
+  CHECK(rows(notes, "SET ROLE eve; SELECT id FROM note") == "");
 }
 
-TEST_CASE("a SECURITY DEFINER function is refused rather than shown the caller's rows") {
+TEST_CASE("a SECURITY DEFINER function sees its owner's rows") {
   Notes notes;
   REQUIRE(does(
       notes,
@@ -115,9 +117,9 @@ TEST_CASE("a SECURITY DEFINER function is refused rather than shown the caller's
       "CREATE FUNCTION clear() RETURNS void SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN EXECUTE ''DELETE FROM note''; END'"));
   CHECK(rows(notes, "SELECT total()") == "2");
   REQUIRE(does(notes, "SET ROLE ada"));
-  CHECK(notes.refuses("SELECT total()"));
-  CHECK(notes.refuses("SELECT clear()"));
+  CHECK(rows(notes, "SELECT total(), count(*) FROM note") == "2|1");
   CHECK(rows(notes, "SELECT id FROM note WHERE id = one()") == "1");
+  CHECK(rows(notes, "SELECT clear(); SELECT total()") == "0");
 }
 
 TEST_CASE("SE14: SQLite's own ways to reach a row early fail on none that is hidden") {

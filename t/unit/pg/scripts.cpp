@@ -44,6 +44,8 @@ void run_script(const std::string& name) {
 
 TEST_CASE("script: policies choose and check rows, and no error tells of a hidden one (SE13, SE14)") { run_script("policies"); }
 TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_script("returning"); }
+TEST_CASE("script: functions are called where and as often as PostgreSQL calls them (RT1)") { run_script("calls"); }
+TEST_CASE("script: triggers run for every writer, in PostgreSQL's order (RT2, RT3)") { run_script("triggers"); }
 TEST_CASE("script: commands, and definitions of types and routines") { run_script("commands"); }
 TEST_CASE("script: tables, indexes and sequences mean what their trees say") { run_script("tables"); }
 TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }

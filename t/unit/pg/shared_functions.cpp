@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "pg/function/library.hpp"
+#include "pg/routine/library.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "unit/pg/talk.hpp"
 
@@ -113,16 +113,16 @@ TEST_CASE("what is nested without end is refused, and the session goes on") {
       {"CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql AS $$" + nested("BEGIN ", "RETURN 1;", " END;", 50'000) +
            "$$; SELECT f()",
        "54001"},
-      {"CREATE FUNCTION d(a int DEFAULT d()) RETURNS int LANGUAGE sql AS 'SELECT d()'; SELECT d()", "54001"},
-      {"CREATE FUNCTION o(int) RETURNS int LANGUAGE sql AS 'SELECT 1'; CREATE FUNCTION o(text) RETURNS int LANGUAGE sql AS "
-       "'SELECT 2';"
-       "SELECT " +
-           nested("o(", "1", ")", 150),
-       "54001"}};
+      {"CREATE FUNCTION d(a int DEFAULT d()) RETURNS int LANGUAGE sql AS 'SELECT d()'; SELECT d()", "54001"}};
   for (const auto& [statement, sqlstate] : statements) {
     Talk talk;
     CAPTURE(statement.substr(0, 60));
     CHECK(rows(talk, statement).substr(2, 5) == sqlstate);
     CHECK(rows(talk, "SELECT 1") == "1");
   }
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE FUNCTION o(int) RETURNS int LANGUAGE sql AS 'SELECT 1'; CREATE FUNCTION o(text) RETURNS int LANGUAGE sql "
+               "AS 'SELECT 2'"));
+  CHECK(rows(talk, "SELECT " + nested("o(", "1", ")", 150)) == "1");
 }

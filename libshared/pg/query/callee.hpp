@@ -1,0 +1,76 @@
+// What a statement knows of the functions that users define, and of the variables of the function that it belongs to.
+//
+// A call is written as pg_call('name(types)', kinds, arguments...), which the session passes to ../routine. `kinds` is empty, or says what
+// polymorphic types and a column definition list have come to: see kinds_text(). An index or a generated column is also computed without a
+// session, so there it is pg_immutable('name(types)', definitions, kinds, arguments...). Both are a stored format.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "pg/query/value.hpp"
+
+namespace ddb::pg::queries {
+
+constexpr std::string_view immutable_call_function = "pg_immutable";
+
+struct Callee {
+  struct Column {
+    std::string name;           // may be empty
+    std::string type;           // in PostgreSQL's words
+    std::string fallback = {};  // of DEFAULT; empty: it has to be given
+  };
+
+  std::string name = {};
+  std::vector<Column> arguments = {};  // that are given: IN, INOUT, VARIADIC
+  std::vector<Column> columns = {};    // RETURNS TABLE (...), OUT, INOUT
+  std::string returns = {};            // "trigger", "integer"; empty: RETURNS TABLE
+  bool rows = false;                   // SETOF, or TABLE
+  bool procedure = false;
+  bool variadic = false;      // the last argument takes all that follow, as an array
+  std::string language = {};  // sql, plpgsql
+  std::string body = {};
+  std::string definition = {};                                     // the whole CREATE FUNCTION
+  std::vector<std::pair<std::string, std::string>> settings = {};  // that its calls run with, of SET clauses: name and value
+  bool strict = false;                                             // it returns NULL, or no rows, if an argument is NULL
+  char volatility = 'v';                                           // as pg_proc has it: i, s or v
+  bool definer = false;                                            // SECURITY DEFINER
+  std::string modes = {};  // a letter for each argument and result column, as pg_proc.proargmodes has it: i, o, b, v, t
+
+  /// "trim_title(text)"
+  std::string stored_name() const;
+};
+
+/// The type of a variable, an argument or a result.
+struct Declared {
+  Kind kind;
+  std::string domain = {};  // whose constraints it has, as stored; empty: none
+};
+
+bool is_polymorphic(std::string_view type);
+/// Without what is true only of a table's column or of one value.
+Kind variable_kind(Kind kind);
+/// Kinds with their names and fields, as an array; and back.
+std::string kinds_text(std::span<const NamedKind> kinds);
+std::vector<NamedKind> kinds_of(std::string_view text);
+
+/// Gives a statement the values of names that are no columns.
+class Variables {
+ public:
+  /// #variable_conflict: what a name means that is both.
+  enum class Conflicts : uint8_t { error, use_variable, use_column };
+
+  virtual ~Variables() = default;
+  /// `names`: a.b.c, without a final star; {"$1"} of a parameter. nullopt: it is none. It may throw a Refusal.
+  virtual std::optional<Value> find(std::span<const std::string> names, size_t offset) = 0;
+
+  Conflicts conflicts = Conflicts::error;
+  size_t rows_max = 0;               // that are wanted of a query; zero: all
+  std::vector<std::string> outputs;  // told by CALL: for each result the variable that was given for it, or nothing
+};
+
+}  // namespace ddb::pg::queries

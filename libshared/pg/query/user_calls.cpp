@@ -1,0 +1,548 @@
+// Users' functions, their variables, and domains (callee.hpp).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "pg/parse/scan.hpp"
+#include "pg/query/writer.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/definitions.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/write/routines.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// Of a text that a definition holds. nullptr: the grammar refuses it.
+std::shared_ptr<const Tree> kept_tree(const std::string& text) {
+  return decoded(text, [&]() -> std::shared_ptr<const Tree> {
+    auto tree = Tree::of(text);
+    return tree ? std::make_shared<const Tree>(*std::move(tree)) : nullptr;
+  });
+}
+
+/// What `write` refuses has no place in the statement: it reads another text.
+template <class Write>
+auto placed_at_call(size_t offset, const Write& write) {
+  try {
+    return write();
+  } catch (Refusal& refusal) {
+    refusal.error.position.reset();
+    stop(std::move(refusal.error), offset);
+  }
+}
+
+/// It has effects, or another value each time.
+bool draws(std::string_view sql) {
+  static constexpr std::array<std::string_view, 6> calls{"pg_call(", "random",        "nextval(",
+                                                         "setval(",  "uuid_generate", "clock_timestamp("};
+  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+}
+
+/// Values that are SQL already: the arguments of an inlined function, or the VALUE of a domain.
+class GivenValues final : public Variables {
+ public:
+  GivenValues(std::string_view label, std::vector<std::pair<std::string, Value>> values)
+      : label_{label}, values_{std::move(values)} {}
+
+  std::optional<Value> find(std::span<const std::string> names, size_t) override {
+    if (names.size() == 2 && sql::same_name(names.front(), label_)) names = names.subspan(1);
+    for (size_t i = 0; names.size() == 1 && i < values_.size(); ++i)
+      if (sql::same_name(names.front(), values_[i].first) || names.front() == fmt::format("${}", i + 1)) return values_[i].second;
+    return std::nullopt;
+  }
+
+ private:
+  std::string label_;
+  std::vector<std::pair<std::string, Value>> values_;
+};
+
+bool is_column_in(const Scope& scope, std::string_view table, std::string_view name) {
+  const auto visible = std::span{scope.sources}.subspan(scope.first_visible);
+  const auto has_it = [&](const Source& source) {
+    const bool has_name = std::ranges::any_of(source.columns, [&](const Column& one) { return sql::same_name(one.name, name); });
+    return table.empty() ? has_name && !source.joined : sql::same_name(source.name, table) && (has_name || name.empty());
+  };
+  return std::ranges::any_of(visible, has_it) || (scope.outer != nullptr && is_column_in(*scope.outer, table, name));
+}
+
+bool is_polymorphic_array(std::string_view type) { return type == "anyarray" || type == "anycompatiblearray"; }
+
+/// Whether an expression has only what can stand in any other: no query, aggregate, window or function that returns rows.
+bool is_plain_expression(const Node& node, const Context& context) {
+  if (node.is("SubLink") || node["over"] || node["fields"].back().is("A_Star")) return false;
+  if (node.is("FuncCall")) {
+    const auto known = signatures_of(node["funcname"].back().text());
+    if ((!known.empty() && known.front().role != Role::scalar) ||
+        std::ranges::any_of(context.routines(node["funcname"]), &Callee::rows))
+      return false;
+  }
+  return std::ranges::all_of(node, [&](const Node& child) { return is_plain_expression(child, context); });
+}
+
+/// For each argument of the function the places of those of the call that it gets; nullopt: they are not its own.
+std::optional<std::vector<std::vector<size_t>>> places_for(const Callee& callee, const Node& call) {
+  const size_t count = callee.arguments.size();
+  std::vector<std::vector<size_t>> places(count);
+  for (size_t i = 0; i < call["args"].size(); ++i) {
+    const std::string_view name = call["args"].at(i).is("NamedArgExpr") ? call["args"].at(i)["name"].text() : "";
+    const auto named =
+        std::ranges::find_if(callee.arguments, [&](const Callee::Column& one) { return sql::same_name(one.name, name); });
+    const size_t place = !name.empty()     ? static_cast<size_t>(named - callee.arguments.begin())
+                         : callee.variadic ? std::min(i, count - 1)
+                                           : i;
+    if (place >= count || (!name.empty() && !places[place].empty())) return std::nullopt;
+    places[place].push_back(i);
+  }
+  for (size_t i = 0; i < count; ++i)
+    if (places[i].empty() && callee.arguments[i].fallback.empty() && !(callee.variadic && i + 1 == count)) return std::nullopt;
+  return places;
+}
+
+}  // namespace
+
+std::string Callee::stored_name() const {
+  std::string types;
+  for (const Column& argument : arguments) append(types, argument.type);
+  return fmt::format("{}({})", name, types);
+}
+
+bool is_polymorphic(std::string_view type) {
+  return is_polymorphic_array(type) || type == "anyelement" || type == "anynonarray" || type == "anyenum" ||
+         type == "anycompatible" || type == "anycompatiblenonarray";
+}
+
+Kind variable_kind(Kind kind) {
+  if (kind.type == oid::unknown) kind.type = dynamic;
+  kind.nullable = true, kind.table = 0, kind.place = 0, kind.is_copy = false;
+  return kind;
+}
+
+std::string kinds_text(std::span<const NamedKind> kinds) {
+  Array out;
+  for (const auto& [name, kind] : kinds)
+    out.insert(out.end(), {name, std::to_string(kind.type), std::to_string(kind.modifier),
+                           kind.fields && !is_composite(kind.type) ? std::optional{kinds_text(*kind.fields)} : std::nullopt});
+  return array_text(out);
+}
+
+std::vector<NamedKind> kinds_of(std::string_view text) {
+  const Array all = array_of(text);
+  std::vector<NamedKind> out;
+  for (size_t i = 0; i + 3 < all.size(); i += 4) {
+    const auto number = [&](size_t place) { return std::strtoll(all[place].value_or("").c_str(), nullptr, 10); };
+    Kind kind{.type = static_cast<uint32_t>(number(i + 1)), .modifier = static_cast<int32_t>(number(i + 2))};
+    kind.exact = kind.type == oid::numeric;
+    if (all[i + 3]) kind.fields = std::make_shared<const std::vector<NamedKind>>(kinds_of(*all[i + 3]));
+    out.push_back({all[i].value_or(""), std::move(kind)});
+  }
+  return out;
+}
+
+/// nullopt: it is none of this file's.
+std::optional<Value> Writer::users_expression(const Node& node, Scope& scope) {
+  if (variables_ != nullptr && (node.is("ColumnRef") || node.is("ParamRef"))) return variable(node, scope);
+  if (node.is("TypeCast")) {
+    const std::string domain = domain_named(node["typeName"]);
+    if (domain.empty()) return std::nullopt;
+    node["typeName"].skip();
+    return in_domain(conversions_.cast(expression(node["arg"], scope), declared(node["typeName"]).kind), domain, node.offset());
+  }
+  if (!node.is("FuncCall")) return std::nullopt;
+  if (const Node& target = node["args"].at(0); variables_ != nullptr && node["funcname"].back().text() == "pg_assign")
+    return node.skip(),
+           with_element(target["indirection"], expression(target["arg"], scope), expression(node["args"].at(1), scope), scope);
+  const auto candidates = context_.routines ? context_.routines(node["funcname"]) : std::vector<Callee>{};
+  if (candidates.empty()) return std::nullopt;
+  if (std::ranges::all_of(candidates, &Callee::rows) && signatures_of(node["funcname"].back().text()).empty())
+    return row_function(node, scope);
+  const auto call = user_call(node, scope);
+  if (call && call->callee.rows) return row_function(node, scope);
+  return call ? std::optional{call->value} : std::nullopt;
+}
+
+std::optional<Value> Writer::variable(const Node& node, Scope& scope) {
+  std::vector<std::string> names;
+  if (node.is("ParamRef")) names.push_back(fmt::format("${}", node["number"].number()));
+  for (const Node& name : node["fields"])
+    if (!name.is("A_Star")) names.emplace_back(name.text());
+  const size_t count = names.size();
+  const bool star = node["fields"].back().is("A_Star");
+  const bool is_column = count > 0 && (star ? is_column_in(scope, names.back(), "")
+                                            : is_column_in(scope, count > 1 ? names[count - 2] : "", names.back()));
+  if (count == 0 || (is_column && variables_->conflicts == Variables::Conflicts::use_column)) return std::nullopt;
+  std::optional<Value> value;
+  try {
+    value = variables_->find(names, node.offset());
+  } catch (const Refusal&) {
+    if (!is_column) throw;
+  }
+  if (!value && node.is("ParamRef")) stop("42P02", "there is no parameter " + names.front(), node.offset());
+  if (!value || !is_column || variables_->conflicts == Variables::Conflicts::use_variable) return value;
+  SqlError error = refuse("42702", fmt::format("column reference \"{}\" is ambiguous", fmt::join(names, "."))).error();
+  error.error.detail = "It could refer to either a PL/pgSQL variable or a table column.";
+  stop(std::move(error), node.offset());
+}
+
+std::string Writer::domain_named(const Node& type) const {
+  const Node& names = type["names"];
+  if (!context_.domain || type["arrayBounds"] || names.at(0).text() == "pg_catalog") return {};
+  std::string name = context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
+  return context_.domain(name).empty() ? std::string{} : name;
+}
+
+Declared Writer::declared(const Node& type) {
+  const Descent descent{*this};
+  if (std::string domain = domain_named(type); !domain.empty()) {
+    const auto tree = kept_tree("CREATE DOMAIN d AS " + context_.domain(domain));
+    if (tree == nullptr) unsupported("domain " + domain + " here", type.offset());
+    return {declared(tree->root()["typeName"]).kind, std::move(domain)};
+  }
+  const Node& names = type["names"];
+  const std::string_view name = names.back().text();
+  const std::string stored = context_.stored_name(names.at(names.size() - 2).text(), name);
+  if (name == "record") return {{.type = oid::record}};
+  if (name == "void" || name == "refcursor" || name == "cstring")
+    return {{.type = type["arrayBounds"] ? oid::text_array : oid::text}};
+  const sql::View* const view =
+      context_.columns_of_view && !made_type(context_.schema, stored) ? context_.schema.find_view(stored) : nullptr;
+  if (view != nullptr && !type["arrayBounds"] && type_of_cast(name) == oid::unknown) {
+    std::vector<NamedKind> fields = context_.columns_of_view(*view);
+    for (NamedKind& field : fields) field.kind = variable_kind(field.kind), field.kind.exact = field.kind.type == oid::numeric;
+    return {{.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))}};
+  }
+  Kind kind = conversions_.named(type);
+  kind.exact = kind.type == oid::numeric;
+  return {std::move(kind)};
+}
+
+Declared Writer::declared(std::string_view words) {
+  const Tokens tokens = scan(words);
+  const size_t count = tokens.size() - 1;
+  const auto at = [&](size_t i) { return words.substr(tokens[i].offset, tokens[i].size); };
+  if (count > 2 && at(count - 2) == "%") {
+    if (!sql::equal_nocase(at(count - 1), "TYPE")) return declared(words.substr(0, tokens[count - 2].offset));
+    if (count < 5) stop("42601", fmt::format("invalid type name \"{}\"", words));
+    const Kind row = declared(words.substr(0, tokens[count - 4].offset)).kind;
+    Kind kind = variable_kind(conversions_.field({.sql = "", .kind = row}, sql::unquote(at(count - 3))).kind);
+    return {std::move(kind)};
+  }
+  const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
+  const Node* const type = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"]["typeName"];
+  if (type == nullptr || !*type) stop("42601", fmt::format("invalid type name \"{}\"", words));
+  return placed_at_call(std::string_view::npos, [&] { return declared(*type); });
+}
+
+Value Writer::with_values(const Node& node, Variables& values, size_t offset) {
+  Variables* const outer = std::exchange(variables_, &values);
+  const std::unique_ptr<Writer, std::function<void(Writer*)>> restore{this, [&](Writer*) { variables_ = outer; }};
+  Scope scope;
+  return placed_at_call(offset, [&] { return expression(node, scope); });
+}
+
+/// `value` has the type below the domain.
+Value Writer::in_domain(Value value, const std::string& domain, size_t offset) {
+  const Descent descent{*this};
+  const auto tree = kept_tree("CREATE DOMAIN d AS " + context_.domain(domain));
+  if (const std::string below = domain_named(tree->root()["typeName"]); !below.empty())
+    value = in_domain(std::move(value), below, offset);
+  value = conversions_.resolved(std::move(value));
+  const bool once = draws(value.sql) && !in_definition_;
+  const Value one = once ? Value{.sql = "one.given", .kind = value.kind} : value;
+  GivenValues values{"", {{"value", one}}};
+  std::vector<Value> checks;
+  bool filled = false;
+  for (const Node& constraint : tree->root()["constraints"]) {
+    filled = filled || constraint["contype"].text() == "CONSTR_NOTNULL";
+    if (constraint["contype"].text() == "CONSTR_CHECK")
+      checks.push_back(conversions_.condition(with_values(constraint["raw_expr"], values, offset)));
+  }
+  if (checks.empty() && !filled) return value;
+  Value out{.sql = fmt::format("pg_domain({}, {}, {}{})", one.sql, connected(checks, Level::ands).sql, sql::quote_text(domain),
+                               filled ? ", 1" : ""),
+            .kind = variable_kind(value.kind)};
+  if (once) out.sql = fmt::format("(WITH one AS MATERIALIZED (SELECT {} AS given) SELECT {} FROM one)", value.sql, out.sql);
+  return out;
+}
+
+/// As PL/pgSQL assigns: by an assignment cast, or else by way of text.
+Value Writer::assigned(Value value, const Declared& type) {
+  const uint32_t from = value.type(), to = type.kind.type;
+  if (to == dynamic) return as_number(conversions_.resolved(std::move(value)));
+  const bool by_cast =
+      is_assignable(from, to) || from == dynamic || is_implicit(from, to) || (is_integer(from) && is_object_number(to));
+  if (!by_cast && !is_string(from)) value = called("CAST", as_shown(std::move(value)), oid::text, " AS text");
+  if (from == dynamic || !by_cast || is_record(from) || is_object_number(to) || (is_string(from) && is_enumeration(to)))
+    value = conversions_.convert(std::move(value), to);
+  const bool keeps =
+      value.type() == to && (is_record(to) || is_object_number(to) || (to == oid::bpchar && type.kind.modifier < 0));
+  value = keeps
+              ? checked(with_spaces(std::move(value)))
+              : conversions_.stored(std::move(value), type.kind, {.name = "value", .type = {}, .default_sql = {}, .missing = {}});
+  value.kind = type.kind;
+  return type.domain.empty() ? value : in_domain(std::move(value), type.domain, std::string_view::npos);
+}
+
+/// How well the arguments fit, by PostgreSQL's rules: higher is better. `element`: what polymorphic types stand for.
+std::optional<int> Writer::fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Kind& element) {
+  constexpr int exact = 10'000, preferred = 100, loose = -1'000'000;
+  const auto places = places_for(callee, call);
+  if (!places) return std::nullopt;
+  int fit = callee.variadic ? -1 : 0;
+  for (size_t i = 0; i < places->size(); ++i) {
+    const std::string& type = callee.arguments[i].type;
+    const bool spreads = callee.variadic && i + 1 == places->size() && !call["func_variadic"];
+    const Kind wanted = is_polymorphic(type) ? Kind{} : spreads ? element_kind(declared(type).kind) : declared(type).kind;
+    for (const size_t place : (*places)[i]) {
+      const Value& value = given[place];
+      const uint32_t has = value.type();
+      if (has == oid::unknown) {
+        fit += wanted.type == oid::text ? 6 : is_string(wanted.type) ? 4 : is_preferred(wanted.type) ? 2 : 0;
+      } else if (is_polymorphic(type)) {
+        const bool of_array = is_polymorphic_array(type) && !spreads;
+        if (of_array ? !is_array(has)
+                     : (type.contains("nonarray") && is_array(has)) || (type == "anyenum" && !is_enumeration(has)))
+          return std::nullopt;
+        const Kind own = of_array ? element_kind(value.kind) : value.kind;
+        const auto shared = shared_type(element.type, own.type);
+        if (!shared) return std::nullopt;
+        if (*shared == own.type) element = {.type = own.type, .exact = own.type == oid::numeric, .fields = own.fields};
+      } else if (has == wanted.type) {
+        fit += exact;
+      } else if (is_implicit(has, wanted.type) || has == dynamic) {
+        fit += is_preferred(wanted.type) ? preferred : 0;
+      } else if (is_assignable(has, wanted.type) || is_string(has)) {  // releases have cast these
+        fit += loose;
+      } else {
+        return std::nullopt;
+      }
+    }
+  }
+  return fit;
+}
+
+Declared Writer::instantiated(const std::string& type, const Kind& element) {
+  if (!is_polymorphic(type)) {
+    Declared out = declared(type);
+    if (out.domain.empty()) out.kind.modifier = -1;  // PostgreSQL ignores it in a function's signature
+    return out;
+  }
+  if (element.type == oid::unknown) stop("42804", "could not determine polymorphic type because input has type unknown");
+  return {is_polymorphic_array(type) ? array_kind(element) : element};
+}
+
+Declared Writer::result_of(const Callee& callee, const Kind& element) {
+  if (callee.columns.empty()) return instantiated(callee.returns, element);
+  if (callee.columns.size() == 1 && !callee.procedure) return instantiated(callee.columns.front().type, element);
+  std::vector<NamedKind> fields;
+  for (const Callee::Column& column : callee.columns)
+    fields.push_back({column.name.empty() ? fmt::format("column{}", fields.size() + 1) : column.name,
+                      instantiated(column.type, element).kind});
+  return {{.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))}};
+}
+
+std::vector<Value> Writer::arguments_for(const Callee& callee, const Node& call, std::vector<Value> given, const Kind& element) {
+  const auto places = *places_for(callee, call);
+  std::vector<Value> out;
+  for (size_t i = 0; i < places.size(); ++i) {
+    const Callee::Column& argument = callee.arguments[i];
+    const Declared type = instantiated(argument.type, element);
+    Value value = text_constant("{}", type.kind.type);
+    if (places[i].empty() && !argument.fallback.empty()) {
+      const auto tree = kept_tree("SELECT " + argument.fallback);
+      GivenValues none{"", {}};
+      if (tree == nullptr) unsupported("the DEFAULT of this function", call.offset());
+      value = with_values(tree->root()["targetList"].at(0)["val"], none, call.offset());
+    } else if (callee.variadic && i + 1 == places.size() && !call["func_variadic"]) {
+      std::string items;
+      for (const size_t place : places[i])
+        append(items, as_element(conversions_.convert(std::move(given[place]), element_kind(type.kind).type)).sql);
+      if (!items.empty()) value = {.sql = fmt::format("pg_array({})", items), .kind = type.kind};
+    } else {
+      value = std::move(given[places[i].front()]);
+    }
+    value = checked(conversions_.convert(conversions_.in_one_form(std::move(value)), type.kind.type));
+    value = type.kind.type == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
+    out.push_back(type.domain.empty() ? std::move(value) : in_domain(std::move(value), type.domain, call.offset()));
+  }
+  return out;
+}
+
+/// As PostgreSQL does: a function in SQL that is one plain expression. Where it is stored that would keep the body of today, which only an
+/// index and a generated column need.
+std::optional<Value> Writer::inlined(const Callee& callee, const std::vector<Value>& given, const Declared& result,
+                                     size_t offset) {
+  const bool is_fixed = context_.stored == Stored::immutably;
+  if (callee.language != "sql" || callee.rows || callee.definer || !callee.settings.empty() || callee.procedure ||
+      callee.returns == "void" || is_record(result.kind.type) || ((context_.view || in_definition_) && !is_fixed) ||
+      std::ranges::count(inlining_, callee.stored_name()) > 0)
+    return std::nullopt;
+  if (std::ranges::any_of(given, [](const Value& one) { return draws(one.sql) || is_record(one.type()); })) return std::nullopt;
+  const auto tree = kept_tree(callee.body);
+  if (tree == nullptr || !tree->root().is("SelectStmt")) return std::nullopt;
+  const auto is_list = [](const Node& clause) {
+    return clause.member() == "targetList" || clause.member() == "limitOption" || clause.member() == "op";
+  };
+  const Node& list = tree->root()["targetList"];
+  if (list.size() != 1 || !std::ranges::all_of(tree->root(), is_list) || !is_plain_expression(list, context_))
+    return std::nullopt;
+  std::vector<std::pair<std::string, Value>> named;
+  std::string lacking;
+  for (size_t i = 0; i < given.size(); ++i) {
+    named.emplace_back(callee.arguments[i].name, given[i]);
+    if (callee.strict && given[i].kind.nullable) append(lacking, operand(given[i]) + " IS NULL", " OR ");
+  }
+  GivenValues values{std::string_view{callee.name}.substr(callee.name.find('.') + 1), std::move(named)};
+  inlining_.push_back(callee.stored_name());
+  std::optional<Value> value;
+  try {
+    value = with_values(list.at(0)["val"], values, offset);
+    if (is_assignable(value->type(), result.kind.type) || value->type() == dynamic) value = assigned(*std::move(value), result);
+    else value.reset();
+  } catch (const Refusal&) {  // the call reports it, if it happens
+    value.reset();
+  }
+  inlining_.pop_back();
+  if (value && !lacking.empty())
+    value = Value{.sql = fmt::format("CASE WHEN {} THEN NULL ELSE {} END", lacking, value->sql), .kind = result.kind};
+  if (value && (value->form == Form::null || value->form == Form::constant || value->form == Form::column))
+    value->form = Form::computed;
+  return value;
+}
+
+/// The beginning of a call that needs no session; empty: this one is not to be such.
+std::string Writer::immutable_call(const Callee& callee, size_t offset) {
+  std::string head = fmt::format("{}({}, ", immutable_call_function, sql::quote_text(callee.stored_name()));
+  const auto is_indexed = [&](const auto& entry) {
+    return std::ranges::any_of(entry.second.indexes, [&](const sql::Index& index) { return index.sql.contains(head); });
+  };
+  if (callee.volatility != 'i') conversions_.note_mutable(offset);
+  const bool finds_index =
+      callee.volatility == 'i' && !context_.view && !in_definition_ && std::ranges::any_of(context_.schema.tables, is_indexed);
+  if (!conversions_.refuses_mutable() && !finds_index) return {};
+  Array definitions{callee.definition};
+  for (std::vector<std::string> bodies{callee.body}; !bodies.empty();) {
+    const std::string body = std::move(bodies.back());
+    bodies.pop_back();
+    const Tokens tokens = scan(body);
+    for (size_t i = 0; i + 2 < tokens.size(); ++i) {
+      const size_t first = i > 1 && body[tokens[i - 1].offset] == '.' ? i - 2 : i;
+      const auto call =
+          body[tokens[i + 1].offset] == '('
+              ? kept_tree(fmt::format("SELECT {}()", body.substr(tokens[first].offset, tokens[i].end() - tokens[first].offset)))
+              : nullptr;
+      const Node* const names = call == nullptr ? nullptr : &call->root()["targetList"].at(0)["val"]["funcname"];
+      for (Callee& other : names != nullptr && *names ? context_.routines(*names) : std::vector<Callee>{})
+        if (std::ranges::count(definitions, other.definition) == 0)
+          definitions.emplace_back(other.definition), bodies.push_back(std::move(other.body));
+    }
+  }
+  return head + sql::quote_text(array_text(definitions));
+}
+
+/// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better. `columns`: the call's column definition list.
+std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope, const Node* columns, bool procedure) {
+  const Node& names = node["funcname"];
+  std::vector<Callee> candidates = context_.routines && names ? context_.routines(names) : std::vector<Callee>{};
+  if (candidates.empty() || node["agg_star"] || node["over"] || node["agg_order"] || node["agg_distinct"] || node["agg_filter"])
+    return std::nullopt;
+  (void)node["funcformat"], (void)node["func_variadic"];
+  std::vector<Value> given;
+  std::string types;
+  for (const Node& argument : node["args"]) {
+    (void)argument["argnumber"];
+    given.push_back(expression(argument.is("NamedArgExpr") ? argument["arg"] : argument, scope));
+    append(types, words_of(given.back().type()));
+  }
+  Callee* best = nullptr;
+  int best_fit = 0;
+  bool ties = false;
+  Kind element;
+  for (Callee& callee : candidates) {
+    Kind own;
+    const auto fit = fit_of(callee, node, given, own);
+    if (!fit || (best != nullptr && *fit < best_fit)) continue;
+    ties = best != nullptr && *fit == best_fit;
+    best = &callee, best_fit = *fit, element = std::move(own);
+  }
+  const auto builtin = names.size() == 1 && !procedure ? signatures_of(names.back().text()) : std::span<const Signature>{};
+  const auto is_exact = [&](const Signature& one) { return std::ranges::equal(one.takes, given, {}, {}, &Value::type); };
+  if (!builtin.empty() && (best == nullptr || best_fit < -1 || std::ranges::any_of(builtin, is_exact))) return std::nullopt;
+  const std::string called = fmt::format("{}({})", candidates.front().name, types);
+  if (best == nullptr)
+    stop("42883", fmt::format("{} {} does not exist", procedure ? "procedure" : "function", called), node.offset());
+  if (ties)
+    stop(refuse("42725", "function " + called + " is not unique", "add casts to the arguments: their types tell it").error(),
+         node.offset());
+  if (best->procedure != procedure)
+    stop("42809", called + (procedure ? " is not a procedure" : " is a procedure"), node.offset());
+  if (best->returns == "trigger") stop("0A000", "trigger functions can only be called as triggers", node.offset());
+  Declared result = result_of(*best, element);
+  const bool is_open = result.kind.type == oid::record && !result.kind.fields, defined = columns != nullptr && *columns;
+  if (columns != nullptr && is_open != defined)
+    stop("42601",
+         fmt::format("a column definition list is {} for functions returning \"record\"", is_open ? "required" : "only allowed"),
+         node.offset());
+  std::vector<NamedKind> told{{"", element}};
+  for (size_t i = 0; defined && i < columns->size(); ++i)
+    told.push_back({std::string{columns->at(i)["colname"].text()}, declared(columns->at(i)["typeName"]).kind});
+  if (defined) columns->skip(), result.kind.fields = std::make_shared<const std::vector<NamedKind>>(told.begin() + 1, told.end());
+  given = arguments_for(*best, node, std::move(given), element);
+  if (auto value = inlined(*best, given, result, node.offset())) return UserCall{std::move(*best), *std::move(value)};
+  std::string head = immutable_call(*best, node.offset());
+  if (head.empty())
+    head = fmt::format("{}({}", best->volatility == 'v' ? sql::call_function : sql::stable_call_function,
+                       sql::quote_text(best->stored_name()));
+  for (size_t i = 0; i < given.size(); ++i)  // only the call knows the fields of an anonymous record
+    if (given[i].type() == oid::record && given[i].kind.fields) told.push_back({fmt::format("${}", i + 1), given[i].kind});
+  given.insert(given.begin(), text_constant(told.size() > 1 || element.type != oid::unknown ? kinds_text(told) : ""));
+  return UserCall{std::move(*best), {.sql = fmt::format("{}, {})", head, listed(given)), .kind = std::move(result.kind)}};
+}
+
+/// Its value is an array if it returns rows.
+std::optional<Writer::Rows> Writer::user_rows(const Node& call, Scope& scope, const Node* columns) {
+  const size_t references = scope.references;
+  const auto found = call.is("FuncCall") ? user_call(call, scope, columns) : std::nullopt;
+  if (!found) return std::nullopt;
+  const auto& [callee, value] = *found;
+  const std::string name = callee.columns.size() == 1 ? callee.columns.front().name : "";
+  // In a subquery it runs once, and not for each row of a join. The only source of a query may also change the schema.
+  const bool is_alone = scope.references == references && columns != nullptr && depth_ == 2 && scope.sources.empty() &&
+                        !context_.view && !in_definition_;
+  const std::string once =
+      fmt::format("{}(SELECT {}){}", is_alone && callee.volatility == 'v' ? "pg_ahead(" : "",
+                  callee.rows ? value.sql : as_element(value).sql, is_alone && callee.volatility == 'v' ? ")" : "");
+  if (callee.rows) return Rows{.columns = {{name, value.kind}}, .arrays = {columns != nullptr ? once : value.sql}};
+  return Rows{.columns = {{name, value.kind}},
+              .arrays = {fmt::format("pg_array({})", once)},
+              .series = scope.references == references ? fmt::format("(SELECT {} AS value)", value.sql) : ""};
+}
+
+/// CALL: its OUT arguments are one row.
+Select Writer::procedure_call(const Node& node) {
+  Scope scope;
+  const Node& call = node["funccall"];
+  const auto found = user_call(call, scope, nullptr, true);
+  if (!found) stop("42883", fmt::format("procedure {} does not exist", call["funcname"].back().text()), call.offset());
+  if (found->callee.columns.empty()) return {.targets = {{"", found->value}}};
+  Select out{.body = fmt::format(" FROM (SELECT {} AS value) AS pg_called", found->value.sql)};
+  for (const NamedKind& field : *found->value.kind.fields)
+    out.targets.push_back(
+        {field.name, conversions_.field({.sql = "pg_called.value", .kind = found->value.kind}, out.targets.size())});
+  const auto places = *places_for(found->callee, call);
+  for (size_t i = 0; variables_ != nullptr && i < places.size(); ++i) {
+    if (found->callee.modes[i] != 'o' && found->callee.modes[i] != 'b') continue;
+    const Node* const given = places[i].empty() ? nullptr : &call["args"].at(places[i].front());
+    std::string name;
+    for (const Node& part : given == nullptr ? call["fields"] : (given->is("NamedArgExpr") ? (*given)["arg"] : *given)["fields"])
+      append(name, part.text(), ".");
+    variables_->outputs.push_back(std::move(name));
+  }
+  return out;
+}
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,100 @@
+#include "pg/routine/client_host.hpp"
+
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "pg/execute/statement_traits.hpp"
+
+namespace ddb::pg::routines {
+
+const std::string& ClientHost::settings() {
+  if (std::exchange(version_, state_.settings.version()) != state_.settings.version())
+    path_and_zone_ = *state_.settings.get("search_path") + '\n' + *state_.settings.get("TimeZone") + '\n';
+  return settings_.assign(path_and_zone_).append(state_.environment.user);
+}
+
+Reading ClientHost::reading(const sql::Schema& schema) {
+  return {.text = {},
+          .schema = schema,
+          .zone = state_.settings.zone(),
+          .path = schemas_.search_path(schema),
+          .unix_microseconds = state_.surroundings.unix_microseconds()};
+}
+
+Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
+  if (std::holds_alternative<EndCommand>(statement.command)) return refuse("2D000", "invalid transaction termination");
+  if (std::holds_alternative<BeginCommand>(statement.command) || is_savepoint(statement))
+    return refuse("0A000", "unsupported transaction command in a function");
+  if (std::holds_alternative<CopyCommand>(statement.command)) return refuse("0A000", "cannot COPY to/from client in a function");
+  if (auto may = performer_.ready_to_run(statement); !may) return std::unexpected(may.error());
+  const bool reads_or_changes = statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement));
+  const bool is_plain = reads_or_changes && !statement.locks() && !ModifyingCte::of(statement.sql());
+  if (is_plain) return executor_.run_sql(statement, parameters, rows, true);
+  if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
+  if (!reads_or_changes) connection_->note_effect();  // K13: the session cannot do it again
+  const auto role = state_.settings.get("role");
+  auto tag = performer_.perform(statement, parameters, rows, false);
+  if (definers_ == 0 || role == state_.settings.get("role")) return tag;
+  (void)state_.settings.set("role", *role);
+  return refuse("42501", "cannot set parameter \"role\" within security-definer function");
+}
+
+SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
+  const Tag tag = perform(statement, parameters, rows);
+  if (tag) return rows_in_tag(*tag);
+  // A violation is described now, while it is known which table the statement was to change.
+  return std::unexpected(tag.error().sqlstate.starts_with("23") ? error_of(report_of(tag.error())) : tag.error());
+}
+
+SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
+  const char* const verb = what == Savepoint::set ? "SAVEPOINT " : what == Savepoint::release ? "RELEASE " : "ROLLBACK TO ";
+  if (const auto done = connection_->execute(verb + name); !done) return std::unexpected(done.error());
+  if (what == Savepoint::set) state_.settings.savepoint(name);
+  if (what == Savepoint::release) state_.settings.release(name);
+  if (what == Savepoint::roll_back) state_.settings.roll_back_to(name), schemas_.doubt_temporaries();
+  return {};
+}
+
+SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const std::function<void()>& body) {
+  Settings& settings = state_.settings;
+  const bool begins = settings.begin();  // a paused query goes on outside of any statement
+  std::vector<std::pair<std::string, std::string>> before;
+  SqlResult<void> done;
+  for (const auto& [name, value] : routine.settings) {
+    const std::string present = settings.get(name).value_or("");
+    if (done && present != value && (done = settings.set(name, value, true))) before.emplace_back(name, present);
+  }
+  if (done && routine.definer) done = as_owner(id, body);
+  else if (done) body();
+  for (const auto& [name, value] : before | std::views::reverse) (void)settings.set(name, value, true);
+  if (begins && !transaction_.is_open()) settings.end(true);
+  return done;
+}
+
+SqlResult<void> ClientHost::as_owner(uint64_t id, const std::function<void()>& body) {
+  return connection_->as_owner(id, [&](uint64_t role) {
+    Environment& environment = state_.environment;
+    const auto roles = state_.roles();
+    const sql::Role* const owner = roles ? roles->find(role) : nullptr;
+    const std::string user = std::exchange(environment.user, owner != nullptr ? owner->name : environment.user);
+    const uint64_t caller = std::exchange(environment.role, role);
+    ++definers_;
+    body();
+    --definers_;
+    environment.user = user;
+    environment.role = caller;
+  });
+}
+
+SqlResult<void> ClientHost::yield() {
+  if (state_.locks.yield()) return {};
+  return refuse("57014",
+                state_.timed_out ? "canceling statement due to statement timeout" : "canceling statement due to user request");
+}
+
+void ClientHost::tell(Report report, bool always) {
+  if (always || notices_.is_heard(report.severity)) notices_.tell(std::move(report));
+}
+
+}  // namespace ddb::pg::routines

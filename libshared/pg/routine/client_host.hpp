@@ -1,0 +1,60 @@
+// The interpreter's host in the session of a PostgreSQL client, where functions can run any statement.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "pg/execute/executor.hpp"
+#include "pg/execute/performer.hpp"
+#include "pg/routine/host.hpp"
+
+namespace ddb::pg::routines {
+
+/// A calling statement that is alone keeps its own transaction (TB2) while functions only read and change rows. Anything else turns that
+/// into the implicit one.
+class ClientHost final : public Host {
+ public:
+  ClientHost(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction, ErrorReports& errors,
+             Notices& notices, Planner& planner, Executor& executor, Performer& performer)
+      : state_{state},
+        connection_{connection},
+        schemas_{schemas},
+        transaction_{transaction},
+        errors_{errors},
+        notices_{notices},
+        planner_{planner},
+        executor_{executor},
+        performer_{performer} {}
+
+  std::shared_ptr<const sql::Schema> schema() override { return schemas_.with_temporaries(); }
+  const std::string& settings() override;
+  Reading reading(const sql::Schema& schema) override;
+  SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override { return planner_.read(reading); }
+  SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override;
+  SqlResult<void> savepoint(Savepoint what, const std::string& name) override;
+  SqlResult<void> within(const Routine& routine, uint64_t id, const std::function<void()>& body) override;
+  bool keeps_cursors() override { return transaction_.is_open(); }
+  SqlResult<void> yield() override;
+  void tell(Report report, bool always) override;
+  SqlError error_of(Report report) override { return errors_.keep(std::move(report)); }
+  Report report_of(const SqlError& error) override { return errors_.report_of(error); }
+
+ private:
+  Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
+  SqlResult<void> as_owner(uint64_t id, const std::function<void()>& body);
+
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  ErrorReports& errors_;
+  Notices& notices_;
+  Planner& planner_;
+  Executor& executor_;
+  Performer& performer_;
+  std::string path_and_zone_, settings_;
+  std::optional<uint64_t> version_;  // of the client's settings, as of path_and_zone_
+  int definers_ = 0;                 // SECURITY DEFINER functions that run
+};
+
+}  // namespace ddb::pg::routines

@@ -1,0 +1,80 @@
+// What the interpreter asks of the session that runs it. PostgreSQL calls this SPI.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "pg/execute/receiver.hpp"
+#include "pg/query/refusal.hpp"
+#include "pg/session/notices.hpp"
+#include "pg/translate/reading.hpp"
+#include "pg/translate/routine.hpp"
+
+namespace ddb::pg::routines {
+
+using queries::Refusal;
+using queries::stop;
+
+/// Within this room errors are thrown. The interpreter catches them before it returns to SQLite, and nothing suspends the fiber in a
+/// catch clause.
+template <class Value>
+Value must(SqlResult<Value> result) {
+  if (!result) stop(std::move(result.error()));
+  if constexpr (!std::is_void_v<Value>) return *std::move(result);
+}
+
+template <class Body>
+auto attempt(const Body& body) -> SqlResult<decltype(body())> {
+  try {
+    if constexpr (std::is_void_v<decltype(body())>) return body(), SqlResult<void>{};
+    else return body();
+  } catch (Refusal& refusal) {
+    refusal.error.position.reset();  // the client has not sent that text
+    return std::unexpected(std::move(refusal.error));
+  }
+}
+
+/// Not thread-safe. Calls may suspend the caller.
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  /// As the next statement sees it. The pointer changes when the schema does.
+  virtual std::shared_ptr<const sql::Schema> schema() = 0;
+  /// The same text for as long as reading() gives the same path and zone.
+  virtual const std::string& settings() = 0;
+  /// Without a text.
+  virtual Reading reading(const sql::Schema& schema) = 0;
+  virtual SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) = 0;
+  /// Returns the number of rows that it has returned or changed.
+  virtual SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) = 0;
+
+  enum class Savepoint : uint8_t { set, release, roll_back };
+  virtual SqlResult<void> savepoint(Savepoint what, const std::string& name) = 0;
+  /// Runs `body` with the settings and the rights of this function. `id`: of the view that holds it.
+  virtual SqlResult<void> within(const Routine& routine, uint64_t id, const std::function<void()>& body) = 0;
+  /// Whether cursors can outlast the outermost call. If so, Cursors::clear() is due when the transaction ends.
+  virtual bool keeps_cursors() { return false; }
+  /// Lets other sessions run. 57014: the statement was cancelled.
+  virtual SqlResult<void> yield() = 0;
+
+  /// A notice or a warning. `always`: whatever client_min_messages says.
+  virtual void tell(Report /*report*/, bool /*always*/) {}
+  /// The error that stands for this report, and back.
+  virtual SqlError error_of(Report report) {
+    return {{Code::failed, std::move(report.message), std::move(report.hint), std::move(report.detail)},
+            std::move(report.sqlstate),
+            std::nullopt};
+  }
+  virtual Report report_of(const SqlError& error) {
+    return {.sqlstate = error.sqlstate,
+            .message = error.error.message,
+            .hint = error.error.hint,
+            .detail = error.error.code == Code::failed ? error.error.detail : ""};
+  }
+};
+
+}  // namespace ddb::pg::routines

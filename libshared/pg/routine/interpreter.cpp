@@ -1,0 +1,170 @@
+#include "pg/routine/interpreter.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/catalog/catalog.hpp"
+#include "pg/routine/activation.hpp"
+#include "pg/routine/built_in_triggers.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/namespaces.hpp"
+
+namespace ddb::pg::routines {
+
+/// One call among nested ones.
+class Interpreter::Level {
+ public:
+  explicit Level(Interpreter& interpreter, bool is_trigger = false)
+      : interpreter_{interpreter}, outer_{interpreter.stack_}, is_trigger_{is_trigger} {
+    const auto* const here = static_cast<const char*>(__builtin_frame_address(0));
+    if (outer_ != nullptr && static_cast<size_t>(std::abs(outer_ - here)) > interpreter.stack_bytes_)
+      stop(refuse("54001", "stack depth limit exceeded", "functions or triggers call each other too deeply").error());
+    if (outer_ == nullptr) interpreter.stack_ = here;
+    interpreter.trigger_depth_ += is_trigger ? 1 : 0;
+  }
+  ~Level() {
+    interpreter_.stack_ = outer_;
+    interpreter_.trigger_depth_ -= is_trigger_ ? 1 : 0;
+  }
+  Level(const Level&) = delete;
+  Level& operator=(const Level&) = delete;
+
+ private:
+  Interpreter& interpreter_;
+  const char* const outer_;
+  const bool is_trigger_;
+};
+
+std::shared_ptr<Cache> Interpreter::cache() {
+  constexpr size_t caches_max = 16, sites_max = 20'000;
+  auto schema = host_.schema();
+  if (schema != schema_ || caches_.size() > caches_max) caches_.clear(), schema_ = schema;
+  std::shared_ptr<Cache>& cache = caches_[host_.settings()];
+  if (cache == nullptr || cache->sites.size() > sites_max) cache = std::make_shared<Cache>(Values{host_, std::move(schema)});
+  return cache;
+}
+
+void Interpreter::take_turns() {
+  constexpr uint64_t steps_per_turn = 256;
+  if (++steps_ % steps_per_turn == 0) must(host_.yield());
+}
+
+std::shared_ptr<const Function> Interpreter::function(Cache& cache, const std::string& name, std::string_view kinds) {
+  const std::string key = name + std::string{kinds};
+  if (const auto known = cache.functions.find(key); known != cache.functions.end()) return known->second;
+  const sql::View* const view = cache.values.schema().find_view(name);
+  auto routine = view == nullptr ? std::nullopt : Routine::of(*view);
+  if (!routine) stop("42883", "function " + name + " does not exist");
+  const Place place = place_of(cache.values.schema(), routine->name);
+  auto out =
+      std::make_shared<Function>(Function{*routine, view->id, std::string{place.schema}, std::string{place.name}, nullptr, {}});
+  out->block =
+      routine->language == "sql" ? block_of_statements(routine->body, routine->returns != "void") : must(block_of(routine->body));
+  std::vector<NamedKind> told = queries::kinds_of(kinds);
+  if (routine->returns != "trigger")
+    must(cache.values.reading(out->space).with_context([&](const queries::Context& context) {
+      out->types = queries::signature_of(*routine, told.empty() ? Kind{} : told.front().kind, context);
+    }));
+  std::vector<NamedKind> defined;
+  for (size_t i = 1; i < told.size() && !out->types.empty(); ++i) {
+    const size_t argument = told[i].name.starts_with('$') ? std::strtoul(told[i].name.c_str() + 1, nullptr, 10) : 0;
+    if (argument > 0 && argument <= routine->arguments.size()) out->types[argument - 1].kind = told[i].kind;
+    else defined.push_back(told[i]);
+  }
+  if (!defined.empty()) out->types.back().kind.fields = std::make_shared<const std::vector<NamedKind>>(std::move(defined));
+  for (Declared& type : out->types) type.kind = cache.values.with_fields(std::move(type.kind));
+  return cache.functions[key] = std::move(out);
+}
+
+void Interpreter::within(const Function& function, const std::function<void()>& body) {
+  if (!function.routine.definer && function.routine.settings.empty()) return body();
+  SqlResult<void> done;
+  must(host_.within(function.routine, function.id, [&] { done = attempt(body); }));
+  must(std::move(done));
+}
+
+SqlResult<Value> Interpreter::call(std::span<const codec::ValueView> arguments) {
+  return attempt([&]() -> Value {
+    const auto* const name = arguments.size() < 2 ? nullptr : std::get_if<std::string_view>(arguments.data());
+    const auto* const kinds = name == nullptr ? nullptr : std::get_if<std::string_view>(&arguments[1]);
+    if (kinds == nullptr) stop("42883", "pg_call() needs the name of a function");
+    const Level level{*this};
+    const auto held = cache();
+    const auto called = function(*held, std::string{*name}, *kinds);
+    arguments = arguments.subspan(2);
+    if (called->types.empty() || arguments.size() != called->routine.arguments.size())
+      stop("42883", fmt::format("function {} cannot be called so", *name));
+    if (called->routine.strict && std::ranges::any_of(arguments, [](const codec::ValueView& one) { return codec::is_null(one); }))
+      return {};
+    Value result;
+    within(*called, [&] { result = Activation{*this, called}.call(arguments); });
+    return result;
+  });
+}
+
+SqlResult<void> Interpreter::run(const std::shared_ptr<const Block>& block) {
+  return attempt([&] {
+    const Level level{*this};
+    auto anonymous = std::make_shared<Function>(Function{{}, 0, {}, "inline_code_block", block, {{{.type = oid::text}}}});
+    anonymous->routine.returns = "void";
+    Activation{*this, std::move(anonymous)}.call({});
+  });
+}
+
+std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& trigger) {
+  const auto command = trigger_command(trigger);
+  return command ? std::optional{Traits{command->each_row, command->deferrable, command->deferred}} : std::nullopt;
+}
+
+std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored) {
+  if (const auto known = cache.triggers.find(stored.sql); known != cache.triggers.end()) return known->second;
+  const sql::Schema& schema = cache.values.schema();
+  auto out = std::make_shared<Cache::Trigger>(Cache::Trigger{trigger_command(stored).value(), nullptr, {}, {}});
+  const TriggerCommand& command = out->command;
+  const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
+  out->function = built_in
+                      ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
+                      : function(cache, command.function + "()", {});
+  const sql::Table* const table = schema.find_table(stored.table);
+  const sql::View* const view = schema.find_view(stored.table);
+  if (table != nullptr) {
+    const queries::Source source = queries::source_of(*table, "");
+    std::vector<NamedKind> fields;
+    for (const queries::Column& column : source.columns) fields.push_back({column.name, queries::variable_kind(column.kind)});
+    out->row = {.type = source.type, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))};
+  } else {
+    out->row = cache.values.declared(sql::quote_name(stored.table), {}).kind;
+  }
+  const auto add = [&](const char* name, uint32_t type, Value value) {
+    out->variables.push_back({.name = name, .type = {{.type = type}}, .datum = {{.type = type}, std::move(value)}});
+  };
+  const Place place = place_of(schema, stored.table);
+  const Array arguments{command.arguments.begin(), command.arguments.end()};
+  add("tg_name", oid::name, command.name);
+  add("tg_when", oid::text, command.timing);
+  add("tg_level", oid::text, command.each_row ? "ROW" : "STATEMENT");
+  add("tg_relid", oid::oid, static_cast<int64_t>(oid_of(table != nullptr ? table->id : view != nullptr ? view->id : 0)));
+  add("tg_relname", oid::name, std::string{place.name});
+  add("tg_table_name", oid::name, std::string{place.name});
+  add("tg_table_schema", oid::name, std::string{place.schema});
+  add("tg_nargs", oid::int4, std::ssize(arguments));
+  add("tg_argv", oid::text_array, arguments.empty() ? Value{} : placed_at(std::array{int64_t{0}}, array_text(arguments)));
+  return cache.triggers[stored.sql] = std::move(out);
+}
+
+SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {
+  return attempt([&] {
+    const Level level{*this, true};
+    const auto held = cache();
+    const auto fired = trigger(*held, firing.trigger);
+    Activation activation{*this, fired->function};
+    if (!activation.prepare(fired, firing)) return true;
+    bool goes_on = false;
+    within(*fired->function, [&] { goes_on = activation.fire(*fired, firing); });
+    return goes_on;
+  });
+}
+
+}  // namespace ddb::pg::routines

@@ -1,0 +1,235 @@
+#include "pg/routine/library.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <map>
+
+#include "pg/function/call.hpp"
+#include "pg/function/library.hpp"
+#include "pg/routine/interpreter.hpp"
+#include "pg/translate/query_reader.hpp"
+#include "pg/translate/table_functions.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::pg::routines {
+
+namespace {
+
+/// No handler catches it: the function would go on as if its statement had failed for PostgreSQL's clients, too.
+std::unexpected<SqlError> needs_client(const std::string& what) {
+  return std::unexpected(SqlError{
+      {Code::usage, "a stored function or trigger needs a session of PostgreSQL's clients (" + what + ")", "connect by --pg", {}},
+      "0A000",
+      std::nullopt});
+}
+
+/// Has the default settings, and runs only queries and changes.
+class PlainHost : public Host {
+ public:
+  const std::string& settings() override { return path_; }
+  Reading reading(const sql::Schema& schema) override {
+    const bool has_spaces =
+        std::ranges::any_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); });
+    return {.text = {}, .schema = schema, .path = has_spaces ? std::optional{path_of(path_, "", schema)} : std::nullopt};
+  }
+  SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
+    auto statement = is_query(reading.text) ? query_statement(reading, Tree::of(reading.text)) : nullptr;
+    if (!statement || (*statement != nullptr && !(*statement)->written.minds_locks && !ModifyingCte::of((*statement)->sql())))
+      return statement;
+    return needs_client(std::string{reading.text.substr(0, reading.text.find('\n'))});
+  }
+  SqlResult<void> within(const Routine& routine, uint64_t id, const std::function<void()>& body) override {
+    const std::string before = path_;
+    for (const auto& [name, value] : routine.settings) {
+      if (name == "search_path") path_ = value;
+      if (name != "TimeZone" || sql::equal_nocase(value, "UTC")) continue;
+      path_ = before;
+      return needs_client("SET TimeZone");
+    }
+    auto done = routine.definer ? as_owner(id, body) : (body(), SqlResult<void>{});
+    path_ = before;
+    return done;
+  }
+
+ private:
+  virtual SqlResult<void> as_owner(uint64_t /*id*/, const std::function<void()>& body) { return body(), SqlResult<void>{}; }
+
+  std::string path_ = "public";
+};
+
+/// Of a client of another protocol.
+class SessionHost final : public PlainHost, public sql::Routines {
+ public:
+  explicit SessionHost(sql::Session& session) : session_{session} {}
+
+  void use_schema(sqlite3* db, const sql::Schema& schema) override {
+    db_ = db;
+    for (const auto& [id, view] : schema.views)
+      if (sql::calls_routine(view.sql)) prepare_for(view.sql);
+  }
+  std::optional<Traits> traits_of(const sql::Trigger& trigger) override { return interpreter_.traits_of(trigger); }
+  SqlResult<bool> fire(const sql::Firing& firing) override { return prepare_for({}), interpreter_.fire(firing); }
+  SqlResult<Value> call(std::span<const codec::ValueView> arguments) override {
+    return prepare_for({}), interpreter_.call(arguments);
+  }
+
+  std::shared_ptr<const sql::Schema> schema() override { return session_.present_schema(); }
+  SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
+    if (statement.has_table_functions) prepare_for(statement.sql());
+    if (statement.locks()) session_.lock_reads(statement.written.lock_mode);
+    auto done = session_.execute(statement.sql(), parameters, rows);
+    if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
+    if (done.error().sqlstate == "HY000") done.error().sqlstate = sqlstate_of(done.error().error.message);
+    const std::string& message = done.error().error.message;
+    if (message.starts_with("no such function") || message.starts_with("no such table: pg_")) return needs_client(message);
+    return std::unexpected(std::move(done.error()));
+  }
+  SqlResult<void> savepoint(Savepoint what, const std::string& name) override {
+    const auto done = session_.execute((what == Savepoint::set       ? "SAVEPOINT "
+                                        : what == Savepoint::release ? "RELEASE "
+                                                                     : "ROLLBACK TO ") +
+                                       name);
+    return done ? SqlResult<void>{} : std::unexpected(done.error());
+  }
+  SqlResult<void> yield() override {
+    const auto done = session_.execute("SELECT 1");  // each statement yields in time, and hears of an interrupt
+    return done ? SqlResult<void>{} : std::unexpected(done.error());
+  }
+
+ private:
+  SqlResult<void> as_owner(uint64_t id, const std::function<void()>& body) override {
+    return session_.as_owner(id, [&](uint64_t) { body(); });
+  }
+
+  /// The library has no functions that need the schema.
+  void prepare_for(std::string_view sql) {
+    if (!table_functions_) {
+      table_functions_.emplace(db_);
+      environment_ = environment_without_client();
+      environment_->schema = [this] { return schema(); };
+      environment_->trigger_depth = [this] { return interpreter_.trigger_depth(); };
+      for (const auto some : {composite_functions(), enumeration_functions()})
+        for (const pg::Function& one : some)
+          if (one.needs == Needs::session) (void)add_function(db_, one, environment_.get());
+    }
+    table_functions_->add_for(sql);
+  }
+
+  sql::Session& session_;
+  sqlite3* db_ = nullptr;
+  std::optional<TableFunctions> table_functions_;
+  std::unique_ptr<Environment> environment_;
+  Interpreter interpreter_{*this};
+};
+
+/// Computes immutable functions from their definitions, on a connection without tables.
+class PrivateHost final : public PlainHost {
+ public:
+  explicit PrivateHost(std::string_view definitions) {
+    sql::Schema all;
+    for (const auto& definition : array_of(definitions)) {
+      const auto routine = Routine::read(definition.value_or(""));
+      if (routine)
+        all.views[all.next_id] = {.id = all.next_id, .name = routine->stored_name(), .sql = routine->create_text()},
+        ++all.next_id;
+      const std::string space = routine && routine->name.contains('.') ? routine->name.substr(0, routine->name.find('.')) : "";
+      const sql::ParsedStatement note = sql::parse_statement(space.empty() ? "" : spaces_.emplace_back(create_namespace(space)));
+      if (!space.empty())
+        all.views[all.next_id] = {.id = all.next_id, .name = note.head.object.back(), .sql = spaces_.back()}, ++all.next_id;
+    }
+    schema_ = sql::sealed(std::move(all));
+    for (const std::string_view name : {sql::call_function, sql::stable_call_function})
+      sqlite3_create_function_v2(
+          db_.get(), std::string{name}.c_str(), -1, SQLITE_UTF8, this,
+          [](sqlite3_context* context, int count, sqlite3_value** values) {
+            static_cast<PrivateHost*>(sqlite3_user_data(context))->call(context, {values, static_cast<size_t>(count)}, SIZE_MAX);
+          },
+          nullptr, nullptr, nullptr);
+  }
+
+  /// pg_immutable(). No fiber yields meanwhile.
+  static void compute(sqlite3_context* context, int count, sqlite3_value** values) {
+    constexpr size_t hosts_max = 64;
+    thread_local std::map<std::string, std::shared_ptr<PrivateHost>, std::less<>> hosts;
+    const codec::ValueView given = count > 2 ? sql::view_of(values[1]) : codec::ValueView{};
+    const auto* const definitions = std::get_if<std::string_view>(&given);
+    if (definitions == nullptr) return sqlite3_result_error(context, "pg_immutable() needs the definition of a function", -1);
+    if (hosts.size() > hosts_max) hosts.clear();
+    auto found = hosts.find(*definitions);
+    const auto host =
+        (found != hosts.end() ? found : hosts.emplace(*definitions, std::make_shared<PrivateHost>(*definitions)).first)->second;
+    host->turns_ = 0;
+    host->call(context, {values, static_cast<size_t>(count)}, 1);
+  }
+
+  std::shared_ptr<const sql::Schema> schema() override { return schema_; }
+  SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
+    table_functions_.add_for(statement.sql());
+    auto idle = queries_.extract(statement.sql());
+    auto query = idle ? Result<sql::Query>{std::move(idle.mapped())} : sql::Query::prepare(db_.get(), statement.sql(), true);
+    if (!query) return std::unexpected(sql::to_sql_error(query.error()));
+    for (int i = 0; const sql::Parameter& parameter : parameters) query->bind(++i, codec::to_view(parameter.value));
+    std::vector<codec::ValueView> row(static_cast<size_t>(query->columns()));
+    Result<void> taken = rows.columns(std::vector<sql::ColumnInfo>(row.size()));
+    uint64_t count = 0;
+    for (Result<bool> more;
+         taken && (more = query->next(), taken = more ? Result<void>{} : std::unexpected(more.error()), more.value_or(false));
+         ++count) {
+      for (size_t i = 0; i < row.size(); ++i) row[i] = query->column(static_cast<int>(i));
+      taken = rows.row(row);
+    }
+    query->reset();
+    queries_.emplace(statement.sql(), *std::move(query));
+    if (taken) return count;
+    return std::unexpected(raised_ ? *std::exchange(raised_, std::nullopt)
+                                   : SqlError{taken.error(), std::string{sqlstate_of(taken.error().message)}, std::nullopt});
+  }
+  SqlResult<void> savepoint(Savepoint, const std::string&) override { return {}; }
+  SqlResult<void> yield() override {
+    constexpr uint64_t turns_max = 4000;  // about a million steps
+    return ++turns_ < turns_max ? SqlResult<void>{}
+                                : refuse("57014", "a function of an index or a generated column takes too many steps");
+  }
+
+ private:
+  /// `skipped`: the argument that the interpreter does not take.
+  void call(sqlite3_context* context, std::span<sqlite3_value*> values, size_t skipped) {
+    std::vector<codec::ValueView> arguments;
+    for (size_t i = 0; i < values.size(); ++i)
+      if (i != skipped) arguments.push_back(sql::view_of(values[i]));
+    const auto result = interpreter_.call(arguments);
+    if (result) return sql::set_result(context, codec::to_view(*result));
+    if (skipped == SIZE_MAX) raised_ = result.error();
+    sqlite3_result_error(context, result.error().error.message.c_str(), -1);
+  }
+
+  static constexpr size_t stack_bytes = 128 << 10;  // it may come on top of another interpreter's
+
+  std::vector<std::string> spaces_;
+  std::shared_ptr<const sql::Schema> schema_;
+  sql::PrivateDb db_;
+  TableFunctions table_functions_{db_.get()};
+  std::map<std::string, sql::Query> queries_;  // that do not run
+  Interpreter interpreter_{*this, stack_bytes};
+  std::optional<SqlError> raised_;
+  uint64_t turns_ = 0;
+};
+
+}  // namespace
+
+}  // namespace ddb::pg::routines
+
+void ddb::pg::share_functions() {
+  sql::use_function_library([](sqlite3* db, sql::Missed kind, std::string_view name) {
+    if (name != queries::immutable_call_function) return add_from_library(db, kind, name);
+    sqlite3_create_function_v2(db, std::string{name}.c_str(), -1, SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS, nullptr,
+                               routines::PrivateHost::compute, nullptr, nullptr, nullptr);
+  });
+  sql::use_routines(
+      [](sql::Session& session) -> std::unique_ptr<sql::Routines> { return std::make_unique<routines::SessionHost>(session); });
+}

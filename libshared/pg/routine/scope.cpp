@@ -1,0 +1,180 @@
+#include "pg/routine/scope.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "pg/parse/scan.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg::routines {
+
+namespace {
+
+/// Makes parameters of the variables that a statement names.
+class Binder final : public queries::Variables {
+ public:
+  Binder(const Scope& scope, Compiled& compiled) : scope_{scope}, compiled_{compiled} {}
+
+  std::optional<queries::Value> find(std::span<const std::string> names, size_t offset) override {
+    const auto slot = scope_.find(names);
+    if (!slot) return std::nullopt;
+    const Variable& variable = scope_[slot->variable];
+    const bool is_whole = !slot->field && variable.datum.is_row();
+    compiled_.guards.push_back(
+        {slot->variable, variable.datum.kind, is_whole ? std::optional{variable.datum.is_null()} : std::nullopt});
+    queries::Value out =
+        !is_whole ? parameter(*slot) : queries::Value{.sql = "NULL", .kind = variable.datum.kind, .form = queries::Form::null};
+    std::string said = is_whole ? "" : "$" + out.said;
+    for (size_t i = 0; is_whole && i < variable.datum.fields.size(); ++i) {
+      out.parts.push_back(parameter({slot->variable, i}));
+      out.form = queries::Form::whole, out.kind.nullable = variable.datum.is_null();
+      queries::append(said, "$" + out.parts.back().said);
+    }
+    uses_[offset] = {names.size(), is_whole ? fmt::format("ROW({})", said) : said};
+    return out;
+  }
+
+  /// The text with parameters in place of the variables, for what is read again while it runs.
+  std::string with_parameters(std::string_view text) const {
+    const Tokens tokens = scan(text);
+    sql::Edits edits{text};
+    for (const auto& [offset, use] : uses_) {
+      const auto first = static_cast<size_t>(std::ranges::lower_bound(tokens, offset, {}, &Token::offset) - tokens.begin());
+      edits.replace(offset, tokens[first + 2 * (use.first - 1)].end(), use.second);
+    }
+    return edits.apply();
+  }
+
+ private:
+  queries::Value parameter(Slot slot) {
+    const auto is_same = [&](const Slot& other) { return other.variable == slot.variable && other.field == slot.field; };
+    const auto place = static_cast<size_t>(std::ranges::find_if(compiled_.slots, is_same) - compiled_.slots.begin());
+    if (place == compiled_.slots.size()) compiled_.slots.push_back(slot);
+    return {.sql = fmt::format("?{}", place + 1),
+            .kind = scope_.kind_at(slot),
+            .form = queries::Form::parameter,
+            .said = std::to_string(place + 1)};
+  }
+
+  const Scope& scope_;
+  Compiled& compiled_;
+  std::map<size_t, std::pair<size_t, std::string>> uses_;  // by offset: the number of names, and what stands for them
+};
+
+/// Empty if the text is more than names with points between them.
+std::vector<std::string> dotted_names(std::string_view text) {
+  const Tokens tokens = scan(text);
+  std::vector<std::string> names;
+  for (size_t i = 0; i + 1 < tokens.size(); ++i) {
+    const std::string_view word = text.substr(tokens[i].offset, tokens[i].size);
+    const bool is_name =
+        tokens[i].kind == sql::TokenKind::word || tokens[i].kind == sql::TokenKind::quoted || tokens[i].form == Form::numbered;
+    if (i % 2 == 0 ? !is_name : word != ".") return {};
+    if (i % 2 == 0) names.push_back(sql::unquote(word));
+  }
+  return tokens.size() % 2 == 0 ? names : std::vector<std::string>{};
+}
+
+/// Where the query begins in CREATE TABLE ... AS; zero: it is another statement.
+size_t query_of_new_table(std::string_view text) {
+  const Token verb = first_token(text);
+  if (!sql::equal_nocase(text.substr(verb.offset, verb.size), "CREATE")) return 0;
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
+  const bool has_query = s.is(as + 1, "SELECT") || s.is(as + 1, "WITH") || s.is(as + 1, "VALUES") || s.symbol(as + 1, "(");
+  return has_query && sql::find_word(s, {0, as}, "TABLE") < as ? s.tokens[as + 1].offset : 0;
+}
+
+}  // namespace
+
+std::optional<size_t> Scope::last(std::string_view label, std::string_view name) const {
+  for (size_t slot = all_.size(); slot-- > 0;)
+    if (sql::same_name(all_[slot].name, name) && (label.empty() || sql::same_name(all_[slot].label, label)))
+      return all_[slot].alias.value_or(slot);
+  return std::nullopt;
+}
+
+std::optional<Slot> Scope::find(std::span<const std::string> names) const {
+  if (names.empty() || names.size() > 3) return std::nullopt;
+  auto variable = names.size() < 3 ? last("", names[0]) : last(names[0], names[1]);
+  if (names.size() == 2 && (!variable || !all_[*variable].datum.is_row()))
+    return variable = last(names[0], names[1]), variable ? std::optional{Slot{*variable}} : std::nullopt;
+  if (!variable || names.size() == 1) return variable ? std::optional{Slot{*variable}} : std::nullopt;
+  const Variable& row = all_[*variable];
+  if (!row.datum.is_row()) return std::nullopt;
+  if (!row.datum.kind.fields) stop("55000", fmt::format("record \"{}\" is not assigned yet", row.name));
+  const std::vector<NamedKind>& fields = *row.datum.kind.fields;
+  auto field = std::ranges::find(fields, names.back(), &NamedKind::name);
+  if (field == fields.end())
+    field = std::ranges::find_if(fields, [&](const NamedKind& one) { return sql::same_name(one.name, names.back()); });
+  if (field == fields.end()) stop("42703", fmt::format("record \"{}\" has no field \"{}\"", row.name, names.back()));
+  return Slot{*variable, static_cast<size_t>(field - fields.begin())};
+}
+
+Slot Scope::named(std::string_view dotted) const {
+  std::vector<std::string> names{1};
+  for (const char c : dotted) c == '.' ? (void)names.emplace_back() : names.back().push_back(c);
+  const auto slot = find(names);
+  if (!slot) stop("42601", fmt::format("\"{}\" is not a known variable", dotted));
+  return *slot;
+}
+
+const Kind& Scope::kind_at(Slot slot) const {
+  const Kind& kind = all_[slot.variable].datum.kind;
+  return slot.field ? (*kind.fields)[*slot.field].kind : kind;
+}
+
+const Value& Scope::value_at(Slot slot) const {
+  const Datum& datum = all_[slot.variable].datum;
+  return slot.field ? datum.fields[*slot.field] : datum.value;
+}
+
+std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope& scope, const Options& options, Values& values,
+                                             Host& host) {
+  auto out = std::make_shared<Compiled>();
+  if (out->sole = options.is_expression ? scope.find(dotted_names(text)) : std::nullopt; out->sole) {
+    if (out->sole->field) out->guards.push_back({out->sole->variable, scope[out->sole->variable].datum.kind, std::nullopt});
+    return out;
+  }
+  Binder binder{scope, *out};
+  binder.conflicts = options.conflicts, binder.rows_max = options.rows_max;
+  const size_t query = options.is_expression ? 0 : query_of_new_table(text);
+  const std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
+  Reading reading = values.reading(options.space);
+  reading.text = said, reading.variables = &binder;
+  auto statement = host.read(reading);
+  if (query > 0 || (statement && (*statement)->locks())) {
+    const std::string plain = std::string{text.substr(0, query)} + binder.with_parameters(said);
+    std::vector<uint32_t> types;
+    for (const Slot slot : out->slots) types.push_back(scope.kind_at(slot).type);
+    reading.text = plain, reading.variables = nullptr, reading.parameters = types;
+    statement = host.read(reading);
+  }
+  out->statement = must(std::move(statement));
+  out->outputs = std::move(binder.outputs);
+  const size_t used =
+      out->statement->is_sql() || query > 0 ? sql::parameter_names(sql::parse_statement(out->statement->sql())).size() : 0;
+  if (query == 0) out->slots.resize(std::min(used, out->slots.size()));
+  std::vector<NamedKind> columns = out->statement->written.columns;
+  for (NamedKind& column : columns) column.kind = queries::variable_kind(std::move(column.kind));
+  out->columns = std::make_shared<const std::vector<NamedKind>>(std::move(columns));
+  return out;
+}
+
+bool Compiled::fits(const Scope& scope) const {
+  return std::ranges::all_of(guards, [&](const Guard& guard) {
+    const Datum& datum = scope[guard.variable].datum;
+    return is_same_kind(datum.kind, guard.kind) && guard.is_null.value_or(datum.is_null()) == datum.is_null();
+  });
+}
+
+std::vector<sql::Parameter> Compiled::parameters(const Scope& scope) const {
+  std::vector<sql::Parameter> out;
+  out.reserve(slots.size());
+  for (const Slot slot : slots) out.push_back({{}, scope.value_at(slot)});
+  return out;
+}
+
+}  // namespace ddb::pg::routines

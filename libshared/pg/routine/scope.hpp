@@ -1,0 +1,81 @@
+// The variables of one call, and statements that have been read with them.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/routine/values.hpp"
+#include "pg/translate/block.hpp"
+
+namespace ddb::pg::routines {
+
+struct Variable {
+  std::string name;
+  std::string_view label = {};  // of its block or loop; of an argument, the function's name
+  Declared type = {};
+  Datum datum = {};
+  const Block::Variable* declaration = nullptr;
+  std::optional<size_t> alias = {};  // the slot of the variable that it stands for
+};
+
+/// A variable, or one field of it.
+struct Slot {
+  size_t variable = 0;
+  std::optional<size_t> field = {};
+};
+
+/// Inner ones last. Wherever a step runs, the same names have the same slots.
+class Scope {
+ public:
+  size_t size() const { return all_.size(); }
+  size_t add(Variable variable) { return all_.push_back(std::move(variable)), all_.size() - 1; }
+  void cut_to(size_t size) { all_.resize(size); }
+  Variable& operator[](size_t slot) { return all_[slot]; }
+  const Variable& operator[](size_t slot) const { return all_[slot]; }
+
+  /// [label.]variable[.field]. nullopt: there is no such variable. It throws 42703 and 55000 about the field.
+  std::optional<Slot> find(std::span<const std::string> names) const;
+  /// The same of names with points between them. It throws 42601 if there is none.
+  Slot named(std::string_view dotted) const;
+  const Kind& kind_at(Slot slot) const;
+  const Value& value_at(Slot slot) const;
+
+ private:
+  std::optional<size_t> last(std::string_view label, std::string_view name) const;
+
+  std::vector<Variable> all_;
+};
+
+/// A statement or an expression, read for the types that its variables had then.
+struct Compiled {
+  struct Options {
+    std::string_view space;  // as Values::reading()
+    queries::Variables::Conflicts conflicts = {};
+    size_t rows_max = 0;
+    bool is_expression = false;
+  };
+  /// It throws Refusals.
+  static std::shared_ptr<const Compiled> of(std::string_view text, const Scope& scope, const Options& options, Values& values,
+                                            Host& host);
+
+  bool fits(const Scope& scope) const;
+  std::vector<sql::Parameter> parameters(const Scope& scope) const;
+
+  struct Guard {
+    size_t variable;
+    Kind kind;
+    std::optional<bool> is_null;  // of a row that is used as a whole
+  };
+  std::optional<Slot> sole = {};  // an expression that is only this: it has no statement
+  std::shared_ptr<Statement> statement = {};
+  Columns columns = {};
+  std::vector<Slot> slots = {};  // by parameter
+  std::vector<Guard> guards = {};
+  std::vector<std::string> outputs = {};  // as queries::Variables has them
+};
+
+}  // namespace ddb::pg::routines

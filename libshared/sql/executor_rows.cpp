@@ -1,0 +1,445 @@
+// Changes that run row by row (write/row_change.hpp), and the programs of their triggers.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <deque>
+
+#include "sql/executor.hpp"
+#include "sql/executor_frame.hpp"
+#include "sql/optimizer.hpp"
+#include "sql/parse/sql_error.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+using Values = std::vector<Value>;
+using Target = RowChange::Target;
+
+Values row_of(const Query& query) {
+  Values row(static_cast<size_t>(query.columns()));
+  for (size_t i = 0; i < row.size(); ++i) row[i] = codec::to_owned(query.column(static_cast<int>(i)));
+  return row;
+}
+
+size_t bytes_of(const Values& row) {
+  size_t bytes = row.size() * sizeof(Value);
+  for (const Value& value : row) {
+    if (const auto* const text = std::get_if<std::string>(&value)) bytes += text->size();
+    if (const auto* const blob = std::get_if<codec::Blob>(&value)) bytes += blob->bytes.size();
+  }
+  return bytes;
+}
+
+const Bytes& stored_key(const Values& found) { return std::get<codec::Blob>(found[found.size() - 2]).bytes; }
+const Bytes& stored_value(const Values& found) { return std::get<codec::Blob>(found.back()).bytes; }
+
+}  // namespace
+
+/// One run of a RowChange.
+class Executor::RowByRow {
+ public:
+  RowByRow(Executor& executor, const Bound& bound, std::vector<Values>& returned)
+      : e_{executor}, bound_{bound}, plan_{*bound.plan}, change_{*plan_.rows}, returned_{returned} {}
+
+  SqlResult<int64_t> run() {
+    const bool acted = std::exchange(e_.now_.defers_actions, true);
+    const auto done = change_.event == Event::insert && !plan_.source_calls ? insert_all() : each_row();
+    e_.leave_stage();
+    e_.now_.defers_actions = acted;
+    return done ? SqlResult<int64_t>{changed_} : std::unexpected(done.error());
+  }
+
+ private:
+  bool is_stored() const { return change_.target == Target::table; }
+  SqlResult<void> checked(Result<void> result) const {
+    return result ? SqlResult<void>{} : std::unexpected(e_.in_words(std::move(result.error())));
+  }
+
+  /// Steps the source, which sees none of the statement's writes (RT1).
+  SqlResult<void> scan(const std::function<SqlResult<void>(Values)>& take) {
+    auto source = e_.plan_own(change_.source);
+    if (!source) return std::unexpected(source.error());
+    const Bound bound{.plan = *std::move(source), .values = bound_.values, .runs = 1, .owned = {}};
+    const Reading reading{e_, *bound.plan};
+    e_.optimizer_->choose(*bound.plan, {bound.values, false, &e_.lock_limits.interrupted});
+    const Query& query = bound.plan->main;
+    const ResetGuard guard{query};
+    e_.bind_run(query, bound, 0);
+    for (;;) {
+      if (change_.event != Event::insert) e_.read_tables_->reads_for_update(change_.table, plan_.lock_mode());
+      const int rc = query.step();
+      e_.read_tables_->reads_for_update(0);
+      if (rc != SQLITE_ROW) return rc == SQLITE_DONE ? SqlResult<void>{} : std::unexpected(e_.failure());
+      if (auto taken = take(row_of(query)); !taken) return taken;
+    }
+  }
+
+  SqlResult<std::deque<Values>> all_rows() {
+    std::deque<Values> rows;
+    size_t bytes = 0;
+    auto scanned = scan([&](Values row) -> SqlResult<void> {
+      if ((bytes += bytes_of(row)) > e_.options_.transaction_bytes_max)
+        return checked(fail(Code::too_long, "the rows that the statement changes do not fit into one transaction",
+                            "change fewer at a time"));
+      rows.push_back(std::move(row));
+      return {};
+    });
+    if (!scanned) return std::unexpected(scanned.error());
+    return rows;
+  }
+
+  SqlResult<void> lock(std::span<const Bytes> keys) {
+    return e_.locks_found_ && !keys.empty() ? checked(e_.txn_->reader().lock(keys, plan_.lock_mode())) : SqlResult<void>{};
+  }
+
+  /// A function in the source sees the rows that were written before its call. Without one, all rows are locked together.
+  SqlResult<void> each_row() {
+    const bool locks = is_stored() && change_.event != Event::insert;
+    const Restore rests{e_.now_.rests, e_.now_.rests && !locks && !plan_.claims};
+    if (plan_.source_calls)
+      return scan([&](Values row) -> SqlResult<void> {
+        const Aside aside{e_};
+        auto done = locks ? lock({&stored_key(row), 1}) : SqlResult<void>{};
+        if (done) done = change_.event == Event::insert ? insert(std::move(row)) : change_found(std::move(row));
+        e_.leave_stage();
+        return done;
+      });
+    auto rows = all_rows();
+    if (!rows) return std::unexpected(rows.error());
+    std::vector<Bytes> keys;
+    if (locks && e_.locks_found_) std::ranges::transform(*rows, std::back_inserter(keys), stored_key);
+    auto done = lock(keys);
+    for (; done && !rows->empty(); rows->pop_front()) done = change_found(std::move(rows->front()));
+    return done;
+  }
+
+  SqlResult<void> insert_all() {
+    auto rows = all_rows();
+    if (!rows) return std::unexpected(rows.error());
+    const Restore rests{e_.now_.rests, e_.now_.rests && !plan_.claims};
+    auto done = plan_.claims && is_stored() && rows->size() > 1 ? look_up_conflicts(*rows) : SqlResult<void>{};
+    for (; done && !rows->empty(); rows->pop_front()) done = insert(std::move(rows->front()));
+    return done;
+  }
+
+  /// ST2, in one request, for the keys as they are given. The claim trigger looks up those that a DEFAULT or a trigger makes.
+  SqlResult<void> look_up_conflicts(const std::deque<Values>& rows) {
+    const auto plan = enter(change_.insert_text(all_places(false)));
+    if (!plan) return std::unexpected(plan.error());
+    e_.stages_.set_pass(Stages::Pass::dry);
+    if (e_.options_.triggers_run) e_.options_.triggers_run(TriggerPass::looks);
+    SqlResult<void> done;
+    for (auto row = rows.begin(); done && row != rows.end(); ++row) {
+      const Values whole = spread(*row);
+      bind((*plan)->main, whole, all_places(false), {});
+      done = e_.step_to_end((*plan)->main, nullptr);
+    }
+    if (e_.options_.triggers_run) e_.options_.triggers_run(TriggerPass::changes);
+    return done ? checked(e_.stages_.resolve_claims(false)) : done;
+  }
+
+  std::vector<size_t> all_places(bool with_rowid) const {
+    std::vector<size_t> places;
+    for (size_t i = 0; i < change_.columns.size(); ++i)
+      if (change_.columns[i].generated == Generated::no) places.push_back(i);
+    if (with_rowid) places.push_back(change_.columns.size());
+    return places;
+  }
+
+  /// By places.
+  Values spread(Values given) const {
+    Values row(change_.columns.size() + 1);
+    for (size_t i = 0; i < change_.given.size(); ++i) row[change_.given[i]] = std::move(given[i]);
+    return row;
+  }
+
+  SqlResult<void> add_defaults(Values& row) {
+    if (!change_.defaults.empty()) {
+      const auto plan = e_.plan_own(change_.defaults);
+      if (!plan) return std::unexpected(plan.error());
+      const Reading reading{e_, **plan};
+      const ResetGuard guard{(*plan)->main};
+      if ((*plan)->main.step() != SQLITE_ROW) return std::unexpected(e_.failure());
+      for (int i = 0; const size_t place : change_.defaulted) row[place] = codec::to_owned((*plan)->main.column(i++));
+    }
+    if (!is_stored() || !plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, Event::insert)) return {};
+    if (auto same = check_table(); !same) return same;
+    const Table& table = e_.schema_->tables.at(change_.table);
+    if (table.rowid_alias == 0 || !codec::is_null(row[table.position(table.rowid_alias)])) return {};
+    const auto drawn = e_.stages_.draw_rowid(table.id);  // the trigger sees the row's number
+    if (!drawn) return checked(std::unexpected(drawn.error()));
+    row[table.position(table.rowid_alias)] = *drawn;
+    return {};
+  }
+
+  /// A function may have changed the schema.
+  SqlResult<void> check_table() {
+    if (!is_stored() || std::exchange(schema_, e_.schema_) == e_.schema_) return {};
+    const auto table = schema_->tables.find(change_.table);
+    const auto same = [](const Column& a, const Column& b) { return a.name == b.name; };
+    if (table == schema_->tables.end() || !std::ranges::equal(table->second.columns, change_.columns, same))
+      return std::unexpected(
+          SqlError{{Code::refused, "table " + change_.relation + " was altered while a statement changed its rows", {}, {}},
+                   "55006",
+                   std::nullopt});
+    return checked(e_.stages_.prepare(table->second.name, plan_.claims));
+  }
+
+  /// `row`: by places. False: a trigger skips it.
+  SqlResult<bool> fire(Event event, std::span<const Value> old_row, Values& row) {
+    if (auto may = e_.take_turns(1); !may) return std::unexpected(may.error());
+    if (!plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, event)) return true;
+    ProgramTriggers::Change change{
+        .triggers = plan_.triggers, .event = event, .assigned = plan_.assigned, .old_row = {old_row.begin(), old_row.end()}};
+    if (event != Event::erase) change.new_row.assign(row.begin(), row.end() - 1);
+    for (size_t i = 0; i < change.new_row.size(); ++i)
+      if (change_.columns[i].generated != Generated::no) change.new_row[i] = {};
+    auto goes_on = e_.triggers_.before_row(change);
+    std::ranges::move(change.new_row, row.begin());
+    return goes_on;
+  }
+
+  SqlResult<void> insert(Values given) {
+    Values row = spread(std::move(given));
+    if (auto added = add_defaults(row); !added) return added;
+    const auto goes_on = fire(Event::insert, {}, row);
+    if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
+    if (change_.target == Target::view) return return_only(row);
+    const std::vector<size_t> places = all_places(!codec::is_null(row.back()));
+    if (auto written = write(Event::insert, places, row, {}); !written) return written;
+    Values conflict = std::exchange(e_.now_.kept, {});
+    return conflict.empty() ? SqlResult<void>{} : update(conflict, change_.upserted, false);
+  }
+
+  SqlResult<void> change_found(Values found) {
+    if (change_.repeats_rows && change_.target != Target::view) {
+      std::vector<ValueView> identity;
+      for (size_t i = 0; i < change_.identity.size(); ++i) identity.push_back(codec::to_view(found[i]));
+      if (!seen_.insert(codec::encode_row(0, identity)).second) return {};
+    }
+    if (change_.event == Event::update) return update(found, change_.given, is_stored());
+    const std::span<const Value> old_row = std::span{found}.subspan(change_.identity.size(), change_.columns.size());
+    Values none;
+    const auto goes_on = fire(Event::erase, old_row, none);
+    if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
+    return change_.target == Target::view ? return_only(old_row) : write(Event::erase, {}, none, found, is_stored());
+  }
+
+  /// `pages`: `found` ends with the stored row. Otherwise it is in the stage, unless a trigger empties that.
+  SqlResult<void> update(const Values& found, const std::vector<size_t>& assigned, bool pages) {
+    const std::span<const Value> old_row = std::span{found}.subspan(change_.identity.size(), change_.columns.size());
+    Values row{old_row.begin(), old_row.end()};
+    row.emplace_back();
+    for (size_t i = 0; i < assigned.size(); ++i) row[assigned[i]] = found[change_.found_width() + i];
+    const auto goes_on = fire(Event::update, old_row, row);
+    if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
+    if (change_.target == Target::view) return return_only(row);
+    std::vector<size_t> places = all_places(true);
+    std::erase_if(
+        places, [&](size_t i) { return std::ranges::count(assigned, i) == 0 && (i == old_row.size() || row[i] == old_row[i]); });
+    return write(Event::update, places, row, found, pages);
+  }
+
+  SqlResult<void> return_only(std::span<const Value> row) {
+    ++changed_;
+    if (change_.returning.empty()) return {};
+    const auto plan = e_.plan_own(change_.returning_text());
+    if (!plan) return std::unexpected(plan.error());
+    bind((*plan)->main, row, all_places(false), {});
+    return e_.step_to_end((*plan)->main, &returned_);
+  }
+
+  void bind(const Query& query, std::span<const Value> row, std::span<const size_t> places,
+            std::span<const Value> identity) const {
+    int number = 0;
+    const auto add = [&](const ValueView& value) {
+      if (++number <= query.parameters()) query.bind(number, value);
+    };
+    for (size_t i = 0; i < change_.parameters; ++i) add(bound_.values[i]);
+    for (const size_t place : places) add(codec::to_view(row[place]));
+    for (const Value& value : identity) add(codec::to_view(value));
+  }
+
+  /// The run on the stage lasts until a nested statement needs the stage, so rows that were looked up together stay there.
+  SqlResult<std::shared_ptr<Plan>> enter(const std::string& text) {
+    if (auto same = check_table(); !same) return std::unexpected(same.error());
+    auto plan = e_.plan_own(text);
+    if (!plan || !is_stored()) return plan;
+    if (!std::exchange(e_.in_stage_, true))
+      if (auto begun = e_.stages_.begin_run(plan_.claims, e_.foreign_keys); !begun)
+        return e_.in_stage_ = false, std::unexpected(to_sql_error(begun.error()));
+    e_.read_tables_->expect_other_values(true);
+    e_.stages_.lock_claims(plan_.only_ignores ? env::LockMode::key_share : env::LockMode::no_key_update, e_.locks_found_);
+    return plan;
+  }
+
+  SqlResult<void> page_in(const Values& found) {
+    const WriteBuffer::Entry* const own = e_.txn_->buffer().find(stored_key(found));
+    if (own != nullptr && own->value != stored_value(found) && own->unchecked && own->kind == env::WriteKind::insert)
+      if (auto absent = checked(e_.txn_->check_absent({stored_key(found)})); !absent)
+        return absent;  // an earlier row has taken its key
+    if (own == nullptr || own->value == stored_value(found))
+      return checked(e_.stages_.page_in(change_.table, stored_key(found), stored_value(found)));
+    return std::unexpected(
+        SqlError{{Code::failed,
+                  fmt::format("tuple to be {} was already modified by an operation triggered by the current command",
+                              change_.event == Event::erase ? "deleted" : "updated"),
+                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.",
+                  {}},
+                 "27000",
+                 std::nullopt});
+  }
+
+  SqlResult<void> write(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
+                        bool pages = false) {
+    std::string& text = texts_[{event, places}];
+    if (text.empty())
+      text = event == Event::insert   ? change_.insert_text(places)
+             : event == Event::update ? change_.update_text(places)
+                                      : change_.delete_text();
+    const bool was_in_stage = e_.in_stage_;
+    const auto plan = enter(text);
+    if (!plan) return std::unexpected(plan.error());
+    const Restore writing{e_.is_writing_, true};
+    const auto identity = found.first(found.empty() ? 0 : change_.identity.size());
+    SqlResult<void> done = pages ? page_in({found.begin(), found.end()}) : SqlResult<void>{};
+    if (event == Event::update && is_stored() && !pages && !was_in_stage) {
+      bind((*plan)->load, row, places, identity);
+      done = e_.step_to_end((*plan)->load, nullptr);
+    }
+    if (!done) return done;
+    if (is_stored()) e_.stages_.set_pass(Stages::Pass::real), e_.stages_.begin_row(true);
+    bind((*plan)->main, row, places, identity);
+    e_.now_.fired = plan_.triggers.get();
+    done = e_.step_to_end((*plan)->main, plan_.columns.empty() ? nullptr : &returned_);
+    e_.now_.fired = nullptr;
+    if (is_stored()) e_.stages_.set_pass(Stages::Pass::paging);
+    if (!done) return done;
+    changed_ += sqlite3_changes64(e_.db_.get());
+    auto clash = e_.txn_->buffer().take_clash();  // before a nested statement takes it for its own
+    return clash ? checked(fail(Code::exists, "the key exists", {}, *std::move(clash))) : SqlResult<void>{};
+  }
+
+  Executor& e_;
+  const Bound& bound_;
+  const Plan& plan_;
+  const RowChange& change_;
+  std::vector<Values>& returned_;
+  std::shared_ptr<const Schema> schema_;  // that check_table() has seen
+  std::map<std::pair<Event, std::vector<size_t>>, std::string> texts_;
+  std::set<Bytes> seen_;
+  int64_t changed_ = 0;
+};
+
+SqlResult<int64_t> Executor::change_each_row(const Bound& bound, std::vector<std::vector<Value>>& rows) {
+  return RowByRow{*this, bound, rows}.run();
+}
+
+void Executor::leave_stage() {
+  if (std::exchange(in_stage_, false)) transaction_lost_ |= stages_.end_run();
+}
+
+SqlResult<std::shared_ptr<Plan>> Executor::plan_own(const std::string& sql, bool whole) {
+  constexpr size_t plans_max = 256;
+  const auto known = own_plans_.find(sql);
+  std::shared_ptr<Plan>* last = known == own_plans_.end() ? nullptr : &known->second;
+  for (; last != nullptr && *last != nullptr; last = &(*last)->next)
+    if (!(*last)->is_busy()) return *last;
+  read_tables_->expect_outer_joins(true);
+  auto plan = planner_.make_own(parse_statement(sql), whole);
+  if (!plan) return plan.error().position.reset(), plan;
+  if (last != nullptr) return *last = *plan;
+  if (own_plans_.size() > plans_max) own_plans_.clear();
+  return own_plans_[sql] = *plan;
+}
+
+SqlResult<void> Executor::begin_triggers(const Plan& plan) {
+  if (!is_nested() && triggers_.any() && triggers_.statement().begun.empty()) triggers_.begin_part();
+  if (!plan.triggers) return {};
+  const Event event = plan.kind == StatementKind::insert   ? Event::insert
+                      : plan.kind == StatementKind::update ? Event::update
+                                                           : Event::erase;
+  auto begun = triggers_.begin({.triggers = plan.triggers, .event = event, .assigned = plan.assigned});
+  const bool upserts = event == Event::insert && plan.assigned != nullptr;
+  return begun && upserts ? triggers_.begin({.triggers = plan.triggers, .event = Event::update, .assigned = plan.assigned})
+                          : begun;
+}
+
+bool Executor::defers(const Routines::Traits& traits) const { return !no_deferring && (traits.deferred || checks_.defers()); }
+
+SqlResult<void> Executor::end_triggers() {
+  if (!is_nested() && triggers_.any()) triggers_.end_part(!continues_);
+  if (!is_nested()) continues_ = false;
+  if (triggers_.statement().begun.empty()) return {};
+  if (triggers_.statement().bytes > options_.transaction_bytes_max)
+    return std::unexpected(to_sql_error(
+        {Code::too_long, "the rows for AFTER triggers do not fit into one transaction", "change fewer at a time", {}}));
+  return triggers_.end_statement([this](const Routines::Traits& traits) { return defers(traits); });
+}
+
+SqlResult<void> Executor::run_deferred_triggers(bool all) {
+  if (triggers_.deferred() == 0) return {};
+  const auto run = [&] { return triggers_.run_deferred([&](const Routines::Traits& traits) { return !all && defers(traits); }); };
+  if (is_running()) return run();
+  running_ = "COMMIT";
+  lock_limits.interrupted = false;
+  now_ = {.check_unique = true};
+  const auto done = run();
+  running_ = {};
+  if (transaction_lost_) rollback();
+  return done;
+}
+
+/// Such children follow when the statement is over, because their programs may write (RT2).
+bool Executor::has_programs_below(uint64_t parent) {
+  return triggers_.any() && std::ranges::any_of(checks_.acting_below(parent), [&](const ForeignKey* key) {
+           return triggers_.of(key->child->name, false) != nullptr;
+         });
+}
+
+/// A trigger of SQLite's is about to write a row. If a program changes that row, this writes it instead.
+SqlResult<bool> Executor::before_staged_row(uint64_t id, Event event) {
+  Values kept = std::exchange(now_.kept, {});
+  const Table& table = schema_->tables.at(id);
+  ProgramTriggers::Change change{.triggers = triggers_.of(table.name, false), .event = event};
+  if (change.triggers == nullptr || (change.triggers.get() == now_.fired && std::exchange(now_.fired, nullptr) != nullptr))
+    return true;
+  const auto width = std::ssize(table.columns);
+  const auto rows = kept.begin() + 1;  // behind the rowid
+  if (event != Event::insert) change.old_row.assign(rows, rows + width);
+  if (event != Event::erase) change.new_row.assign(kept.end() - width, kept.end());
+  change.assigned = triggers_.assigned_in(change, table.columns);
+  const Values proposed = change.new_row;
+  auto goes_on = triggers_.before_row(change);
+  if (!goes_on || !*goes_on || change.new_row == proposed) return goes_on;
+  std::vector<std::string> names, key;
+  std::vector<ValueView> values;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    if (table.columns[i].generated != Generated::no) continue;
+    names.push_back(quote_name(table.columns[i].name));
+    values.push_back(codec::to_view(change.new_row[i]));
+  }
+  const std::string rowid = rowid_name(table), stage = quote_name(stage_name(table.name));
+  if (!rowid.empty() && (event == Event::update || table.rowid_alias == 0))
+    key.push_back(quote_name(rowid)), values.push_back(codec::to_view(kept.front()));
+  for (size_t i = 0; rowid.empty() && event == Event::update && i < table.primary_key.size(); ++i) {
+    const size_t place = table.position(table.primary_key[i].column);
+    key.push_back(quote_name(table.columns[place].name)), values.push_back(codec::to_view(change.old_row[place]));
+  }
+  if (event == Event::insert) names.insert(names.end(), key.begin(), key.end());
+  const auto marks = [](size_t count) { return fmt::format("{}", fmt::join(std::vector<char>(count, '?'), ", ")); };
+  const auto query = Query::prepare(
+      db_.get(), event == Event::insert
+                     ? fmt::format("INSERT INTO {} ({}) VALUES ({})", stage, fmt::join(names, ", "), marks(names.size()))
+                     : fmt::format("UPDATE {} SET ({}) = ({}) WHERE ({}) = ({})", stage, fmt::join(names, ", "),
+                                   marks(names.size()), fmt::join(key, ", "), marks(key.size())));
+  now_.fired = change.triggers.get();
+  const bool written = query && query->run(values);
+  now_.fired = nullptr;
+  return written ? SqlResult<bool>{false} : std::unexpected(failure());
+}
+
+}  // namespace ddb::sql

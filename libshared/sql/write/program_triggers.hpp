@@ -1,0 +1,120 @@
+// The triggers that an interpreter runs (routines.hpp): which a relation has, their order, and those that wait for the end of their
+// statement (RT3) or transaction.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sql/row/rows.hpp"
+#include "sql/write/routines.hpp"
+
+namespace ddb::sql {
+
+enum class Timing : uint8_t { before, after };  // INSTEAD OF counts as before
+
+/// Those of one table or view, sorted by name.
+struct TriggerSet {
+  struct One {
+    Trigger trigger;
+    Routines::Traits traits;
+    Timing timing = Timing::after;
+    Event event = Event::insert;
+    std::vector<std::string> columns = {};  // of UPDATE OF; empty: any
+  };
+  std::string relation;
+  std::vector<One> all = {};
+
+  bool has(Timing timing, Event event) const;
+  bool has_for_rows(Timing timing, Event event) const;
+};
+
+/// The columns that an UPDATE assigns.
+using Assigned = std::shared_ptr<const std::vector<std::string>>;
+
+/// Of one session. Not thread-safe.
+class ProgramTriggers {
+ public:
+  /// A row, or a whole statement if both rows are empty.
+  struct Change {
+    std::shared_ptr<const TriggerSet> triggers;
+    Event event = Event::insert;
+    Assigned assigned = {};
+    std::vector<Value> old_row = {};
+    std::vector<Value> new_row = {};
+
+    bool is_statement() const { return old_row.empty() && new_row.empty(); }
+  };
+  /// What one statement has done so far.
+  struct Statement {
+    std::vector<Change> rows = {};
+    std::vector<Change> begun = {};  // it and its foreign keys, once for each relation and event
+    size_t bytes = 0;                // of the rows
+    std::string target = {};         // the relation that is being updated, and how
+    Assigned assigned = {};
+  };
+  /// Whether a deferrable trigger waits for the commit.
+  using Defers = std::function<bool(const Routines::Traits&)>;
+
+  explicit ProgramTriggers(sqlite3* db) : db_{db} {}
+
+  /// nullptr: there is no interpreter, and so there are no such triggers.
+  void run_by(Routines* routines) { routines_ = routines; }
+  /// Again after temporary objects have changed. `enabled`: false hides all triggers.
+  void use_schema(const Schema& schema, bool has_temporary, bool enabled);
+  bool any() const { return !stored_.empty() || !temporary_.empty(); }
+  /// While on, none fires: TRUNCATE deletes no rows, as they see it.
+  void mute(bool on) { muted_ = on; }
+  bool runs(const Trigger& trigger) const { return routines_ != nullptr && routines_->traits_of(trigger); }
+  /// nullptr: it has none.
+  std::shared_ptr<const TriggerSet> of(std::string_view relation, bool temporary) const;
+
+  /// Of the running statement. A nested one exchanges it for its own.
+  Statement& statement() { return statement_; }
+  /// A change of the relation begins, by the statement or by a foreign key. Runs the BEFORE triggers for the statement, once.
+  SqlResult<void> begin(Change change);
+  /// Runs the BEFORE or INSTEAD OF triggers of one row, and leaves its new values in `change`. False: the row is skipped.
+  SqlResult<bool> before_row(Change& change) const;
+  /// A row is being written. `columns`: their names; empty: unknown.
+  void note_row(std::string_view relation, bool temporary, std::span<const Column> columns, const RowView* before,
+                const RowView* after);
+  /// The columns that the running statement assigns in this row, or else those whose values differ.
+  Assigned assigned_in(const Change& change, std::span<const Column> columns) const;
+  /// For a statement that runs in parts: a part begins, and ends. After the last one statement() has the rows of all.
+  void begin_part() { statement_.begun = parts_.begun; }
+  void end_part(bool is_last);
+  void forget_parts() { parts_ = {}; }
+  /// RT3.
+  SqlResult<void> end_statement(const Defers& defers);
+
+  /// Those that wait for the commit. A savepoint remembers their number.
+  size_t deferred() const { return deferred_.size(); }
+  void forget_deferred(size_t keep = 0);
+  /// Runs the ones that `defers` does not hold back any longer, also those that these cause.
+  SqlResult<void> run_deferred(const Defers& defers);
+
+ private:
+  struct Deferred {
+    Change change;
+    size_t place = 0;  // among its triggers
+    bool done = false;
+  };
+  using Sets = std::map<std::string, std::shared_ptr<TriggerSet>>;  // by the relation, in lower case
+
+  void add(const Trigger& trigger, Sets& sets) const;
+  SqlResult<bool> fire(const TriggerSet::One& one, Change& change) const;
+
+  sqlite3* db_;
+  Routines* routines_ = nullptr;
+  bool muted_ = false;
+  Sets stored_, temporary_;
+  Statement statement_, parts_;
+  std::vector<Deferred> deferred_;
+  std::vector<std::pair<size_t, size_t>> ran_;  // of deferred_: the place, and its size when that one ran
+};
+
+}  // namespace ddb::sql

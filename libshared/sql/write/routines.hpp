@@ -1,0 +1,72 @@
+// Stored functions and triggers whose bodies are programs, which a higher room interprets (pg/routine).
+//
+// A statement calls a function as pg_call('name(types)', ...), or as pg_call_stable() if the function does not write. The program runs its
+// own statements on the same session, nested in the calling one:
+//
+//   RT1. A statement does not see what its nested statements write. A nested statement sees all earlier writes, except in a stable
+//        function, which sees what its caller sees.
+//   RT2. Nothing is written while SQLite runs another write, because SQLite can neither open a savepoint nor keep a new stage then. So a
+//        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK, RETURNING, DO UPDATE and SQLite's
+//        own triggers can call only programs that read.
+//   RT3. AFTER triggers run when their statement has written all rows, and its foreign keys have acted.
+//   RT4. A session without an interpreter runs the stored text of such a trigger, which fails. So no trigger is ever skipped.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "sql/parse/answer.hpp"
+#include "sql/parse/schema.hpp"
+
+struct sqlite3;
+
+namespace ddb::sql {
+
+class Session;
+
+constexpr std::string_view call_function = "pg_call";
+constexpr std::string_view stable_call_function = "pg_call_stable";
+/// It may be wrong about a text within a literal, which costs only time.
+inline bool calls_routine(std::string_view sql) { return sql.contains(call_function); }
+
+enum class Event : uint8_t { insert, update, erase };
+
+/// One run of a trigger. A row has a value for each column; it is empty if the event has none, or the trigger is for the statement.
+struct Firing {
+  const Trigger& trigger;
+  Event event;
+  std::span<const Value> old_row = {};
+  std::span<Value> new_row = {};  // a BEFORE or INSTEAD OF trigger may change it
+};
+
+/// Of one session. Calls may suspend the caller, and use the session.
+class Routines {
+ public:
+  struct Traits {
+    bool each_row = true;
+    bool deferrable = false;  // it runs at the commit after SET CONSTRAINTS ... DEFERRED
+    bool deferred = false;    // it does so unless SET CONSTRAINTS says otherwise
+  };
+
+  virtual ~Routines() = default;
+  /// Before statements are prepared on `db` for another version of the schema.
+  virtual void use_schema(sqlite3* /*db*/, const Schema&) {}
+  /// nullopt: SQLite runs this trigger.
+  virtual std::optional<Traits> traits_of(const Trigger& trigger) = 0;
+  /// False: a BEFORE or INSTEAD OF trigger skips the row.
+  virtual SqlResult<bool> fire(const Firing& firing) = 0;
+  /// With the arguments of pg_call().
+  virtual SqlResult<Value> call(std::span<const ValueView> arguments) = 0;
+};
+
+/// Makes the interpreter of a session whose options name none. The session outlives it.
+using RoutinesFactory = std::unique_ptr<Routines> (*)(Session& session);
+/// For all sessions of the process, from now on. Any thread.
+void use_routines(RoutinesFactory factory);
+/// nullptr: there is no factory.
+std::unique_ptr<Routines> make_routines(Session& session);
+
+}  // namespace ddb::sql

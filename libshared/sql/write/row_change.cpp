@@ -1,0 +1,263 @@
+#include "sql/write/row_change.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "sql/parse/hidden_names.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+struct Assignment {
+  std::string column;
+  std::string value;
+};
+
+/// Cuts parts out of a statement, with its parameters numbered.
+class NumberedText {
+ public:
+  explicit NumberedText(const ParsedStatement& s) : s_{s}, edits_{s.text} { number_parameters(s, edits_); }
+
+  std::string operator()(TokenSpan span) {
+    return span.empty() ? std::string{} : edits_.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end());
+  }
+
+  std::vector<Assignment> assignments(TokenSpan set) {
+    std::vector<Assignment> out;
+    for (const TokenSpan part : split_row(s_, set)) {
+      if (!s_.symbol(part.first, "(")) {
+        out.push_back({s_.name(part.first), (*this)({part.first + 2, part.last})});
+        continue;
+      }
+      const size_t equals = skip_parentheses(s_, part.first, part.last);
+      const std::vector<TokenSpan> names = split_row(s_, {part.first + 1, equals - 1});
+      const bool is_query = s_.is(equals + 2, "SELECT") || s_.is(equals + 2, "WITH") || s_.is(equals + 2, "VALUES");
+      const std::vector<TokenSpan> values = split_row(s_, {equals + 2, part.last - 1});
+      std::vector<std::string> numbers;
+      for (size_t i = 0; i < names.size(); ++i) numbers.push_back(fmt::format("\"${}\"", i + 1));
+      for (size_t i = 0; i < names.size(); ++i) {
+        const std::string right = (*this)({equals + 1, part.last});
+        out.push_back({s_.name(names[i].first), names.size() == 1 ? right
+                                                : is_query ? fmt::format("(WITH \"$set\"({}) AS {} SELECT {} FROM \"$set\")",
+                                                                         fmt::join(numbers, ", "), right, numbers[i])
+                                                           : (*this)(values.at(i))});
+      }
+    }
+    return out;
+  }
+
+ private:
+  const ParsedStatement& s_;
+  Edits edits_;
+};
+
+/// Behind DO UPDATE SET; empty: there is none.
+TokenSpan upserted_span(const ParsedStatement& s) {
+  const TokenSpan upsert = s.head.dml.upsert;
+  const size_t update = find_word(s, upsert, "UPDATE");
+  if (update >= upsert.last) return {};
+  const TokenSpan rest{update + 2, upsert.last};
+  return {rest.first, std::min(find_word(s, rest, "WHERE"), find_word(s, rest, "ON"))};
+}
+
+/// A DEFAULT that is a name is a text.
+std::string default_expression(const std::string& declared) {
+  const ParsedStatement s = parse_statement(declared);
+  const bool is_word = s.is(0, "NULL") || s.is(0, "TRUE") || s.is(0, "FALSE") || to_lower(s.at(0)).starts_with("current_");
+  return s.tokens.size() == 1 && s.is_identifier(0) && !is_word ? quote_text(s.name(0)) : "(" + declared + "\n)";
+}
+
+/// As the connection has them: a stage's DEFAULTs may be in the session's own words.
+Result<void> read_columns_of(RowChange& change, const std::string& schema, const std::string& name, sqlite3* db) {
+  constexpr int name_at = 1, default_at = 4, key_at = 5, hidden_at = 6;
+  const auto query = Query::prepare(db, fmt::format("PRAGMA {}table_xinfo({})", schema, quote_text(name)));
+  if (!query) return std::unexpected(query.error());
+  while (query->step() == SQLITE_ROW) {
+    const std::string fallback = query->text(default_at);
+    change.columns.push_back({.name = query->text(name_at),
+                              .type = {},
+                              .default_sql = fallback.empty() ? "" : default_expression(fallback),
+                              .missing = {},
+                              .generated = query->integer(hidden_at) != 0 ? Generated::stored : Generated::no});
+    if (query->integer(key_at) != 0) change.identity.push_back(quote_name(change.columns.back().name));
+  }
+  return {};
+}
+
+size_t place_in(const RowChange& change, std::string_view column, const Table* table) {
+  const auto found = std::ranges::find_if(change.columns, [&](const Column& one) { return same_name(one.name, column); });
+  const bool has_alias = found == change.columns.end() && table != nullptr && table->rowid_alias != 0;
+  return has_alias ? table->position(table->rowid_alias) : static_cast<size_t>(found - change.columns.begin());
+}
+
+std::vector<std::string> found_values(const RowChange& change, const std::string& alias) {
+  std::vector<std::string> out;
+  out.reserve(change.found_width());
+  for (const std::string& column : change.identity) out.push_back(fmt::format("{}.{}", alias, column));
+  for (const Column& column : change.columns) out.push_back(fmt::format("{}.{}", alias, quote_name(column.name)));
+  return out;
+}
+
+void plan_inserted_rows(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
+  const DmlHead& d = s.head.dml;
+  for (const std::string& column : d.column_names) change.given.push_back(place_in(change, column, table));
+  std::vector<std::string> defaults;
+  for (size_t i = 0; i < change.columns.size(); ++i) {
+    const Column& column = change.columns[i];
+    if (!d.has_columns && !d.default_values && column.generated == Generated::no) change.given.push_back(i);
+    const bool is_rowid = table != nullptr && table->columns[i].id == table->rowid_alias;
+    if (column.default_sql.empty() || is_rowid || std::ranges::count(change.given, i) > 0) continue;
+    change.defaulted.push_back(i);
+    defaults.push_back(column.default_sql);
+  }
+  if (!defaults.empty()) change.defaults = fmt::format("SELECT {}", fmt::join(defaults, ", "));
+  change.source = d.default_values ? "SELECT NULL"
+                  : d.with.empty() ? cut(d.source)
+                                   : fmt::format("{} SELECT * FROM ({})", cut(d.with), cut(d.source));
+}
+
+void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
+  const DmlHead& d = s.head.dml;
+  const std::string alias = quote_name(d.alias.empty() ? d.table : d.alias);
+  std::vector<std::string> values = found_values(change, alias);
+  for (Assignment& one : d.set.empty() ? std::vector<Assignment>{} : cut.assignments(d.set)) {
+    change.given.push_back(place_in(change, one.column, table));
+    values.push_back(std::move(one.value));
+  }
+  for (const std::string_view hidden : {internal::key_column, internal::row_column})
+    if (table != nullptr) values.push_back(alias + "." + quote_name(hidden_name(hidden)));
+  change.repeats_rows = !d.from.empty();
+  change.source =
+      fmt::format("{} SELECT {} FROM {}{} AS {}{}{}{}{} {}", cut(d.with), fmt::join(values, ", "),
+                  table != nullptr ? "main." : "", table != nullptr ? quote_name(d.table) : cut(d.target), alias,
+                  d.from.empty() ? "" : ", ", cut(d.from), d.where.empty() ? "" : " WHERE ", cut(d.where), cut(d.order_limit));
+}
+
+SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
+  const DmlHead& d = s.head.dml;
+  const TokenSpan set = upserted_span(s);
+  change.upsert = " " + cut(d.upsert);
+  if (set.empty()) return {};
+  const size_t next = find_word(s, {set.last, d.upsert.last}, "ON");
+  // Policies add one that ends with raise_error(message, state) END, and changes nothing (access/policies.cpp).
+  if (find_word(s, {next, d.upsert.last}, "UPDATE") < d.upsert.last && !s.is(d.upsert.last - 7, "raise_error"))
+    return std::unexpected(SqlError{
+        {Code::refused, "several DO UPDATE are not supported beside stored functions or their triggers", "write one", {}},
+        "0A000",
+        std::nullopt});
+  std::vector<std::string> values = found_values(change, quote_name(d.alias.empty() ? d.table : d.alias));
+  const std::vector<Assignment> assignments = cut.assignments(set);
+  for (const Assignment& one : assignments) {
+    change.upserted.push_back(place_in(change, one.column, table));
+    values.push_back(one.value);
+  }
+  change.upsert = fmt::format(" {} {} = NULL WHERE CASE WHEN {} THEN {} END {}", cut({d.upsert.first, set.first}),
+                              quote_name(assignments.front().column), set.last < next ? cut({set.last + 1, next}) : "true",
+                              kept_values(values), cut({next, d.upsert.last}));
+  return {};
+}
+
+std::string row_condition(const RowChange& change, size_t number) {
+  std::string out;
+  for (const std::string& column : change.identity)
+    out += fmt::format("{} {} = ?{}", out.empty() ? " WHERE" : " AND", column, ++number);
+  return out;
+}
+
+std::string column_at(const RowChange& change, size_t place) {
+  return quote_name(place < change.columns.size() ? change.columns[place].name : change.rowid);
+}
+
+}  // namespace
+
+SqlResult<RowChange> RowChange::of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db) {
+  const DmlHead& d = s.head.dml;
+  RowChange out{.target = target,
+                .event = s.head.kind == StatementKind::insert   ? Event::insert
+                         : s.head.kind == StatementKind::update ? Event::update
+                                                                : Event::erase,
+                .relation = d.table};
+  const std::string schema = target == Target::table ? "main." : target == Target::temporary ? "temp." : "";
+  if (auto read = read_columns_of(out, schema, table != nullptr ? stage_name(table->name) : d.table, db); !read)
+    return std::unexpected(to_sql_error(read.error()));
+  if (table != nullptr) out.table = table->id, out.version = table->version, out.rowid = rowid_name(*table);
+  for (const char* const name : {"oid", "_rowid_", "rowid"}) {
+    if (target != Target::temporary || place_in(out, name, nullptr) < out.columns.size()) continue;
+    if (Query::prepare(db, fmt::format("SELECT {} FROM temp.{}", name, quote_name(d.table)))) out.rowid = name;
+  }
+  if (!out.rowid.empty()) out.identity = {quote_name(out.rowid)};
+  if (target != Target::view && (out.identity.empty() || (table != nullptr && (table->text || !has_key_column(*table)))))
+    return std::unexpected(SqlError{{Code::refused,
+                                     "a change of table " + d.table + " cannot call stored functions",
+                                     "compute the values in an earlier statement",
+                                     {}},
+                                    "0A000",
+                                    std::nullopt});
+  NumberedText cut{s};
+  if (out.event == Event::insert) plan_inserted_rows(out, s, table, cut);
+  else plan_found_rows(out, s, table, cut);
+  if (auto planned = d.upsert.empty() ? SqlResult<void>{} : plan_conflicts(out, s, table, cut); !planned)
+    return std::unexpected(planned.error());
+  out.policy = s.is(d.verb, "REPLACE") ? " OR REPLACE" : s.is(d.verb + 1, "OR") ? " " + cut({d.verb + 1, d.verb + 3}) : "";
+  out.name = cut({d.target.first, std::max(d.target.last, d.alias_clause.last)});
+  if (!d.returning.empty()) out.returning = cut(d.returning);
+  if (!d.returning.empty() || !d.upsert.empty()) out.with = cut(d.with) + " ";
+  if ((out.with + out.upsert + out.returning).contains('?')) out.parameters = parameter_names(s).size();
+  return out;
+}
+
+std::string RowChange::insert_text(std::span<const size_t> places) const {
+  std::vector<std::string> names, values;
+  for (const size_t place : places) {
+    names.push_back(column_at(*this, place));
+    values.push_back(fmt::format("?{}", parameters + names.size()));
+  }
+  return fmt::format("{}INSERT{} INTO {} ({}) VALUES ({}){}{}{}", with, policy, name, fmt::join(names, ", "),
+                     fmt::join(values, ", "), upsert, returning.empty() ? "" : " RETURNING ", returning);
+}
+
+std::string RowChange::update_text(std::span<const size_t> places) const {
+  std::vector<std::string> set;
+  for (const size_t place : places) set.push_back(fmt::format("{} = ?{}", column_at(*this, place), parameters + set.size() + 1));
+  return fmt::format("{}UPDATE{} {} SET {}{}{}{}", with, event == Event::insert ? " OR ABORT" : policy, name,
+                     fmt::join(set, ", "), row_condition(*this, parameters + places.size()),
+                     returning.empty() ? "" : " RETURNING ", returning);
+}
+
+std::string RowChange::delete_text() const {
+  return fmt::format("{}DELETE FROM {}{}{}{}", with, name, row_condition(*this, parameters),
+                     returning.empty() ? "" : " RETURNING ", returning);
+}
+
+std::string RowChange::returning_text() const {
+  std::vector<std::string> values;
+  for (const Column& column : columns)
+    values.push_back(fmt::format("?{} AS {}", parameters + values.size() + 1, quote_name(column.name)));
+  return fmt::format("{}SELECT {} FROM (SELECT {}) AS {}", with, returning, fmt::join(values, ", "), quote_name(relation));
+}
+
+Assigned assigned_by(const ParsedStatement& s) {
+  const TokenSpan set = s.head.kind == StatementKind::update ? s.head.dml.set : upserted_span(s);
+  if (set.empty()) return nullptr;
+  std::vector<std::string> names;
+  for (Assignment& one : NumberedText{s}.assignments(set)) names.push_back(std::move(one.column));
+  return std::make_shared<const std::vector<std::string>>(std::move(names));
+}
+
+std::string kept_values(std::span<const std::string> values) {
+  constexpr size_t arguments_max = 100;
+  std::vector<std::string> calls;
+  for (size_t first = 0; first < values.size(); first += arguments_max)
+    calls.push_back(fmt::format("{}({})", internal::keep_function,
+                                fmt::join(values.subspan(first, std::min(arguments_max, values.size() - first)), ", ")));
+  return fmt::format("({})", fmt::join(calls, " + "));
+}
+
+}  // namespace ddb::sql

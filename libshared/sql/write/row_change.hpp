@@ -1,0 +1,67 @@
+// An INSERT, UPDATE or DELETE taken apart to run row by row (RT2): a query gives the rows, and each is written by a statement of its own.
+//
+//   UPDATE t SET a = f(b) WHERE c    -->    SELECT t.rowid, t.a, t.b, t.c, f(b) FROM t WHERE c
+//                                           UPDATE t SET a = ?1 WHERE rowid = ?2
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+#include "sql/write/program_triggers.hpp"
+
+namespace ddb::sql {
+
+/// Only texts, so it outlasts a change of the schema that leaves its relation as it is. A place is an index of `columns`, or their
+/// number for the rowid.
+struct RowChange {
+  enum class Target : uint8_t { table, temporary, view };
+
+  /// `s` has been prepared without an error. `table`: of Target::table, whose stage exists.
+  static SqlResult<RowChange> of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db);
+
+  /// Statements for one row. Their parameters are those of the original up to `parameters`, then one for each place, then those of
+  /// `identity`. For a view they only compute RETURNING.
+  std::string insert_text(std::span<const size_t> places) const;
+  std::string update_text(std::span<const size_t> places) const;
+  std::string delete_text() const;
+  std::string returning_text() const;
+  /// The number of values in a row of `source`, or of a conflict, before the assigned ones.
+  size_t found_width() const { return identity.size() + columns.size(); }
+
+  Target target = Target::table;
+  Event event = Event::insert;
+  std::string relation = {};
+  uint64_t table = 0;    // of Target::table
+  uint64_t version = 0;  // the same
+  std::vector<Column> columns = {};
+  std::string rowid = {};                  // its name; empty: it has none
+  std::vector<std::string> identity = {};  // the columns that find one row
+
+  /// INSERT: the values of `given`. Otherwise identity, all columns, those values, and of a stored table the row's key and value.
+  std::string source = {};
+  std::vector<size_t> given = {};
+  bool repeats_rows = false;  // a join may find a row twice
+  /// A query of one row: the DEFAULTs of `defaulted`.
+  std::string defaults = {};
+  std::vector<size_t> defaulted = {};
+  /// What DO UPDATE assigns. It writes nothing, but passes the row in the way and the new values to "$keep"().
+  std::vector<size_t> upserted = {};
+
+  std::string with = {};
+  std::string policy = {};  // " OR IGNORE"
+  std::string name = {};    // with its schema and alias
+  std::string upsert = {};
+  std::string returning = {};
+  size_t parameters = 0;
+};
+
+/// The columns that the UPDATE, or the DO UPDATE of the INSERT, assigns; nullptr: it does neither.
+Assigned assigned_by(const ParsedStatement& s);
+
+/// An expression that passes the values to "$keep"(), and is false.
+std::string kept_values(std::span<const std::string> values);
+
+}  // namespace ddb::sql
