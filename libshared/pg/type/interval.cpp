@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "pg/type/datetime.hpp"
-#include "pg/type/written_time.hpp"
+#include "pg/type/written_field.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

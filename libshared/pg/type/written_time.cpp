@@ -13,6 +13,7 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/types.hpp"
+#include "pg/type/written_field.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -125,10 +126,6 @@ constexpr std::array aliases{
     ZoneAlias{"yekt", "Asia/Yekaterinburg"},
 };
 
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-constexpr bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
-
 // Parts of a time that are known, as bits.
 enum Part : uint16_t {
   none = 0,
@@ -146,31 +143,6 @@ enum Part : uint16_t {
 
 using FieldKind = WrittenField::Kind;
 using Field = WrittenField;
-
-std::optional<int> month_of(std::string_view word) {
-  static constexpr std::array<std::string_view, 12> names{"january", "february", "march",     "april",   "may",      "june",
-                                                          "july",    "august",   "september", "october", "november", "december"};
-  if (word == "sept") return 9;
-  const auto* const found = std::ranges::find_if(names, [&](auto name) { return name == word || name.substr(0, 3) == word; });
-  return found == names.end() ? std::nullopt : std::optional{static_cast<int>(found - names.begin()) + 1};
-}
-
-bool is_weekday(std::string_view word) {
-  static constexpr std::array<std::string_view, 18> names{"sun",    "mon",     "tue",       "tues",     "wed",    "weds",
-                                                          "thu",    "thur",    "thurs",     "fri",      "sat",    "sunday",
-                                                          "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
-  return std::ranges::count(names, word) > 0;
-}
-
-bool is_julian(std::string_view word) { return word == "j" || word == "jd" || word == "julian"; }
-
-/// Behind which digits begin another field: elsewhere they belong to the name of a zone.
-bool stands_alone(std::string_view word) {
-  static constexpr std::array<std::string_view, 20> others{"t",     "h",        "m",         "s",        "d",     "y",  "mm",
-                                                           "am",    "pm",       "ad",        "bc",       "at",    "on", "now",
-                                                           "today", "tomorrow", "yesterday", "allballs", "epoch", "dow"};
-  return month_of(word) || is_weekday(word) || is_julian(word) || std::ranges::count(others, word) > 0;
-}
 
 enum class Wrong : uint8_t { no, format, range, day_range, year_range, zone_range, zone_name };
 
@@ -536,68 +508,6 @@ Wrong Decoder::decode(const std::vector<Field>& fields) {
 
 }  // namespace
 }  // namespace time_reader
-
-std::optional<std::vector<WrittenField>> written_fields(std::string_view text) {
-  using time_reader::FieldKind;
-  using time_reader::is_digit;
-  using time_reader::is_letter;
-  using time_reader::is_space;
-  constexpr size_t fields_max = 25;
-  std::vector<WrittenField> out;
-  size_t at = 0;
-  const auto next = [&] { return at < text.size() ? text[at] : '\0'; };
-  const auto take_while = [&](auto belongs) {
-    const size_t first = at;
-    while (at < text.size() && belongs(text[at])) ++at;
-    return sql::to_lower(text.substr(first, at - first));
-  };
-  const auto numeric = [&]() -> WrittenField {
-    std::string part = take_while(is_digit);
-    if (next() == ':') return {FieldKind::time, part + take_while([](char c) { return is_digit(c) || c == ':' || c == '.'; })};
-    const char mark = next();
-    if (mark != '-' && mark != '/' && mark != '.') return {FieldKind::number, part};
-    part += text[at++];
-    if (!is_digit(next()) && mark != '.')
-      return {FieldKind::date, part + take_while([&](char c) { return is_digit(c) || is_letter(c) || c == mark; })};
-    part += take_while(is_digit);
-    if (next() != mark) return {mark == '.' ? FieldKind::number : FieldKind::date, part};
-    return {FieldKind::date, part + take_while([&](char c) { return is_digit(c) || c == mark; })};
-  };
-  const auto word = [&]() -> WrittenField {
-    std::string part = take_while(is_letter);
-    const char mark = next();
-    const bool joined = mark == '-' || mark == '/' || mark == '.' || mark == '_';
-    const bool goes_on = (mark == '+' || is_digit(mark)) && !time_reader::stands_alone(part);
-    if (!joined && !goes_on) return {FieldKind::word, part};
-    return {FieldKind::date,
-            part + take_while([](char c) { return is_digit(c) || is_letter(c) || std::string_view{"+-/_.:"}.contains(c); })};
-  };
-  while (at < text.size()) {
-    if (out.size() == fields_max) return std::nullopt;
-    const char c = text[at];
-    const bool sign = c == '+' || c == '-';
-    if (is_digit(c)) {
-      out.push_back(numeric());
-    } else if (c == '.') {
-      ++at;
-      out.push_back({FieldKind::number, "." + take_while(is_digit)});
-    } else if (is_letter(c)) {
-      out.push_back(word());
-    } else if (sign) {
-      ++at;
-      (void)take_while(is_space);
-      if (is_digit(next()))
-        out.push_back({FieldKind::zone, c + take_while([](char d) { return is_digit(d) || d == ':' || d == '.' || d == '-'; })});
-      else if (is_letter(next())) out.push_back({FieldKind::word, c + take_while(is_letter)});
-      else return std::nullopt;
-    } else if (static_cast<unsigned char>(c) >= 0x80 || (static_cast<unsigned char>(c) < 0x20 && !is_space(c))) {
-      return std::nullopt;
-    } else {
-      ++at;
-    }
-  }
-  return out;
-}
 
 std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall) {
   const std::string lower = sql::to_lower(name);

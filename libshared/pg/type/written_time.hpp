@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
@@ -19,15 +18,6 @@ struct WrittenTime {
   int64_t day = 0;               // since 2000-01-01: 24:00 is still of it
   std::optional<int32_t> ahead;  // seconds east of UTC, if the text says a zone
 };
-
-/// A part of such a text, in lower case. Kinds are told by their letters alone: a zone may be a number with its sign.
-struct WrittenField {
-  enum class Kind : uint8_t { number, word, date, time, zone };
-  Kind kind;
-  std::string text;
-};
-/// Without the space and the punctuation between; nullopt: there is a letter that belongs to no time.
-std::optional<std::vector<WrittenField>> written_fields(std::string_view text);
 
 /// 22008, of a date or a timestamp that datetime.hpp has no text for.
 std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date);
