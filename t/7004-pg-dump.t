@@ -89,6 +89,11 @@ test_expect_success 'also by parts: the schema, the rows as INSERTs, one table, 
 	test "$(sql --dbname=third -At --command="SELECT count(*) FROM item JOIN kind ON kind.id = kind")" = 2
 '
 
+test_expect_success 'several workers dump the same as one, from an exported snapshot' '
+	pg_dump --format=directory --jobs=2 --file=parts && pg_restore --file=parts.sql parts && pg_restore --file=all.sql all.dump &&
+	grep "^COPY public.item " parts.sql && same parts.sql >a && same all.sql >b && test_cmp a b
+'
+
 # Runs $2 while a transaction that has run $1 is still open.
 beside() {
 	rm -f begun &&

@@ -59,6 +59,7 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.row_locks = given.locks.row_locks;
   environment.schema = [&parts] { return parts.schemas.present_and_known(); };
   environment.whole_schema = [&parts] { return parts.schemas.present(); };
+  environment.snapshot = [&parts] { return parts.connection->snapshot(); };
   environment.cursors = [&parts] { return parts.portals.list(); };
   environment.prepared = [&parts] { return parts.prepared.list(); };
   environment.routines = &parts.interpreter;

@@ -171,6 +171,9 @@ class Session {
   uint64_t rows_examined() const;
   /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.
   void note_effect();
+  /// For a function that the running statement has called: the timestamp that it reads at, for AS OF SYSTEM TIME in other sessions. The
+  /// transaction is not repeated afterwards. Errors: of env::KvTxn.
+  Result<Timestamp> snapshot();
   /// Who others are told that has locked rows, from the next transaction on: as env::TxnOptions's session.
   void identify(uint64_t session);
   /// LOCK TABLE has been said: all that it reads from now on is.

@@ -59,6 +59,15 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
   return {};
 }
 
+Result<Timestamp> Session::snapshot() {
+  if (!impl_->executor.in_transaction()) return impl_->executor.now();
+  note_effect();
+  Reader& reader = impl_->executor.transaction().reader();
+  if (!reader.read_ts())  // the first read takes the timestamp; nothing is stored under this key
+    if (const auto read = reader.get(definition_key(1)); !read) return std::unexpected(read.error());
+  return reader.read_ts() ? reader.read_ts() : impl_->executor.now();
+}
+
 Result<OpenWriters::Blockers> Session::Impl::open_writers(const std::set<uint64_t>& tables) {
   const OpenWriters::Ticket none;
   auto blockers = catalog.open_writers().of(tables, executor.in_transaction() ? executor.transaction().writer() : none);

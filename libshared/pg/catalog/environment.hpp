@@ -59,6 +59,7 @@ struct Environment {
   std::function<std::vector<Activity>()> activity = {};  // of all clients of all gateways
   std::function<Result<std::vector<proto::RowLock>>(bool awaited)> row_locks = {};  // as LockContext's
   std::function<void()> note_effect = [] {};                                        // as sql::Session's
+  std::function<Result<Timestamp>()> snapshot = {};                                 // as sql::Session's
   /// Interrupts what one of them runs, or ends its connection. False: there is none of this process.
   std::function<bool(uint32_t process, bool ends)> signal = {};
   std::function<std::shared_ptr<const sql::Access>()> access = {};  // the roles; may be empty, and give nullptr: there are none

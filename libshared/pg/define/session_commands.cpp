@@ -44,7 +44,7 @@ Read set(const Node& node, const Reading&) {
   if (kind == "VAR_RESET_ALL") return ResetCommand{"all"};
   if (kind == "VAR_RESET") return ResetCommand{out.name};
   if (kind == "VAR_SET_CURRENT") return NoCommand{"SET"};
-  if (out.name == "TRANSACTION SNAPSHOT") return unsupported("SET TRANSACTION SNAPSHOT", "set ddb.as_of_system_time");
+  if (out.name == "TRANSACTION SNAPSHOT") return SetTransactionCommand{.modes = {}, .snapshot = setting_value(node)};
   if (kind == "VAR_SET_MULTI") return SetTransactionCommand{modes_of(node["args"]), out.name != "TRANSACTION"};
   if (kind == "VAR_SET_VALUE") out.value = setting_value(node);
   return out;

@@ -4,19 +4,17 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/translate/folding.hpp"
-#include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/rows.hpp"
-#include "sql/slt.hpp"
 
 namespace ddb::pg {
 
 namespace {
+
+using queries::LockingQuery;
 
 constexpr size_t lock_candidates_max = 100'000;  // that are looked at in a transaction that has changed their table
 constexpr size_t few_rows = 50;                  // are looked at first: mostly one of them is free
@@ -50,7 +48,7 @@ class LockCandidates final : public sql::RowSink {
 std::pair<size_t, std::span<const codec::Value>> wanted_of(std::span<const codec::Value> row, size_t key_size) {
   const auto number = [&](size_t back) { return std::get_if<int64_t>(&row[row.size() - back]); };
   const size_t offset = number(1) == nullptr ? 0 : static_cast<size_t>(std::max<int64_t>(*number(1), 0));
-  const size_t limit = number(2) == nullptr ? SIZE_MAX - offset : static_cast<size_t>(std::max<int64_t>(*number(2), 0));
+  const size_t limit = number(2) == nullptr || *number(2) < 0 ? SIZE_MAX - offset : static_cast<size_t>(*number(2));
   return {limit == 0 ? 0 : limit + offset, row.subspan(row.size() - 2 - key_size, key_size)};
 }
 
@@ -101,13 +99,6 @@ std::unexpected<SqlError> too_many(size_t most) {
   return refuse("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
 }
 
-/// The rows of a mere FOR UPDATE, if they are not named by their keys, and it can be told which they are. Else all that is looked at is locked.
-std::optional<LockingQuery> found_first(const std::string& text, const sql::Schema& known) {
-  auto query = LockingQuery::of(text, known, true);
-  return query && *query && !(*query)->by_key() && !Partition::find(known, (*query)->table().name) ? *std::move(query)
-                                                                                                   : std::nullopt;
-}
-
 }  // namespace
 
 Tag Locking::lock_tables(const LockCommand& command, bool alone) {
@@ -132,7 +123,11 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
                                            : "could not obtain lock on relation \"" + names[answer->at] + "\"");
     case TableLocks::Outcome::deadlock:
       return refuse("40P01", "deadlock detected", "Others wait for what this transaction has locked: run it again.");
-    case TableLocks::Outcome::interrupted: return std::unexpected(sql::to_sql_error({Code::failed, "interrupted", {}, {}}));
+    case TableLocks::Outcome::interrupted: {
+      SqlError error = sql::to_sql_error({Code::failed, "interrupted", {}, {}});
+      reword(error, state_.timed_out);
+      return std::unexpected(std::move(error));
+    }
   }
   connection_->lock_all_reads();
   return "LOCK TABLE";
@@ -142,22 +137,24 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
 SqlResult<bool> Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockMode mode) {
   const auto taken = connection_->lock_rows({&place, 1}, mode, false);
   if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
-  if (*taken || query.skips()) return *taken;
-  return refuse("55P03", "could not obtain lock on row in relation \"" + query.table().name + "\"");
+  if (*taken || query.wait == LockingQuery::Wait::skip) return *taken;
+  return refuse("55P03", "could not obtain lock on row in relation \"" + query.table + "\"");
 }
 
-/// The statement, about the rows that the query gets. Their keys come behind its parameters. Empty: it may wait, and they are too many to be named.
-SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::LockMode mode,
-                                            std::vector<sql::Parameter>& parameters) {
+/// Locks the rows that the query gets, and adds their keys to `parameters` and a condition on them to `conditions`. It adds nothing if the
+/// query may wait and they are too many.
+SqlResult<void> Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                                     Conditions& conditions) {
   const auto known = schemas_.with_temporaries();
-  const auto partition = query.table().id < temporary_ids ? Partition::find(*known, query.table().name) : std::nullopt;
-  const sql::Table& stored = partition ? *known->find_table(partition->parent) : query.table();
-  const size_t own = parameters.size();
-  const size_t size = query.key_size();
-  auto candidates = planner_.read(query.candidates());
-  if (!candidates) return std::unexpected(candidates.error());
-  auto check = planner_.read(query.check(own + 1));
-  if (!check) return std::unexpected(check.error());
+  const sql::Table* const table = known->find_table(query.table);
+  if (table == nullptr) return refuse("42P01", "relation \"" + query.table + "\" does not exist");
+  const auto partition = table->id < temporary_ids ? Partition::find(*known, query.table) : std::nullopt;
+  if (partition && query.wait == LockingQuery::Wait::block) return {};
+  const sql::Table& stored = partition ? *known->find_table(partition->parent) : *table;
+  const size_t own = parameters.size(), size = query.keys.size();
+  const std::string candidates = queries::with_conditions(query.candidates, conditions);
+  const std::string check =
+      queries::with_conditions(queries::with_conditions(query.check, conditions), {{query.mark, query.condition(1, own + 1)}});
 
   std::vector<sql::Parameter> keys;
   std::vector<Bytes> awaited;  // places, all of them
@@ -166,13 +163,13 @@ SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::Lock
   std::set<Bytes> seen;
   // The row may have changed since the candidates were read, until it was locked: it is read anew.
   const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
-    const auto [wanted, stored_key] = wanted_of(row, query.table().key_columns().size());
+    const auto [wanted, stored_key] = wanted_of(row, table->key_columns().size());
     const auto key = stored_key.last(size);
     if (found >= wanted) return false;
     const auto place = lock_key_of(stored, stored_key);
     if (!place) return std::unexpected(place.error());
     if (!seen.insert(*place).second) return true;
-    if (query.waits()) {
+    if (query.wait == LockingQuery::Wait::block) {
       if (++found > most) return false;
       awaited.push_back(*place);
       for (const codec::Value& value : key) keys.push_back({.name = {}, .value = value});
@@ -185,7 +182,7 @@ SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::Lock
     for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
     connection_->lock_reads(mode);
     AnyRowFound any;
-    if (auto done = connection_->execute((*check)->sql(), asked, any); !done) return std::unexpected(done.error());
+    if (auto done = connection_->execute(check, asked, any); !done) return std::unexpected(done.error());
     if (!any.found) return true;
     if (++found > most) return too_many(most);
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
@@ -195,13 +192,13 @@ SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::Lock
   // What the transaction itself has changed nobody else can see.
   const bool changed = connection_->has_changed(sql::row_prefix(stored)) ||
                        std::ranges::any_of(schemas_.temporary_tables(),
-                                           [&](const sql::Table& one) { return sql::same_name(one.name, query.table().name); });
-  auto scout = changed ? SqlResult<sql::Session*>{&connection_.session()} : connection_.open_scout((*candidates)->sql());
+                                           [&](const sql::Table& one) { return sql::same_name(one.name, query.table); });
+  auto scout = changed ? SqlResult<sql::Session*>{&connection_.session()} : connection_.open_scout(candidates);
   if (!scout) return std::unexpected(scout.error());
-  if (auto added = planner_.add_functions_for((*check)->sql()); !added) return std::unexpected(added.error());
+  if (auto added = planner_.add_functions_for(candidates); !added) return std::unexpected(added.error());
   std::vector<std::vector<codec::Value>> waiting;
   size_t looked_at = 0;
-  const size_t taken = sql::parameter_names(sql::parse_statement((*candidates)->sql())).size();
+  const size_t taken = sql::parameter_names(sql::parse_statement(candidates)).size();
   const auto look = [&](const std::string& text) -> SqlResult<bool> {  // false: there are enough
     LockCandidates sink{[&](std::span<const sql::ValueView> values) -> SqlResult<bool> {
       ++looked_at;
@@ -219,15 +216,15 @@ SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::Lock
     if (!done && !sink.stopped) return std::unexpected(done.error());
     return !sink.stopped;
   };
-  auto more = changed ? SqlResult<bool>{true} : look((*candidates)->sql() + few);
-  if (more && *more && (changed || looked_at >= few_rows)) more = look((*candidates)->sql());
+  auto more = changed ? SqlResult<bool>{true} : look(candidates + few);
+  if (more && *more && (changed || looked_at >= few_rows)) more = look(candidates);
   if (!more) return std::unexpected(more.error());
   for (const auto& row : waiting) {
     const auto next = take(row);
     if (!next) return std::unexpected(next.error());
     if (!*next) break;
   }
-  if (found > most) return std::string{};
+  if (found > most) return {};
   if (!awaited.empty()) {
     const auto locked = connection_->lock_rows(awaited, mode, true);
     if (!locked) {
@@ -237,18 +234,8 @@ SqlResult<std::string> Locking::choose_rows(const LockingQuery& query, env::Lock
     }
   }
   parameters.insert(parameters.end(), keys.begin(), keys.end());
-  return query.about(found, own + 1);
-}
-
-/// With names as the database has them.
-std::string Locking::named_whole(std::string_view statement) {
-  std::string text = folded(statement);
-  const auto schema = schemas_.with_temporaries();
-  const auto path = schemas_.search_path(*schema);
-  const bool twins = std::ranges::any_of(schema->tables, [](const auto& entry) { return sql::is_twin(entry.second.name); });
-  if (auto edits = path || twins ? qualified_names(text, *schema, path.value_or(std::vector<std::string>{})) : std::nullopt)
-    text = edits->apply();
-  return text;
+  conditions[query.mark] = query.condition(found, own + 1);
+  return {};
 }
 
 bool Locking::finds_rows_first(const Statement& statement) {
@@ -256,28 +243,22 @@ bool Locking::finds_rows_first(const Statement& statement) {
   if (statement.written.minds_locks) return true;
   if (!statement.locks()) return false;
   if (!transaction_.is_open()) return statement.kind == sql::StatementKind::select;  // only a transaction waits for locks
-  return transaction_.in_block() && found_first(named_whole(statement.text), *schemas_.with_temporaries());
+  return !statement.written.locking.empty();
 }
 
 Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   const auto once = [&]() -> Tag {
     std::vector<sql::Parameter> all{parameters.begin(), parameters.end()};
-    std::string text = named_whole(statement.text);
-    for (bool waits = false; !waits;) {
-      const auto known = schemas_.with_temporaries();
-      auto query = LockingQuery::of(text, *known);
-      if (!query) return std::unexpected(query.error());
-      if (!*query) query = found_first(text, *known), waits = true;
-      if (!*query) break;
-      auto chosen = choose_rows(**query, statement.written.lock_mode, all);
-      if (!chosen) return std::unexpected(chosen.error());
-      if (chosen->empty()) break;
-      text = *std::move(chosen);
+    Conditions conditions;
+    for (const LockingQuery& query : statement.written.locking) {
+      if (!statement.sql().contains(query.mark)) continue;  // the writer has read it twice, and kept the other translation
+      if (auto chosen = choose_rows(query, statement.written.lock_mode, all, conditions); !chosen)
+        return std::unexpected(chosen.error());
     }
-    const auto made = planner_.read(text);
-    if (!made) return std::unexpected(made.error());
-    const auto changing = ModifyingCte::of((*made)->sql());
-    return changing ? executor_.run_changing(*changing, all, rows, false) : executor_.run_sql(**made, all, rows, false);
+    const auto made = Statement::of(
+        statement.text, {.sql = queries::with_conditions(statement.sql(), conditions), .lock_mode = statement.written.lock_mode});
+    const auto changing = ModifyingCte::of(made->sql());
+    return changing ? executor_.run_changing(*changing, all, rows, false) : executor_.run_sql(*made, all, rows, false);
   };
   auto tag = executor_.atomically(alone, once, &rows);
   if (!tag) tag.error().position.reset();  // the client has not written the text that it is in

@@ -2,13 +2,12 @@
 // about them. SKIP LOCKED and NOWAIT lock them one by one.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "pg/execute/executor.hpp"
-#include "pg/translate/locking_query.hpp"
 
 namespace ddb::pg {
 
@@ -30,9 +29,11 @@ class Locking {
   Tag run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
 
  private:
-  SqlResult<std::string> choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters);
-  SqlResult<bool> lock_row(const LockingQuery& query, const Bytes& place, env::LockMode mode);
-  std::string named_whole(std::string_view statement);
+  using Conditions = std::map<std::string, std::string, std::less<>>;  // by the marks of the queries whose rows are chosen
+
+  SqlResult<void> choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                              Conditions& conditions);
+  SqlResult<bool> lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
 
   SessionState& state_;
   SqlConnection& connection_;

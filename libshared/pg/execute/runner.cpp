@@ -12,7 +12,8 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
     return std::unexpected(opened.error());
   monitor_.begin_statement(statement);
   connection_->lock_timeout(state_.settings.lock_timeout());
-  state_.locks.begin_statement(connection_->has_locks());
+  // It may lock rows before one of its functions waits for an advisory lock.
+  state_.locks.begin_statement(connection_->has_locks() || statement.locks() || changes_rows(statement));
   auto tag = timed([&] { return measure(statement, parameters, rows, alone); });
   if (!transaction_.is_open()) {
     notifications_.end_transaction(tag.has_value());

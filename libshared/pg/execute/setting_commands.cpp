@@ -42,7 +42,9 @@ Tag SettingCommands::set_transaction(const SetTransactionCommand& command) {
   if (!command.session) {
     if (!transaction_.in_block())
       return notices_.notice(Severity::warning, "25P01", "SET TRANSACTION can only be used in transaction blocks"), "SET";
-    if (auto applied = transaction_.apply(command.modes); !applied) return std::unexpected(applied.error());
+    if (auto applied = command.snapshot ? transaction_.import_snapshot(*command.snapshot) : transaction_.apply(command.modes);
+        !applied)
+      return std::unexpected(applied.error());
     return "SET";
   }
   if (read_only) (void)settings_.set("default_transaction_read_only", *read_only ? "on" : "off");

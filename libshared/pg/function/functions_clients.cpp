@@ -1,4 +1,5 @@
 // What clients ask about the server: who else is there, and what takes how much room.
+#include <algorithm>
 #include <array>
 
 #include "pg/catalog/catalog.hpp"
@@ -6,6 +7,7 @@
 #include "pg/catalog/values.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
 
@@ -40,6 +42,20 @@ void blocking_pids(const Call& call) {
   call.give(std::string_view{array_text(processes)});
 }
 
+/// For PostgreSQL's isolationtester: whether the session waits for one of the others.
+void session_is_blocked(const Call& call) {
+  const Array others = array_of(call.text(1));
+  const auto is_listed = [&](int64_t process) { return std::ranges::count(others, std::to_string(process)) > 0; };
+  call.give(int64_t{std::ranges::any_of(blocking(call.environment(), call.integer(0)), is_listed)});
+}
+
+/// The timestamp that the transaction reads at.
+void export_snapshot(const Call& call) {
+  const auto at = call.environment().snapshot();
+  if (!at) return call.fail(sql::to_sql_error(at.error()));
+  call.give(std::string_view{std::to_string(at->value)});
+}
+
 /// Ranges hold parts of several tables, and which has how much is not known here: a number is what monitoring can add up.
 void no_bytes(const Call& call) { call.give(int64_t{0}); }
 
@@ -65,6 +81,8 @@ constexpr std::array of_clients{
     Function{"inet_client_port", entry<unknown_port>},
     Function{"pg_stat_statements_reset", entry<reset_statements>},
     Function{"pg_blocking_pids", strict<blocking_pids>},
+    Function{"pg_isolation_test_session_is_blocked", strict<session_is_blocked>},
+    Function{"pg_export_snapshot", entry<export_snapshot>},
     Function{"pg_cancel_backend", strict<cancel>},
     Function{"pg_terminate_backend", strict<terminate>},
 };

@@ -626,6 +626,8 @@ constexpr std::string_view scalar_lines[]{
     "pg_cancel_backend(int4) bool",
     "pg_terminate_backend(int4, int8?) bool",
     "pg_blocking_pids(int4) int4[]",
+    "pg_isolation_test_session_is_blocked(int4, int4[]) bool",
+    "pg_export_snapshot() text",
     "pg_stat_statements_reset() text",
     "pg_advisory_lock(int8) text",
     "pg_advisory_lock(int4, int4) text",

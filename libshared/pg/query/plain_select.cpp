@@ -49,7 +49,11 @@ Select Writer::plain(const Node& node, Scope* outer) {
   Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   const std::string sources = from(node["fromClause"], scope);
   scope.results = &node["targetList"];
-  const std::string where = node["whereClause"] ? " WHERE " + condition(node["whereClause"], scope).sql : "";
+  std::string where;
+  if (const Node& filter = node["whereClause"])
+    where = " WHERE " + operand(condition(filter, scope), node["lockingClause"] ? Level::ands : Level::ors);
+  auto locking = begin_locking(node, scope);
+  if (locking) where += " " + locking->mark;
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
   const std::string rows = sources.empty() ? "" : " FROM " + sources;
   scope.needs_groups = std::ranges::any_of(node["groupClause"], [](const Node& item) { return item.is("GroupingSet"); });
@@ -64,6 +68,7 @@ Select Writer::plain(const Node& node, Scope* outer) {
     select = ranked(std::move(select), keys, partitions, "row_number", "= 1");
   if (node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") select = with_peers(node, std::move(select), keys, outer);
   sort(select, std::move(keys), outer);
+  if (locking) finish_locking(*std::move(locking), node, select, rows + where, outer);
   return select;
 }
 

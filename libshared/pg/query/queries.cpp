@@ -47,7 +47,7 @@ Select Writer::query(const Node& node, Scope* outer) {
   const Descent descent{*this};
   const size_t visible = commons_.size();
   const std::string parts = with(node["withClause"], outer);
-  note_locks(node["lockingClause"]);
+  note_locks(node);
   const bool is_one = !is_set_operation(node) && !node["valuesLists"];
   Select select = is_one ? plain(node, outer) : is_set_operation(node) ? set_operation(node, outer) : values(node, outer);
   if (!is_one) sort_results(node, select, outer);
@@ -82,11 +82,13 @@ std::string Writer::with(const Node& clause, Scope* outer) {
     std::string names;
     for (const Column& column : common.columns) append(names, column.sql);
     const std::string_view kept = part["ctematerialized"].text();
-    append(out, fmt::format("{}{} AS {}({})", common.sql_name, names.empty() ? "" : fmt::format("({})", names),
-                            kept == "CTEMaterializeAlways"  ? "MATERIALIZED "
-                            : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED "
-                                                            : "",
-                            select.text()));
+    common.changes = !part["ctequery"].is("SelectStmt");
+    common.definition = fmt::format("{}{} AS {}({})", common.sql_name, names.empty() ? "" : fmt::format("({})", names),
+                                    kept == "CTEMaterializeAlways"  ? "MATERIALIZED "
+                                    : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED "
+                                                                    : "",
+                                    select.text());
+    append(out, common.definition);
     // The rows of a part may be written out before another one changes them: see ModifyingCte.
     for (Column& column : common.columns) column.kind.is_copy = column.kind.is_copy || changes;
     commons_.push_back(std::move(common));

@@ -27,19 +27,6 @@ std::string Writer::new_alias(std::string_view wanted) {
                     : new_alias(fmt::format("{}_{}", wanted, count));
 }
 
-void Writer::note_locks(const Node& clauses) {
-  for (const Node& clause : clauses) {
-    const std::string_view strength = clause["strength"].text();
-    const env::LockMode mode = strength == "LCS_FORKEYSHARE"      ? env::LockMode::key_share
-                               : strength == "LCS_FORSHARE"       ? env::LockMode::share
-                               : strength == "LCS_FORNOKEYUPDATE" ? env::LockMode::no_key_update
-                                                                  : env::LockMode::update;
-    lock_mode_ = std::max(lock_mode_, mode);
-    minds_locks_ = minds_locks_ || clause["waitPolicy"].text() != "LockWaitBlock";
-    clause.skip();  // OF is for LockingQuery
-  }
-}
-
 Written Writer::statement(const Node& node) {
   const bool reads = node.is("SelectStmt");
   const bool calls = node.is("CallStmt");
@@ -72,6 +59,7 @@ Written Writer::statement(const Node& node) {
     if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;
     out.columns.push_back({std::move(target.name), std::move(target.value.kind)});
   }
+  out.locking = std::move(locking_);
   return out;
 }
 

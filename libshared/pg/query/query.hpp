@@ -13,6 +13,7 @@
 #include "env/kv.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/query/context.hpp"
+#include "pg/query/locking.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/query/scope.hpp"
 
@@ -25,6 +26,7 @@ struct Written {
   std::map<size_t, uint32_t> parameters = {};
   env::LockMode lock_mode = env::LockMode::none;  // the strongest of FOR UPDATE and its weaker forms
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
+  std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
   std::map<size_t, std::string> stars = {};
   bool is_call = false;  // CALL: it has no rows if `columns` is empty

@@ -58,6 +58,8 @@ class Writer {
     std::vector<Column> columns;  // their SQL has no alias yet
     size_t reads = 0;
     std::vector<const sql::Table*> tables = {};  // that it reads, as in tables_read_
+    std::string definition = {};                 // "name AS (...)"
+    bool changes = false;                        // it is INSERT, UPDATE or DELETE
   };
   /// While RETURNING is read.
   struct Returning {
@@ -93,7 +95,11 @@ class Writer {
   // query.cpp
   /// No two sources of a statement have the same, so a column cannot be mistaken for another wherever its SQL ends up.
   std::string new_alias(std::string_view wanted);
-  void note_locks(const Node& clauses);
+
+  // locking.cpp
+  void note_locks(const Node& select);
+  std::optional<LockingQuery> begin_locking(const Node& select, Scope& scope);
+  void finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows, Scope* outer);
 
   // expressions.cpp
   Value expression(const Node& node, Scope& scope);
@@ -275,6 +281,8 @@ class Writer {
   bool in_definition_ = false;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
+  std::vector<LockingQuery> locking_;
+  size_t lock_marks_ = 0;
   std::map<size_t, std::string> stars_;  // as Written has them
   size_t depth_ = 0;
   size_t steps_left_;  // some nodes are read twice, and nested ones would take for ever

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "sql/parse/sql_error.hpp"
@@ -114,6 +115,19 @@ SqlResult<void> Transaction::apply(const TransactionModes& modes) {
   if (modes.isolation.empty()) return {};
   if (auto set = state_.settings.set("transaction_isolation", modes.isolation); !set) return set;
   return connection_.isolate();
+}
+
+SqlResult<void> Transaction::import_snapshot(const std::string& id) {
+  if (ran_version_) return refuse("25001", "SET TRANSACTION SNAPSHOT must be called before any query");
+  if (state_.settings.isolation() == env::Isolation::read_committed)
+    return refuse("0A000", "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
+  if (id.empty() || !std::ranges::all_of(id, sql::is_digit))
+    return refuse("22023", "invalid snapshot identifier: \"" + id + "\"");
+  connection_->rollback();
+  if (auto begun = connection_->execute("BEGIN AS OF SYSTEM TIME '" + id + "'"); !begun)
+    return refuse("22023", "invalid snapshot identifier: \"" + id + "\"", begun.error().error.message);
+  note_statement();
+  return state_.settings.set("transaction_read_only", "on");
 }
 
 SqlResult<void> Transaction::start_block(const TransactionModes& modes) {

@@ -55,6 +55,8 @@ class Transaction {
   Tag end(const EndCommand& command);
   /// SET TRANSACTION.
   SqlResult<void> apply(const TransactionModes& modes);
+  /// SET TRANSACTION SNAPSHOT: the block reads at this timestamp, and cannot write. 0A000, 22023, 25001.
+  SqlResult<void> import_snapshot(const std::string& id);
   /// After the session has run SAVEPOINT, RELEASE or ROLLBACK TO.
   void follow_savepoint(const Statement& statement);
   /// A query or a change is about to run.

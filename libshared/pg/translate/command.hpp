@@ -41,7 +41,8 @@ struct SetCommand {
 };
 struct SetTransactionCommand {
   TransactionModes modes;
-  bool session = false;  // SESSION CHARACTERISTICS: of those to come
+  bool session = false;                      // SESSION CHARACTERISTICS: of those to come
+  std::optional<std::string> snapshot = {};  // instead of modes: what pg_export_snapshot() has returned
 };
 struct ShowCommand {
   std::string name;  // "all"

@@ -1,7 +1,6 @@
 // SELECT ... FOR UPDATE SKIP LOCKED and NOWAIT, between two clients.
 #include <doctest/doctest.h>
 
-#include "pg/translate/locking_query.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
@@ -145,4 +144,39 @@ TEST_CASE("what a session changes after its advisory lock was lost is refused on
     CHECK(rows(talk, "COMMIT").starts_with("E "));
     CHECK(rows(talk, "SELECT v FROM n") == "1");
   }
+}
+
+TEST_CASE("rows are chosen for each locking query of a statement, whatever its condition and its literals look like") {
+  TwoWorkers workers;
+  auto& [one, two] = workers;
+  one.sql("BEGIN; " + std::string{next_job});
+  CHECK(rows(two, "SELECT id FROM job WHERE prio = 1 OR id = 2 FOR UPDATE SKIP LOCKED") == "2");
+  CHECK(rows(two, "SELECT '/* locks 1 */' FROM job LIMIT 1 FOR UPDATE SKIP LOCKED") == "/* locks 1 */");
+  CHECK(rows(two, "SELECT (SELECT -j.id) AS n FROM job j ORDER BY n LIMIT 1 FOR UPDATE SKIP LOCKED") == "-2");
+  CHECK(rows(two,
+             "WITH a AS (SELECT id FROM job ORDER BY prio, id LIMIT 1 FOR UPDATE SKIP LOCKED) "
+             "SELECT id FROM job WHERE id NOT IN (SELECT id FROM a) FOR UPDATE SKIP LOCKED") == "2");
+  CHECK(rows(two, "SELECT id FROM job UNION SELECT 9 FOR UPDATE NOWAIT").starts_with("E 0A000"));
+  one.sql("ROLLBACK");
+  // It reads a column of the outer query, so it cannot run first.
+  CHECK(rows(two, "SELECT (SELECT id FROM job b WHERE b.prio < a.prio FOR UPDATE) FROM job a WHERE id = 1") == "3");
+}
+
+TEST_CASE("a block that imports a snapshot reads what the exporting one reads") {
+  TwoWorkers workers;
+  auto& [one, two] = workers;
+  const std::string begin = "BEGIN ISOLATION LEVEL REPEATABLE READ";
+  one.sql(begin);
+  const std::string import = "SET TRANSACTION SNAPSHOT '" + rows(one, "SELECT pg_export_snapshot()") + "'";
+  CHECK(does(two, "DELETE FROM job WHERE id = 1"));
+  CHECK(rows(one, "SELECT count(*) FROM job") == "3");
+  CHECK(does(two, begin + "; " + import));
+  CHECK(rows(two, "SELECT count(*) FROM job") == "3");
+  CHECK(rows(two, "DELETE FROM job").starts_with("E 25006"));
+  two.sql("ROLLBACK");
+  CHECK(rows(two, "SELECT count(*) FROM job") == "2");
+  CHECK(two.sql(begin + "; SELECT 1 FROM job; " + import).contains("E 25001 "));
+  CHECK(two.sql("ROLLBACK; BEGIN ISOLATION LEVEL READ COMMITTED; " + import).contains("E 0A000 "));
+  for (const std::string id : {"", "-1s", "9000000000000000000"})
+    CHECK(two.sql(("ROLLBACK; " + begin + "; SET TRANSACTION SNAPSHOT '").append(id) + "'").contains("E 22023 "));
 }

@@ -1,0 +1,154 @@
+#include "pg/query/locking.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/writer.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+constexpr std::string_view lock_mark_begin = "/* locks ";
+
+env::LockMode lock_mode_of(const Node& clause) {
+  const std::string_view strength = clause["strength"].text();
+  return strength == "LCS_FORKEYSHARE"      ? env::LockMode::key_share
+         : strength == "LCS_FORSHARE"       ? env::LockMode::share
+         : strength == "LCS_FORNOKEYUPDATE" ? env::LockMode::no_key_update
+                                            : env::LockMode::update;
+}
+
+bool never_waits(const Node& clause) { return clause["waitPolicy"].text() != "LockWaitBlock"; }
+
+/// Appends the names of those sources of a FROM that the clause is about. A function's may be empty.
+void add_locked_names(const Node& source, const Node& clause, std::vector<std::string_view>& names) {
+  if (source.is("JoinExpr"))
+    return add_locked_names(source["larg"], clause, names), add_locked_names(source["rarg"], clause, names);
+  const std::string_view name = source["alias"] ? source["alias"]["aliasname"].text() : source["relname"].text();
+  const auto is_it = [&](const Node& named) { return sql::same_name(named["relname"].text(), name); };
+  if (!clause["lockedRels"] || std::ranges::any_of(clause["lockedRels"], is_it)) names.push_back(name);
+}
+
+/// Whether the condition has `column = ...`.
+bool fixes_column(const Node& node, std::string_view column) {
+  const bool equals = node.is("A_Expr") && node["kind"].text().starts_with("AEXPR_OP") && node["name"].back().text() == "=";
+  if (equals && sql::same_name(node["lexpr"]["fields"].back().text(), column)) return true;
+  return std::ranges::any_of(node, [&](const Node& part) { return fixes_column(part, column); });
+}
+
+}  // namespace
+
+void Writer::note_locks(const Node& select) {
+  for (const Node& clause : select["lockingClause"]) {
+    lock_mode_ = std::max(lock_mode_, lock_mode_of(clause));
+    minds_locks_ = minds_locks_ || never_waits(clause);
+    if (never_waits(clause) && !select["fromClause"] && (select["larg"] || select["valuesLists"]))
+      stop("0A000", "FOR UPDATE is not allowed with UNION/INTERSECT/EXCEPT or VALUES");
+    clause.skip();
+  }
+}
+
+/// nullopt: the session locks the rows as it reads them. That is right for one that may wait, though it may lock more rows than it returns.
+std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& scope) {
+  const Node& clauses = select["lockingClause"];
+  if (!clauses || context_.view || context_.is_stored()) return std::nullopt;
+  const auto impatient = std::ranges::find_if(clauses, never_waits);
+  const bool waits = impatient == clauses.end(), skips = !waits && (*impatient)["waitPolicy"].text() == "LockWaitSkip";
+  const Node& clause = waits ? clauses.at(0) : *impatient;
+  const auto decline = [&](std::string_view what, std::string remedy) -> std::optional<LockingQuery> {
+    if (waits) return std::nullopt;
+    unsupported(fmt::format("{} with {}", what, skips ? "SKIP LOCKED" : "NOWAIT"), std::string_view::npos, std::move(remedy));
+  };
+  if (waits && (lock_mode_of(clause) < env::LockMode::no_key_update || clauses.size() > 1)) return std::nullopt;
+  if (std::ranges::count_if(clauses, never_waits) > 1)
+    return decline("more than one locking clause", "lock the rows of one table");
+  std::vector<std::string_view> names;
+  for (const Node& source : select["fromClause"]) add_locked_names(source, clause, names);
+  if (names.size() != 1)
+    return decline(names.empty() ? "locking what is not in FROM" : "locking rows of several tables",
+                   "name one table: FOR UPDATE OF t");
+  const Source* const source = scope.source(names.front()).second;
+  const auto stored = source == nullptr ? context_.schema.tables.end() : context_.schema.tables.find(source->table);
+  if (stored == context_.schema.tables.end())
+    return decline("locking rows of what is no table", "name the table: FOR UPDATE OF t");
+  if (std::ranges::any_of(commons_, &Common::changes) || returning_ != nullptr)
+    return decline("locking rows after a part of the statement has changed some", "lock the rows first");
+
+  const sql::Table& table = stored->second;
+  LockingQuery out{.table = table.name,
+                   .wait = waits   ? LockingQuery::Wait::block
+                           : skips ? LockingQuery::Wait::skip
+                                   : LockingQuery::Wait::fail,
+                   .has_where = bool{select["whereClause"]},
+                   .mark = fmt::format("{}{} */", lock_mark_begin, ++lock_marks_)};
+  if (table.prepends_tenant())
+    out.candidates = fmt::format("{}.{}", source->alias, sql_name(table.column(table.group->tenant)->name));
+  bool by_key = true;
+  for (const sql::KeyColumn& key : table.declared_key()) {
+    const sql::Column* const column = table.column(key.column);
+    out.keys.push_back(fmt::format("{}.{}", source->alias, column == nullptr ? "_rowid_" : sql_name(column->name)));
+    append(out.candidates, out.keys.back());
+    by_key = by_key && fixes_column(select["whereClause"], column == nullptr ? "rowid" : column->name);
+  }
+  if (waits && by_key) return std::nullopt;
+  return out;
+}
+
+/// `query.candidates`: the stored key. `rows`: its FROM and WHERE.
+void Writer::finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows, Scope* outer) {
+  const bool waits = query.wait == LockingQuery::Wait::block;
+  if (select.aggregates || select.windows || node["distinctClause"] || node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") {
+    if (waits) return;
+    stop("0A000", "FOR UPDATE is not allowed with GROUP BY, DISTINCT, window functions and WITH TIES");
+  }
+  if (waits && outer != nullptr && outer->is_read_by(select.body + select.order)) return;  // it cannot run by itself
+  std::string parts;
+  for (const Common& common : commons_) append(parts, common.definition);
+  if (!parts.empty()) parts = "WITH RECURSIVE " + parts + " ";
+  for (const char* const clause : {"limitCount", "limitOffset"})
+    append(query.candidates, node[clause] ? fmt::format("CAST({} AS INTEGER)", amount(node[clause], outer, "LIMIT").sql) : "-1");
+  const std::string results = select.by_position ? target_list(select.targets, select.names()) + ", " : "";
+  query.candidates = fmt::format("{}SELECT {}{}{}{}", parts, results, query.candidates, select.body, select.order);
+  query.check = fmt::format("{}SELECT 1{}", parts, rows);
+  locking_.push_back(std::move(query));
+}
+
+std::string LockingQuery::condition(size_t rows, size_t parameter) const {
+  std::string out;
+  for (size_t row = 0; row < rows; ++row) {
+    if (keys.size() == 1) {
+      append(out, fmt::format("?{}", parameter++));
+      continue;
+    }
+    for (size_t i = 0; i < keys.size(); ++i)
+      out += fmt::format("{}{} = ?{}", i > 0 ? " AND " : row > 0 ? " OR " : "", keys[i], parameter++);
+  }
+  if (rows == 0) out = "0";
+  else if (keys.size() == 1)
+    out = rows == 1 ? fmt::format("{} = {}", keys.front(), out) : fmt::format("{} IN ({})", keys.front(), out);
+  else if (rows > 1) out = "(" + out + ")";
+  return (has_where ? "AND " : "WHERE ") + out;
+}
+
+/// Only between tokens, because a literal may look like a mark.
+std::string with_conditions(std::string_view sql, const std::map<std::string, std::string, std::less<>>& by_mark) {
+  if (by_mark.empty()) return std::string{sql};
+  std::string out;
+  size_t copied = 0, behind = 0;
+  for (const sql::Token& token : sql::tokenize(sql)) {
+    const std::string_view gap = sql.substr(behind, token.offset - behind);
+    const size_t begin = gap.find(lock_mark_begin);
+    const auto found = begin == gap.npos ? by_mark.end() : by_mark.find(gap.substr(begin, gap.find("*/", begin) + 2 - begin));
+    if (found != by_mark.end()) {
+      out.append(sql, copied, behind + begin - copied).append(found->second);
+      copied = behind + begin + found->first.size();
+    }
+    behind = token.end();
+  }
+  return out.append(sql, copied);
+}
+
+}  // namespace ddb::pg::queries
