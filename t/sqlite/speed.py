@@ -1,6 +1,6 @@
 """Measures a SQLite file and an adopted one in turns, for ddb-performance(7).
 
-usage: ddb-sqlite run -- python3 speed.py DIRECTORY [SECONDS [ROUNDS]]
+usage: ddb-sqlite run -- python3 speed.py DIRECTORY [SECONDS [ROUNDS [WRITERS]]]
 
 DDB_ORACLE names the cluster. Prints the median, lowest and highest number of transactions per second.
 """
@@ -80,9 +80,9 @@ def create(path):
     return path
 
 
-def main(directory, seconds=3, rounds=3):
+def main(directory, seconds=3, rounds=3, writers="turns"):
     file, adopted = (create(os.path.join(directory, f"{name}{os.getpid()}.db")) for name in ("file", "adopted"))
-    subprocess.run(["ddb-sqlite", "adopt", adopted], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(["ddb-sqlite", "adopt", "--writers", writers, adopted], check=True, stdout=subprocess.DEVNULL)
     print("transaction", "processes", "file", "ddb", sep="\t")
     for transaction in read_by_key, one_row, one_row_immediate, thousand_rows:
         for processes in 1, 8:
