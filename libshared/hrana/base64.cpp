@@ -30,7 +30,8 @@ std::optional<Bytes> from_base64(std::string_view text) {
     const size_t digit = alphabet.find(c);
     if (digit == std::string_view::npos) return std::nullopt;
     pending = pending << 6 | static_cast<uint32_t>(digit);
-    if ((bits += 6) < 8) continue;
+    bits += 6;
+    if (bits < 8) continue;
     bits -= 8;
     out += static_cast<char>(pending >> bits);
   }

@@ -43,8 +43,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 std::vector<Bytes> fuzz::seeds() {
   const Bytes batch = R"("batch":{"steps":[{"stmt":{"sql":"BEGIN"}},{"stmt":{"sql_id":1},"condition":{"type":"and","conds":[)"
                       R"({"type":"ok","step":0},{"type":"not","cond":{"type":"is_autocommit"}}]}}]})";
-  return {R"({"baton":null,"requests":[{"type":"execute","stmt":{"sql":"SELECT ?","args":[{"type":"integer","value":"7"},)"
-          R"({"type":"float","value":1.5e3},{"type":"blob","base64":"AP8="}],"want_rows":false}},{"type":"close"}]})",
+  const Bytes values = R"([{"type":"integer","value":"7"},{"type":"float","value":1.5e3},{"type":"blob","base64":"AP8="}])";
+  return {R"({"baton":null,"requests":[{"type":"execute","stmt":{"sql":"SELECT ?","want_rows":false,"args":)" + values + "}}]}",
           R"({"requests":[{"type":"execute","stmt":{"sql":"SELECT :a","named_args":[{"name":"a","value":{"type":"null"}}]}}]})",
           R"({"requests":[{"type":"store_sql","sql_id":1,"sql":"\u00e9"},{"type":"close_sql","sql_id":1}]})",
           R"({"baton":"0-ab",)" + batch + "}", R"({"requests":[{"type":"batch",)" + batch + "}]}"};
