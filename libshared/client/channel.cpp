@@ -12,6 +12,8 @@ namespace {
 
 constexpr Instant never = Instant::max();
 constexpr size_t body_bytes_max = proto::frame_bytes_max - 64;  // a ClientRequest adds less than that
+constexpr size_t early_bytes_max = 1 << 10;  // SE5: a server takes only small frames before it has read the Hello
+constexpr size_t early_requests_max = 32;
 
 // A machine that is cut off acknowledges nothing, one that is merely busy does: so the first is left long before a request's time is up.
 constexpr Duration unanswered_max = std::chrono::milliseconds{700};
@@ -31,6 +33,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     Instant since{};
     Instant deadline = never;
     std::optional<proto::ClientRequest> unsent;  // waits for the link to come up
+    bool left_early = false;                     // a copy of it has left with the Hello
   };
   using Waiters = std::map<uint64_t, Waiting>;
 
@@ -43,7 +46,8 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
         loop, identity, address,
         net::PeerLink::Events{.up = [this](const proto::Hello& hello) { came_up(hello); },
                               .down = [this](const Error& reason) { went_down(reason); },
-                              .packet = [this](proto::Packet&& packet) { received(std::move(packet)); }},
+                              .packet = [this](proto::Packet&& packet) { received(std::move(packet)); },
+                              .greeting = [this] { return early_requests(); }},
         for_requests(options.link));
   }
 
@@ -70,6 +74,17 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return id;
   }
 
+  /// A request that a node may drop has no effect, so it need not wait a round trip for the Hello. Until that comes it counts as not sent.
+  std::vector<proto::Packet> early_requests() {
+    std::vector<proto::Packet> early;
+    for (auto& [id, waiting] : waiters) {
+      waiting.left_early = waiting.unsent && waiting.unsent->queueing.timeout_ms > 0 && waiting.unsent->body.size() <= early_bytes_max &&
+                           early.size() < early_requests_max;
+      if (waiting.left_early) early.emplace_back(*waiting.unsent);
+    }
+    return early;
+  }
+
   void came_up(const proto::Hello& hello) {
     const auto self = shared_from_this();
     heard = net::Loop::now();
@@ -77,7 +92,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     if (up) up(hello);
     for (auto& [id, waiting] : waiters)
       if (waiting.unsent) {
-        link->send(std::move(*waiting.unsent));
+        if (!waiting.left_early) link->send(std::move(*waiting.unsent));
         waiting.unsent.reset();
       }
   }

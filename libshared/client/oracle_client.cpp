@@ -56,6 +56,7 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
     Done<OracleReply> done;
     Instant deadline;
     bool changes = false;   // see changes_metadata
+    bool is_harmless = false;  // if it is carried out unknown to the caller
     bool in_doubt = false;  // an attempt was sent and not answered
     size_t attempts = 0;    // since the last pause
   };
@@ -251,10 +252,13 @@ void OracleClient::Impl::attempt(CallPtr call) {
   if (left <= Duration::zero()) return give_up(*call);
   ++call->attempts;
   Bytes body = call->body;
-  channel(leader).request(proto::oracle_range, std::move(body), std::min(left, options.attempt_timeout),
+  const Duration timeout = std::min(left, options.attempt_timeout);
+  const auto timeout_ms = static_cast<uint32_t>(std::chrono::ceil<std::chrono::milliseconds>(timeout).count());
+  const proto::Queueing queueing{.timeout_ms = call->is_harmless ? timeout_ms : 0};
+  channel(leader).request(proto::oracle_range, std::move(body), timeout,
                           [this, call = std::move(call), member = leader](Result<Bytes> reply) mutable {
                             answered(std::move(call), member, std::move(reply));
-                          });
+                          }, proto::Errand::goes_on, queueing);
 }
 
 void OracleClient::Impl::answered(CallPtr call, size_t member, Result<Bytes> body) {
@@ -501,6 +505,8 @@ env::Kv::Lately OracleClient::lately() const {
 void OracleClient::call(OracleRequest request, Done<OracleReply> done, Duration timeout) {
   auto call = std::make_shared<Impl::Call>();
   call->changes = changes_metadata(request);
+  // A lease that nobody knows of runs out.
+  call->is_harmless = std::holds_alternative<proto::MetaRangeRequest>(request) || std::holds_alternative<proto::LeaseGrantRequest>(request);
   call->body = codec::encode(request);
   call->done = std::move(done);
   call->deadline = net::Loop::now() + (timeout > Duration::zero() ? timeout : impl_->options.timeout);

@@ -20,6 +20,8 @@ namespace {
 constexpr size_t stack_bytes = 2 << 20;
 constexpr Duration poll = std::chrono::milliseconds{1};
 constexpr Duration clear_up_max = std::chrono::seconds{1};
+/// Between looks for a schema change that a watch has missed. A server may have hundreds of such programs, most of them idle.
+constexpr Duration embedded_refresh_interval = std::chrono::seconds{5};
 constexpr Duration look_interval = std::chrono::seconds{1};
 
 /// TL4 knows sessions by their numbers. Servers give their clients other ones.
@@ -54,6 +56,7 @@ Result<void> Gateway::run(std::function<Result<void>()> body) {
 sql::CatalogOptions Gateway::catalog_options() {
   sql::CatalogOptions options;
   options.address = address_;
+  if (is_embedded_) options.refresh_interval = embedded_refresh_interval;
   options.now = net::Loop::now;
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
@@ -89,6 +92,7 @@ Result<void> Gateway::open(const std::string& address, const std::string& databa
 }
 
 Result<std::shared_ptr<OpenDatabase>> Gateway::open_other(const std::string& database) {
+  is_embedded_ = true;
   if (!cluster_.ranges().loaded()) {
     cluster_.ranges().load([](const Result<void>&) {});  // the first read meets the error
     oracle_meta_.grant_ahead(static_cast<uint64_t>(sql::CatalogOptions{}.lease_ttl / std::chrono::milliseconds{1}));

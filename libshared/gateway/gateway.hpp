@@ -84,6 +84,7 @@ class Gateway {
   std::unique_ptr<OpenDatabase> main_;
   OtherDatabases others_;
   net::Timer looker_;
+  bool is_embedded_ = false;  // in a program that has called open_other()
   bool looking_ = false;  // a fiber is, after the others
 };
 

@@ -1,5 +1,6 @@
 #include "gateway/open_database.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "client/row_locks.hpp"
@@ -31,7 +32,7 @@ OpenDatabase::~OpenDatabase() = default;
 
 Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   sleep_ = options.sleep;
-  options.refresh_interval = rest_interval;
+  options.refresh_interval = std::max(options.refresh_interval, rest_interval);
   // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
   watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
     if (catalog_) catalog_->open_writers().look_soon();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/kv_client.hpp"
+#include "env/dropped.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::gateway {
@@ -65,8 +66,13 @@ void OtherDatabases::close_unused(Duration for_so_long) {
     at = open_.erase(at);
   }
   for (const Held& held : unused) {
+    // Most databases have dropped nothing, and this question leaves with the requests that close them.
+    const Bytes prefix = held.meta->outside(env::dropped_prefix);
+    const auto dropped = client::begin_wait<env::MetaRange>(room_.fibers, [&](client::Done<env::MetaRange> done) {
+      room_.cluster.oracle().range(prefix, prefix_end(prefix), std::move(done));
+    });
     held.database->close();
-    hand_over(held);
+    if (const auto listed = dropped(); !listed || !listed->entries.empty()) hand_over(held);
   }
 }
 

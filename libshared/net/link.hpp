@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "net/connection.hpp"
 
@@ -65,6 +66,8 @@ class PeerLink {
     std::function<void(const proto::Hello&)> up;
     std::function<void(const Error& reason)> down;  // after each `up`, and after each failed attempt
     std::function<void(proto::Packet&&)> packet;
+    /// The Hello is about to leave, and the peer's has not come. Returns small packets that leave with it, whoever the peer may be.
+    std::function<std::vector<proto::Packet>()> greeting{};
   };
 
   /// Dials at once. `identity` must outlive it. Destruction closes; it may happen within a callback.

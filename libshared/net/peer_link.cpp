@@ -34,6 +34,8 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
         Link::Events{.hello = [self = shared_from_this()](const proto::Hello& hello) { self->greeted(hello); },
                      .packet = [self = shared_from_this()](proto::Packet&& packet) { self->events.packet(std::move(packet)); },
                      .closed = [self = shared_from_this()](const Error& reason) { self->failed(reason); }});
+    if (!events.greeting) return;
+    for (proto::Packet& packet : events.greeting()) link->send(std::move(packet));
   }
 
   void greeted(const proto::Hello& hello) {
