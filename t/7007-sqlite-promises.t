@@ -28,6 +28,10 @@ test_expect_success 'seeded calls of the C interface end as on a file' '
 	test_cmp expected out
 '
 
+test_expect_success 'opening and a query take few messages' '
+	sqlite3 counted.db VACUUM && ddb-sqlite adopt counted.db && ddb-sqlite run -- $python "$top/t/sqlite/messages.py" counted.db
+'
+
 test_expect_success 'writers take turns' '
 	sqlite3 turns.db VACUUM && ddb-sqlite adopt turns.db && ddb-sqlite run -- $python "$top/t/sqlite/writers.py" turns.db
 '

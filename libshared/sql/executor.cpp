@@ -400,7 +400,7 @@ Result<void> Executor::roll_back_temporary(std::string_view name) {
 
 Result<int64_t> Executor::number(std::string_view name, bool locks) {
   DatabaseNumbers numbers = catalog_.numbers();
-  const auto value = numbers.get(name, txn_->reader(), locks && !txn_->only_reads());
+  const auto value = numbers.get(name, txn_->reader(), locks && !txn_->only_reads(), one_statement_ && txn_->is_untouched());
   if (!value) return std::unexpected(value.error());
   if (!value->is_copied && !is_read_only()) (void)numbers.publish(name);
   return value->number;

@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "cli/settings.hpp"
-#include "codec/key.hpp"
+#include "gateway/database_lock.hpp"
 #include "net/keys.hpp"
 
 namespace ddb::sqlite {
@@ -18,9 +18,6 @@ namespace {
 constexpr Duration farewell_max = std::chrono::seconds{1};
 constexpr Duration look_up_interval = std::chrono::seconds{1};
 constexpr size_t databases_kept = 64;  // beyond, closed ones are forgotten
-
-/// Of codec::system_table: keys that are locked, and never written.
-constexpr uint64_t database_locks = 3;
 
 std::atomic<unsigned> forks = 0;
 
@@ -153,14 +150,7 @@ Result<Writers> ClusterClient::writers(const Seat& seat) {
 
 Result<std::unique_ptr<env::KvTxn>> ClusterClient::lock_database(const std::string& database, Duration wait,
                                                                  const std::atomic<bool>& interrupted) {
-  Bytes key;
-  codec::append_key_prefix(key, codec::system_table, database_locks);
-  codec::append_key_part(key, std::string_view{database});
-  auto holder = gateway_.kv().begin({.interrupted = &interrupted});
-  if (!holder) return holder;
-  (*holder)->lock_timeout(wait);
-  if (auto locked = (*holder)->lock({&key, 1}, env::LockMode::update); !locked) return std::unexpected(locked.error());
-  return holder;
+  return gateway::lock_database(gateway_.kv(), database, wait, interrupted);
 }
 
 bool ClusterClient::is_inherited() const { return forks_ != forks; }

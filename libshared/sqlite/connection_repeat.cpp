@@ -27,6 +27,16 @@ bool ends_work(std::string_view sql) {
   return kind == commit || kind == release || kind == rollback || kind == rollback_to;
 }
 
+uint64_t digest_of_run(std::string_view sql, std::span<const sql::Parameter> parameters) {
+  uint64_t digest = mix(0, sql);
+  for (const sql::Parameter& parameter : parameters) {
+    if (const auto* number = std::get_if<int64_t>(&parameter.value)) digest = mix(digest, static_cast<uint64_t>(*number));
+    if (const auto* text = std::get_if<std::string>(&parameter.value)) digest = mix(digest, *text);
+    if (const auto* blob = std::get_if<codec::Blob>(&parameter.value)) digest = mix(digest, std::string_view{blob->bytes});
+  }
+  return digest;
+}
+
 /// Applies the program's limits on values for a scope. They do not hold for the SQL with which the session prepares its connection.
 class ValueLimits {
  public:
@@ -171,7 +181,10 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   if (const auto about = limits.empty() ? std::unexpected(sql::SqlError{}) : session.describe(request.sql)) {
     if (about->kind == sql::StatementKind::select || changes_rows(about->kind)) limited.emplace(inner_, limits);
   }
+  if (request.effect == Effect::queries && !session.in_transaction())
+    seat_.kv->prefetch.emplace(seat_.shared->known_reads, home_->fibers(), digest_of_run(request.sql, request.parameters));
   Ran result = history_.run(session, request.sql, request.parameters, answer);
+  seat_.kv->prefetch.reset();
   only_looks = false;
   // As in SQLite, an INSERT that fails has set it, too.
   const bool has_inserted = result ? changes_rows(result->kind) : !is_passing(result.error());

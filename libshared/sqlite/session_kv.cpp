@@ -11,7 +11,8 @@ class SessionKv::Txn final : public env::KvTxn {
   using Values = Result<std::vector<std::optional<Bytes>>>;
   using Value = Result<std::optional<Bytes>>;
 
-  Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn) : owner_{owner}, txn_{std::move(txn)} {}
+  Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn, bool reads_past)
+      : owner_{owner}, txn_{std::move(txn)}, reads_past_{reads_past} {}
   ~Txn() override {
     if (is_open()) owner_.open_ = nullptr;
   }
@@ -29,8 +30,9 @@ class SessionKv::Txn final : public env::KvTxn {
     return {};
   }
 
-  Values get(std::span<const Bytes> keys) override { return noted(keys, txn_->get(keys), env::LockMode::none); }
+  Values get(std::span<const Bytes> keys) override { return get_columns(keys, {}); }
   Values get_columns(std::span<const Bytes> keys, const Bytes& select) override {
+    if (prefetches()) return fetch<Values::value_type>(GetRequest{{keys.begin(), keys.end()}, select});
     return noted(keys, txn_->get_columns(keys, select), env::LockMode::none);
   }
   Values lock(std::span<const Bytes> keys, env::Lock how) override { return noted(keys, txn_->lock(keys, how), how); }
@@ -41,6 +43,7 @@ class SessionKv::Txn final : public env::KvTxn {
   }
   Value get_now(const Bytes& key) override { return txn_->get_now(key); }  // only outside of a transaction
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
+    if (prefetches()) return fetch<env::ScanPage>(request);
     auto page = txn_->scan(request);
     if (page) note(request.span, request.reverse);
     return page;
@@ -73,7 +76,9 @@ class SessionKv::Txn final : public env::KvTxn {
   env::LockMark lock_mark() const override { return txn_->lock_mark(); }
   env::HeldLocks pass_locks() override { return txn_->pass_locks(); }
   void read_anew() override { txn_->read_anew(); }
-  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override { return txn_->read_batch(request); }
+  Result<env::BatchPage> read_batch(const env::BatchRequest& request) override {
+    return prefetches() ? fetch<env::BatchPage>(request) : txn_->read_batch(request);
+  }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
   void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
@@ -84,6 +89,13 @@ class SessionKv::Txn final : public env::KvTxn {
   bool is_open() const { return owner_.open_ == this; }
   bool has_read() const { return !std::holds_alternative<std::monostate>(first_read_); }
 
+  bool prefetches() const { return owner_.prefetch && is_open() && !reads_past_; }
+
+  template <class T>
+  Result<T> fetch(ReadRequest request) {
+    auto result = owner_.prefetch->read(*txn_, std::move(request));
+    return result ? Result<T>{std::get<T>(*std::move(result))} : std::unexpected(std::move(result.error()));
+  }
   Values noted(std::span<const Bytes> keys, Values values, env::Lock how) {
     for (size_t i = 0; values && i < keys.size(); ++i) note(keys[i], (*values)[i].has_value(), how);
     return values;
@@ -99,13 +111,14 @@ class SessionKv::Txn final : public env::KvTxn {
 
   SessionKv& owner_;
   const std::unique_ptr<env::KvTxn> txn_;
+  const bool reads_past_;
   std::variant<std::monostate, Bytes, env::ScanRequest> first_read_;
 };
 
 Result<std::unique_ptr<env::KvTxn>> SessionKv::begin(const env::TxnOptions& options) {
   auto begun = kv_.begin(options);
   if (!begun) return begun;
-  auto txn = std::make_unique<Txn>(*this, *std::move(begun));
+  auto txn = std::make_unique<Txn>(*this, *std::move(begun), static_cast<bool>(options.read_ts));
   if (options.lease != nullptr) open_ = txn.get();  // only statements run under the schema's lease
   return txn;
 }

@@ -3,11 +3,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "env/kv.hpp"
+#include "sqlite/prefetch.hpp"
 
 namespace ddb::sqlite {
 
@@ -33,6 +35,8 @@ class SessionKv final : public env::Kv {
   /// Moves that to the present. Errors: conflict if something that it has read has changed; those of a read.
   Result<void> move_to_present();
 
+  /// While a query runs outside of a transaction, its reads go through this.
+  std::optional<Prefetch> prefetch;
   /// Called with the timestamp of each commit that writes.
   std::function<void(Timestamp)> on_commit;
 

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "gateway/open_database.hpp"
+#include "sqlite/prefetch.hpp"
 #include "sqlite/writers.hpp"
 
 namespace ddb::sqlite {
@@ -25,6 +26,7 @@ struct SharedDatabase {
   std::thread::id first_writer{};
   bool has_other_writers = false;       // threads besides the first
   std::set<uint64_t> begins_readers{};  // digests of first queries whose last transaction did not write
+  KnownReads known_reads{};
 };
 
 }  // namespace ddb::sqlite

@@ -91,13 +91,18 @@ Result<DatabaseNumbers::Setting> DatabaseNumbers::setting(std::string_view name)
   return Setting{*number, entry->mod_revision, *direct};
 }
 
-Result<DatabaseNumbers::Value> DatabaseNumbers::get(std::string_view name, Reader& reader, bool locks) {
+Result<DatabaseNumbers::Value> DatabaseNumbers::get(std::string_view name, Reader& reader, bool locks, bool alone) {
   const Bytes at = key(name);
-  const auto stored = locks ? reader.get_locked({&at, 1}, {env::LockMode::update, env::LockMode::update}) : reader.get({&at, 1});
+  const auto get_locked = [&]() -> Result<std::optional<Bytes>> {
+    auto values = reader.get_locked({&at, 1}, {env::LockMode::update, env::LockMode::update});
+    if (!values) return std::unexpected(values.error());
+    return std::move(values->front());
+  };
+  const auto stored = locks ? get_locked() : alone ? reader.get_now(at) : reader.get(at);
   if (!stored) return std::unexpected(stored.error());
   const auto known = setting(name);
   if (!known) return std::unexpected(known.error());
-  const auto number = known->with(stored->front(), name);
+  const auto number = known->with(*stored, name);
   if (!number) return std::unexpected(number.error());
   return Value{*number, *number == known->number || reader.own().find(at) != nullptr};
 }

@@ -37,8 +37,8 @@ class DatabaseNumbers {
     int64_t number = 0;     // zero until it is set
     bool is_copied = true;  // otherwise publish() may have something to do
   };
-  /// As the transaction sees it. `locks`: others cannot set it until the transaction ends.
-  Result<Value> get(std::string_view name, Reader& reader, bool locks);
+  /// As the transaction sees it. `locks`: others cannot set it until the transaction ends. `alone`: as Reader::get_now().
+  Result<Value> get(std::string_view name, Reader& reader, bool locks, bool alone = false);
   /// Waits for other transactions that have set it.
   Result<void> set(std::string_view name, int64_t number, Reader& reader, WriteBuffer& buffer);
   /// Copies what is committed to the metadata: after a commit, and whenever a reader finds that this was left undone.
