@@ -8,6 +8,7 @@
 #include "codec/archive.hpp"
 #include "codec/pack.hpp"
 #include "proto/overload.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::gateway {
@@ -454,6 +455,13 @@ Result<void> ReplyRows::row(std::span<const sql::ValueView> values) {
   if (rows_.size() <= reply_bytes_max) return {};
   return fail(Code::too_long, fmt::format("the rows exceed the {} MiB of one reply", reply_bytes_max >> 20),
               "read them in parts, with LIMIT and a key to go on from");
+}
+
+sql::SqlError ReplyRows::explain(sql::SqlError error, std::string_view text) const {
+  if (rows_.size() <= reply_bytes_max || sql::parse_statement(text).head.kind == sql::StatementKind::select) return error;
+  error.error.message = "the change has been made, but " + error.error.message;
+  error.error.hint = "do not repeat it; the method stream returns any number of rows";
+  return error;
 }
 
 Bytes ReplyRows::encode(uint32_t id, const sql::StatementResult& result) const {

@@ -115,6 +115,8 @@ class ReplyRows : public sql::RowSink {
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
   /// too_long: the rows exceed reply_bytes_max.
   Result<void> row(std::span<const sql::ValueView> values) override;
+  /// The error to report for the statement `text`, which has failed so. A change returns its rows after it has had its effect.
+  sql::SqlError explain(sql::SqlError error, std::string_view text) const;
   /// [1, id, nil, {columns, types, rows, changes, last_insert_rowid, tag}]
   Bytes encode(uint32_t id, const sql::StatementResult& result) const;
 

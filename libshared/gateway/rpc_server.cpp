@@ -260,7 +260,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     ReplyRows rows;
     const auto result = execute(call, rows);
     if (!result) ++server_.errors;
-    answer(request.id, [&](uint32_t id) { return result ? rows.encode(id, *result) : encode_error(id, result.error()); });
+    answer(request.id, [&](uint32_t id) { return result ? rows.encode(id, *result) : encode_error(id, rows.explain(result.error(), call.sql)); });
   }
 
   void stream(uint32_t id, const ExecuteCall& call) {

@@ -224,6 +224,9 @@ TEST_CASE("a reply has a limit, and says how to stay below it") {
   REQUIRE_FALSE(added);
   CHECK(added.error().code == Code::too_long);
   CHECK(added.error().hint.find("LIMIT") != std::string::npos);
+  const sql::SqlError error{added.error(), {}, {}};
+  CHECK(rows.explain(error, "SELECT x FROM t").error.message == added.error().message);
+  CHECK(rows.explain(error, "DELETE FROM t RETURNING x").error.message.starts_with("the change has been made"));
 }
 
 TEST_CASE("an error tells what, where and what to do") {
