@@ -46,13 +46,15 @@ class Executor::RowByRow {
 
   SqlResult<int64_t> run() {
     const bool acted = std::exchange(e_.now_.defers_actions, true);
-    const auto done = change_.event == Event::insert && !plan_.source_calls ? insert_all() : each_row();
+    const auto done = change_.event == Event::insert && !interleaves() ? insert_all() : each_row();
     e_.leave_stage();
     e_.now_.defers_actions = acted;
     return done ? SqlResult<int64_t>{changed_} : std::unexpected(done.error());
   }
 
  private:
+  /// Rows are written while the source runs. A scan of a temporary table would come to them, because it has no snapshot.
+  bool interleaves() const { return plan_.source_calls && !plan_.reads_temporary && change_.target != Target::temporary; }
   bool is_stored() const { return change_.target == Target::table; }
   SqlResult<void> checked(Result<void> result) const {
     return result ? SqlResult<void>{} : std::unexpected(e_.in_words(std::move(result.error())));
@@ -99,7 +101,7 @@ class Executor::RowByRow {
   SqlResult<void> each_row() {
     const bool locks = is_stored() && change_.event != Event::insert;
     const Restore rests{e_.now_.rests, e_.now_.rests && !locks && !plan_.claims};
-    if (plan_.source_calls)
+    if (interleaves())
       return scan([&](Values row) -> SqlResult<void> {
         const Aside aside{e_};
         auto done = locks ? lock({&stored_key(row), 1}) : SqlResult<void>{};
