@@ -140,7 +140,9 @@ Result<std::shared_ptr<const ListRows>> Executor::sequences() {
     if (!table.autoincrement || (unseen && unseen->contains(to_lower(table.name)))) continue;
     const auto last = catalog_.row_ids().last(id);
     if (!last) return std::unexpected(last.error());
-    if (*last) rows.push_back({table.name, **last});
+    const auto own = lowered.find(id);
+    const auto shown = own != lowered.end() && own->second.last == *last ? own->second.wanted : *last;
+    if (shown) rows.push_back({table.name, *shown});
   }
   return list_of(std::move(rows));
 }
@@ -165,6 +167,9 @@ Result<void> Executor::open() {
   read_tables_.emplace(db_.get(), [this] { return hidden(); });
   optimizer_ = std::make_unique<Optimizer>(db_.get(), *read_tables_, temporary_, catalog_.statistics());
   DDB_ASSERT(register_list_table(db_.get(), "$sequence", "name, seq", [this] { return sequences(); }) == SQLITE_OK);
+  DDB_ASSERT(register_list_table(db_.get(), std::string{TemporaryTriggers::schema_table}, "type TEXT, name TEXT, tbl_name TEXT, rootpage INT, sql TEXT",
+                                 [this] { return temporary_schema(); }) == SQLITE_OK);
+  read_tables_->provide_by(options_.provide_table);
   DDB_ASSERT(add_generate_series(db_.get()) == SQLITE_OK);
   if (auto added = add_pragma_tables(*this); !added) return added;
   read_tables_->yield_by([this]() -> Result<void> {
@@ -273,12 +278,14 @@ Result<void> Executor::install(std::shared_ptr<const Schema> schema) {
     if (auto cleared = clear_main(); !cleared) return cleared;
   }
   const auto before = std::exchange(schema_, std::move(schema));  // what follows refers to the new one, even when it fails
+  const auto fitted = temporary_.used() ? temporary_.triggers().fit(schema_) : Result<void>{};
   forget_plans();
+  if (!fitted) return fitted;
   if (routines_ != nullptr) routines_->use_schema(db_.get(), *schema_);
   sequences_.use_schema(schema_.get());
-  if (auto used = stages_.use_schema(*schema_); !used) return used;
+  if (auto used = stages_.use_schema(planner_.schema()); !used) return used;
   if (auto used = read_tables_->use_schema(schema_); !used) return used;
-  checks_.use_schema(*schema_);
+  checks_.use_schema(planner_.schema());
   deferred_unique_.use_schema(*schema_);
   installed_ = true;
   return {};
@@ -339,7 +346,7 @@ Result<void> Executor::clear_main() {
   stages_.forget();
   read_tables_->forget_views();
   std::string drops;
-  const auto objects = Query::prepare(db_.get(), "SELECT type, name FROM main.sqlite_schema WHERE type <> 'index' AND name NOT LIKE 'sqlite!_%' ESCAPE '!'");
+  const auto objects = Query::prepare(db_.get(), "SELECT type, name FROM main.sqlite_schema WHERE type <> 'index' AND name NOT LIKE 'sqlite!_%' ESCAPE '!' AND name <> '$triggers'");
   if (!objects) return std::unexpected(objects.error());
   while (objects->step() == SQLITE_ROW) {
     drops += "DROP " + objects->text(0) + " IF EXISTS main." + quote_name(objects->text(1)) + ";";
@@ -533,8 +540,8 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
 }
 
 SqlResult<std::shared_ptr<Plan>> Executor::make_plan(const ParsedStatement& s) {
-  if (auto may = s.head.kind != StatementKind::select && (is_writing_ || in_stage_) && is_nested() ? may_write_within() : SqlResult<void>{}; !may)
-    return std::unexpected(may.error());
+  const bool needs_stage = s.head.kind != StatementKind::select && (is_writing_ || in_stage_) && is_nested() && !changes_shadow_table(s);
+  if (auto may = needs_stage ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   if (auto may = permits(s); !may) return make_secured_plan(s, std::move(may.error()));
   const bool outer_joins = planner_.may_join_outer(s);
   read_tables_->expect_outer_joins(outer_joins);
@@ -674,7 +681,7 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
   read_tables_->expect_other_values(bound->plan->reads_temporary || bound->plan->temporary);
   const env::LockMode locks = std::exchange(next_locks_, env::LockMode::none);
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
-  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change(*bound, check_unique)
+  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change_with_temporary_triggers(*bound, check_unique)
                  : plan.calls ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
   read_tables_->lock_rows(env::LockMode::none);
   if (!waits() && !is_nested()) read_tables_->end_statement();
@@ -922,7 +929,7 @@ Result<std::shared_ptr<Plan>> Executor::plan_action(const ForeignKeyChecks::Chan
   plan->main = *std::move(main);
   plan->load = *std::move(load);
   plan->table = change.child.id;
-  plan->in_pieces = change.set.empty() && schema_->triggers_of(change.child.name).empty();
+  plan->in_pieces = change.set.empty() && planner_.schema().triggers_of(change.child.name).empty();
   if (!within && actions_.size() > actions_max) actions_.clear();
   actions_.emplace(text, plan);
   return plan;

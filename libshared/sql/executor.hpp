@@ -190,6 +190,9 @@ class Executor {
   /// A statement runs, so another one is nested in it (write/routines.hpp).
   bool is_running() const { return !running_.empty(); }
   SqlResult<Session::Description> describe_within(std::string_view sql, Session::Description description);
+  /// For a module that a trigger has called (executor_modules.cpp).
+  bool changes_shadow_table(const ParsedStatement& s) const;
+  SqlResult<StatementResult> change_shadow_table(std::string_view sql, std::span<const Parameter> parameters);
   /// Its transaction stays open behind it.
   void stay_open() { one_statement_ = false; }
   /// The next nested statement reads at a time of its own.
@@ -255,6 +258,12 @@ class Executor {
     int64_t last_insert_rowid = 0;
   };
   Counters counters;
+  /// A counter of sqlite_sequence that the session has deleted, or set back. It counts from the highest rowid instead, if that is higher.
+  struct Lowered {
+    std::optional<int64_t> wanted;  // nullopt: its row is deleted
+    int64_t last = 0;               // what it is at; once it has moved on, this is void
+  };
+  std::map<uint64_t, Lowered> lowered;  // by table
 
  private:
   struct Waiting {
@@ -362,6 +371,8 @@ class Executor {
   int64_t changed_so_far() const;
   void count(const SqlResult<int64_t>& changed, const SqlResult<void>& finished);
   SqlResult<Outcome> change_temporary(const Bound& bound);
+  SqlResult<Outcome> change_with_temporary_triggers(const Bound& bound, bool check_unique);
+  Result<std::shared_ptr<const ListRows>> temporary_schema();  // as sqlite_temp_schema shows it
   SqlResult<void> keep_temporary(const Plan& plan);
   SqlResult<int64_t> on_stage(const Bound& bound, std::vector<std::vector<Value>>& rows);
   SqlResult<int64_t> row_by_row(const Bound& bound, std::vector<std::vector<Value>>& rows);

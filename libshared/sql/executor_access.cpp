@@ -19,6 +19,7 @@ const Access no_access;
 void Executor::act_as(uint64_t role) {
   role_ = role;
   planner_.plan_for(role);
+  temporary_.triggers().allow(role == everybody && !options_.temporary_keys);
   sequences_.ask_before([this](const Table& sequence, SequenceFunctions::Use use) -> Result<void> {
     if (is_read_only()) return std::unexpected(read_only_session().error);
     if (use == SequenceFunctions::Use::draw_owned) return {};

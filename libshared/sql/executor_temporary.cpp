@@ -67,6 +67,8 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   if (plan.tag == "CREATE TABLE") temporary_.note_made(newest);
   if (plan.kind >= StatementKind::create) {
     forget_plans();
+    if (temporary_.triggers().has_changed(*schema_)) installed_ = false;
+    if (auto installed = install(schema_); !installed) return std::unexpected(to_sql_error(installed.error()));
   } else {
     counters.changes = *ran;
     counters.total_changes += sqlite3_total_changes64(db_.get()) - total_before;
@@ -76,6 +78,38 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   outcome.result = {plan.kind, plan.tag, outcome.rows.size(), changes, counters.last_insert_rowid};
   outcome.columns = plan.columns;
   return outcome;
+}
+
+/// Such triggers change temporary tables in the runs of stages, which must keep these changes, and a failure must undo them.
+SqlResult<Outcome> Executor::change_with_temporary_triggers(const Bound& bound, bool check_unique) {
+  if (!temporary_.triggers().any()) return change(bound, check_unique);
+  auto ready = temporary_.use(txn_->savepoint_names());
+  if (ready) ready = db_.run("SAVEPOINT \"$triggers\"");
+  if (!ready) return std::unexpected(to_sql_error(ready.error()));
+  read_tables_->expect_other_values(true);
+  const bool kept = stages_.keep_temporary(true);
+  auto outcome = change(bound, check_unique);
+  stages_.keep_temporary(kept);
+  if (!txn_ || transaction_lost_) return outcome;
+  const bool keeps = outcome || kept_changes_;
+  const auto end = [&] { return db_.run(keeps ? "RELEASE \"$triggers\"" : "ROLLBACK TO \"$triggers\"; RELEASE \"$triggers\""); };
+  const bool ended = end() || end();  // the first may meet an interrupt
+  DDB_ASSERT(ended);
+  if (keeps) return outcome;
+  installed_ = false;  // stages that the statement has made are gone
+  if (!install(schema_)) transaction_lost_ = true, rollback();
+  return outcome;
+}
+
+Result<std::shared_ptr<const ListRows>> Executor::temporary_schema() {
+  const auto query = Query::prepare(db_.get(), temporary_.triggers().schema_query());
+  if (!query) return std::unexpected(query.error());
+  ListRows rows;
+  while (query->step() == SQLITE_ROW) {
+    auto& row = rows.emplace_back();
+    for (int i = 0; i < query->columns(); ++i) row.push_back(codec::to_owned(query->column(i)));
+  }
+  return list_of(std::move(rows));
 }
 
 }  // namespace ddb::sql

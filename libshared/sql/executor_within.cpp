@@ -16,7 +16,8 @@ std::unexpected<SqlError> not_within(std::string message, std::string hint) {
 }
 
 SqlResult<void> check_is_query(const Executor& executor, std::string_view sql) {
-  if (executor.is_running() && parse_statement(sql).head.kind == StatementKind::select) return {};
+  const ParsedStatement s = parse_statement(sql);
+  if (executor.is_running() && (s.head.kind == StatementKind::select || executor.changes_shadow_table(s))) return {};
   return refuse("a function can only run queries on the connection that calls it", Code::refused);
 }
 
@@ -30,7 +31,8 @@ SqlResult<Session::Description> Session::describe_within(std::string_view sql) {
 
 SqlResult<StatementResult> Session::query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink) {
   const auto may = describe_within(sql);
-  return may ? execute(sql, parameters, sink) : std::unexpected(may.error());
+  if (!may) return std::unexpected(may.error());
+  return may->kind == StatementKind::select ? execute(sql, parameters, sink) : impl_->executor.change_shadow_table(sql, parameters);
 }
 
 bool Session::is_running() const { return impl_ && impl_->executor.is_running(); }

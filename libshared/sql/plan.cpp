@@ -63,7 +63,8 @@ bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || ha
 
 }  // namespace
 
-void Planner::use_schema(const Schema& schema) {
+void Planner::use_schema(const Schema& stored) {
+  const Schema& schema = temporary_.triggers().over(stored);
   by_text_.clear();
   kept_.clear();
   schema_ = &schema;
@@ -197,7 +198,13 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
                       head.kind == StatementKind::erase;
   if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) return make_temporary(s);
   if (!change || dml.target.empty()) return make_select(s);
-  if (temporary_.owns(dml.schema, dml.table)) return s.head.kind == StatementKind::explain ? make_select(s) : make_temporary(s);
+  const auto& hosts = temporary_.triggers().temporary_hosts();
+  for (const std::string& host : hosts)
+    if (auto ready = stages_.prepare(host, true); !ready) return std::unexpected(to_sql_error(ready.error()));
+  if (temporary_.owns(dml.schema, dml.table)) {
+    if (s.head.kind == StatementKind::explain) return make_select(s);
+    return hosts.empty() ? make_temporary(s) : make_on_view(s, head, dml.table);
+  }
   if (const Table* table = schema_->find_table(dml.table)) {
     const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_);
     if (!changed) return std::unexpected(changed.error());
@@ -284,6 +291,7 @@ bool Planner::is_decimal(const ParsedStatement& s, std::string_view column) cons
 void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t target) const {
   balance_conditions(s, edits);
   replace_names(s, *schema_, edits);
+  temporary_.triggers().replace_names(s, edits);
   replace_not_indexed(s, *schema_, edits, target);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
   if (has_decimals_ && !tells_decimals_) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
@@ -299,7 +307,12 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_select(const ParsedStatement& s) 
 
 /// SQLite's own business but for the tables that it reads.
 SqlResult<std::shared_ptr<Plan>> Planner::make_temporary(const ParsedStatement& s) {
-  auto plan = make_select(s);
+  const auto instead = temporary_.triggers().translate(s, *schema_);
+  if (!instead) return std::unexpected(to_sql_error(instead.error()));
+  Edits edits{s.text};
+  if (*instead) edits.replace(0, s.text.size(), **instead);
+  auto plan = *instead ? make_query(s, edits) : make_select(s);
+  if (plan && *instead) (*plan)->columns.clear();
   if (plan) (*plan)->temporary = true;
   return plan;
 }

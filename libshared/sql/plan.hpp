@@ -89,7 +89,8 @@ class Planner {
       : db_{db}, stages_{stages}, temporary_{temporary}, programs_{programs}, tells_decimals_{tells_decimals} {}
 
   /// Forgets all plans. The schema must outlive its use.
-  void use_schema(const Schema& schema);
+  void use_schema(const Schema& stored);
+  /// With the session's temporary triggers.
   const Schema& schema() const { return *schema_; }
 
   /// The statement has an outer join, or may read a view or fire a trigger that has.

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "sql/catalog/stand_ins.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/planner_commands.hpp"
 
@@ -80,7 +81,12 @@ bool is_among(const std::set<std::string>& hidden, const Value& name) {
 
 SqlResult<Outcome> run_on_shadow(const ParsedStatement& s, Executor& executor) {
   Outcome outcome = outcome_of(s);
-  const auto ran = executor.with_shadow([&](sqlite3* db) { return collect(db, s.text, outcome); });
+  const auto ran = executor.with_shadow([&](sqlite3* db) -> Result<void> {
+    if (collect(db, s.text, outcome)) return {};
+    const StandIns stand_ins{db, *executor.present_schema()};  // a view may use what only sessions have
+    outcome = outcome_of(s);
+    return collect(db, s.text, outcome);
+  });
   if (!ran) return std::unexpected(to_sql_error(ran.error()));
   return outcome;
 }

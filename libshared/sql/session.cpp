@@ -28,6 +28,7 @@ SqlResult<StatementResult> Session::Impl::execute(const Request& request, Delive
     named.reset();
   }
   auto result = execute_any(request, delivery);
+  if (result && result->kind == StatementKind::erase && !executor.lowered.empty()) lower_counters();
   if (!result && named) return std::unexpected(in_view_of_name(std::move(result.error())));
   return result;
 }

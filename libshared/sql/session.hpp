@@ -56,6 +56,8 @@ struct SessionOptions {
   std::function<std::string(const Table& table, std::string_view create)> table_text = {};
   /// The same of what one text alone needs; as often as it is asked.
   std::function<void(sqlite3*, std::string_view sql)> extend_for = {};
+  /// Registers an eponymous virtual table in the place of a stand-in (read/virtual_table.hpp), by its name. Empty: stand-ins are views.
+  std::function<void(sqlite3*, const std::string& name)> provide_table = {};
   /// Hears of each statement that defines or grants something, or uses a table that asks for it (SE12): its kind and what it is about.
   /// `error`: nullptr if it met none.
   std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit = {};

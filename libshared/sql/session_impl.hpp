@@ -208,8 +208,10 @@ struct Session::Impl {
   // SQLite's own tables. nullopt: the statement changes another one.
   std::optional<StatementSqlResult> change_system_table(const ParsedStatement& s);
   StatementSqlResult sequences(const ParsedStatement& s);
-  /// The next rowid is above `last`, and above those that there are.
-  Result<void> set_back(const Table& table, int64_t last);
+  /// The next rowid is above `wanted`, and above those that there are. nullopt: the counter is deleted.
+  Result<void> set_back(const Table& table, std::optional<int64_t> wanted);
+  /// After a DELETE: counters that were held up by rows follow them down.
+  void lower_counters();
   void keep_numbers();
 
   env::Kv& kv;

@@ -75,18 +75,21 @@ SqlResult<StatementResult> Session::Impl::sequences(const ParsedStatement& s) {
   for (const auto& [name, last] : rows.found) {
     const Table* table = executor.present_schema()->find_table(name);
     if (table == nullptr) continue;
+    executor.lowered.erase(table->id);
     const bool exact = last >= 0 && Sequence::of(*table);
     const auto told = exact     ? catalog.row_ids().set(table->id, static_cast<uint64_t>(last) + 1)
                       : inserts ? catalog.row_ids().observe(table->id, last, table->autoincrement)
-                                : set_back(*table, last);
+                                : set_back(*table, s.head.kind == StatementKind::update ? std::optional{last} : std::nullopt);
     if (!told) return std::unexpected(to_sql_error(told.error()));
   }
   StatementResult result = result_of(s);
   result.changes = static_cast<int64_t>(rows.found.size());
+  executor.counters.changes = result.changes;
+  executor.counters.total_changes += result.changes;
   return result;
 }
 
-Result<void> Session::Impl::set_back(const Table& table, int64_t last) {
+Result<void> Session::Impl::set_back(const Table& table, std::optional<int64_t> wanted) {
   class Highest final : public RowSink {
    public:
     Result<void> columns(std::span<const ColumnInfo>) override { return {}; }
@@ -105,12 +108,25 @@ Result<void> Session::Impl::set_back(const Table& table, int64_t last) {
   const auto before = catalog.row_ids().last(table.id);
   if (!before) return std::unexpected(before.error());
   if (open && *before) set_back_in_transaction.emplace_back(table.id, **before);
-  last = std::max({last, highest.rowid, int64_t{0}});
+  const int64_t last = std::max({wanted.value_or(0), highest.rowid, int64_t{0}});
+  if (wanted != last) executor.lowered[table.id] = {wanted, last};
   return catalog.row_ids().set(table.id, static_cast<uint64_t>(last) + 1);
+}
+
+/// After an error a counter stays higher than it could be, which leaves a gap.
+void Session::Impl::lower_counters() {
+  const auto schema = executor.present_schema();
+  for (const auto& [id, counter] : std::exchange(executor.lowered, {})) {
+    const auto table = schema->tables.find(id);
+    if (table == schema->tables.end() || catalog.row_ids().last(id).value_or(std::nullopt) != counter.last) continue;
+    if (counter.last > counter.wanted.value_or(0)) (void)set_back(table->second, counter.wanted);
+    else executor.lowered[id] = counter;
+  }
 }
 
 /// The rows that had higher numbers are there again.
 void Session::Impl::keep_numbers() {
+  for (const auto& [table, last] : set_back_in_transaction) executor.lowered.erase(table);
   for (const auto& [table, last] : std::exchange(set_back_in_transaction, {})) (void)catalog.row_ids().observe(table, last, true);
 }
 

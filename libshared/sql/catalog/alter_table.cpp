@@ -11,6 +11,7 @@
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/not_valid.hpp"
+#include "sql/catalog/redefinition.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -341,6 +342,11 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
     wanted.change = Change::rename_constraint;
     return wanted;
   }
+  if (s.is(at, "SET") && s.is(at + 1, "DEFINITION") && at + 3 == s.tokens.size() && s.tokens.back().kind == TokenKind::string) {
+    wanted.text = s.name(at + 2);
+    wanted.change = Change::definition;
+    return wanted;
+  }
   if (s.is(at, "COMMENT")) return parse_comment(s, at, std::move(wanted));
   if (!s.is(at, "ALTER")) return std::nullopt;
   if (s.is(at + 1, "INDEX") && s.is_name(at + 2) && s.is(at + 3, "COMMENT")) {
@@ -362,6 +368,7 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   const bool of_column = wanted.change < Change::add_check || (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
   if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);
+  if (wanted.change == Change::definition) return redefined(*table, wanted.text, schema);
   if (!wanted.value.empty()) {
     return fail(Code::refused, "ALTER TABLE ... TYPE ... USING writes all rows of " + table->name + " anew, which cannot be done here", "add a column of that type, and UPDATE it from this one");
   }

@@ -30,6 +30,7 @@ struct AlterTable {
     rename_constraint,  // RENAME CONSTRAINT name TO text
     comment,         // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
     index_comment,   // ALTER INDEX name COMMENT 'text', or NULL
+    definition,      // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
   };
   std::string table;
   std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it

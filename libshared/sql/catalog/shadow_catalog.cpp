@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "sql/catalog/index_words.hpp"
+#include "sql/catalog/legacy_alter.hpp"
 #include "sql/catalog/placeholders.hpp"
 #include "sql/catalog/schema_merge.hpp"
 #include "sql/catalog/schema_part.hpp"
@@ -107,6 +108,7 @@ struct ShadowCatalog::Impl {
       add_called_functions(db->get(), ddl);
       stand_ins.emplace(db->get(), schema);
     }
+    const LegacyAlter legacy{db->get(), ddl};
     auto statement = Query::prepare(db->get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
@@ -119,6 +121,7 @@ struct ShadowCatalog::Impl {
     for (const std::string& create : *set_aside)
       if (auto done = db->run(create); !done) return std::unexpected(done.error());
     if (auto done = rename_included_columns(db->get(), ddl); !done) return std::unexpected(done.error());
+    stand_ins.reset();
     auto after = read_schema(db->get(), schema, table_made(ddl));
     if (!after) return after;
     // CREATE TABLE AS and the rows of above: the shadow stays empty.

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/stand_in.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -42,6 +43,7 @@ const sqlite3_module& stand_in_module() {
 StandIns::StandIns(sqlite3* db, const Schema& schema) : db_{db} {
   for (const auto& [id, view] : schema.views) read(view.sql, schema);
   for (const auto& [id, trigger] : schema.triggers) read(trigger.sql, schema);
+  for (const auto& [id, view] : schema.views) add_hidden_columns(view);
   if (const auto known = Query::prepare(db_, functions_.empty() ? "SELECT 1 WHERE 0" : "PRAGMA function_list"))
     while (known->step() == SQLITE_ROW) functions_.erase(known->text(0));
   const auto call = [](sqlite3_context*, int, sqlite3_value**) {};
@@ -58,7 +60,17 @@ StandIns::StandIns(sqlite3* db, const Schema& schema) : db_{db} {
     sqlite3_create_module(db_, name.c_str(), &stand_in_module(), columns.contains("*") ? &columns_ : &columns);
 }
 
+/// The view in the place of an fts3 or fts4 table lacks those that views and triggers search and change it by.
+void StandIns::add_hidden_columns(const View& view) {
+  const auto condition = stand_in_condition(view);
+  if (!condition || !to_lower(view.sql.substr(*condition)).contains(" needs the module fts")) return;
+  const std::string drop = "DROP VIEW main." + quote_name(view.name) + ";";
+  const std::string wider = view.sql.substr(0, *condition) + ", NULL AS docid, NULL AS rowid, NULL AS " + quote_name(view.name);
+  if (sqlite3_exec(db_, (drop + wider).c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) restore_ += drop + view.sql + ";";
+}
+
 StandIns::~StandIns() {
+  sqlite3_exec(db_, restore_.c_str(), nullptr, nullptr, nullptr);
   for (const auto& [name, aggregates] : functions_)
     sqlite3_create_function(db_, name.c_str(), -1, SQLITE_UTF8, nullptr, nullptr, nullptr, nullptr);
   for (const std::string& name : collations_) sqlite3_create_collation(db_, name.c_str(), SQLITE_UTF8, nullptr, nullptr);

@@ -23,7 +23,10 @@ class StandIns {
  private:
   void read(std::string_view sql, const Schema& schema);
 
+  void add_hidden_columns(const View& view);
+
   sqlite3* db_;
+  std::string restore_;                    // SQL that undoes add_hidden_columns()
   std::map<std::string, bool> functions_;  // true: an aggregate
   std::set<std::string> collations_;
   std::map<std::string, std::set<std::string>> tables_;  // with the columns that are asked of them, or *

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/parse/sources.hpp"
+#include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -136,7 +137,7 @@ void QueryBlocks::parse_source(TokenSpan span, Source& source) const {
   if (source.has_alias || s_.is_name(name)) source.label = s_.name(source.has_alias ? alias : name);
   if (!s_.is_name(name) || source.is_function) return;
   if (qualified ? !same_name(s_.name(span.first), "main") : is_shadowed(s_.name(name))) return;
-  source.view = names_.schema.find_view(s_.name(name));
+  if (const View* view = names_.schema.find_view(s_.name(name)); view != nullptr && !module_table(*view)) source.view = view;
   if (const Table* table = names_.schema.find_table(s_.name(name)); table != nullptr && !table->text) source.table = table;
 }
 

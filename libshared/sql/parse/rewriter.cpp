@@ -486,7 +486,6 @@ struct TriggerHead {
   TokenSpan table;             // behind ON
   TokenSpan when;              // behind WHEN
   size_t begin = 0;            // BEGIN
-  bool on_insert = false;
   std::vector<TokenSpan> body;  // its statements
 };
 
@@ -494,7 +493,6 @@ TriggerHead parse_trigger(const ParsedStatement& s) {
   TriggerHead head;
   const size_t last = s.tokens.size();
   const size_t on = find_word(s, {0, last}, "ON");
-  for (size_t i = 0; i < on; ++i) head.on_insert |= s.is(i, "INSERT");
   size_t name_end = on + 2;
   if (name_end + 1 < last && s.symbol(name_end, ".")) name_end += 2;
   head.table = {on + 1, name_end};
@@ -536,7 +534,7 @@ RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema) {
   keep_row_lists_whole(s, schema, edits);
   if (const Table* on = schema.find_table(s.name(trigger.table.last - 1))) {
     edits.replace(begin_of(s, trigger.table), end_of(s, trigger.table), quote_name(stage_name(on->name)));
-    if (trigger.on_insert) guard(s, trigger, edits);
+    guard(s, trigger, edits);
   }
   // Rows are paged in by statements of their own, which SQLite's changes() would be about.
   bool asks = false;

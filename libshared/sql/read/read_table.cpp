@@ -15,6 +15,7 @@
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/schema_table.hpp"
 #include "sql/read/text_table.hpp"
+#include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -188,6 +189,8 @@ struct ReadTables::Impl {
   SharedMap<Table> tables;                   // registered
   std::map<std::string, std::string> views;  // created: name, SQL as text_of() has it
   std::vector<std::string> beyond;           // names of tables as the other side of a migration has them (SC10)
+  std::function<void(sqlite3*, const std::string&)> provide;
+  std::map<std::string, std::string> provided;  // name, SQL of the stand-in
 
   static std::string unindexed(const std::string& name) { return name + std::string{internal::unindexed_suffix}; }
 
@@ -207,6 +210,12 @@ struct ReadTables::Impl {
     return edits.apply();
   }
   Result<void> remove_views(const Schema& schema) {
+    std::erase_if(provided, [&](const auto& entry) {
+      const View* const view = schema.find_view(entry.first);
+      if (view != nullptr && view->sql == entry.second) return false;
+      sqlite3_create_module_v2(context.db, entry.first.c_str(), nullptr, nullptr, nullptr);
+      return true;
+    });
     for (auto at = views.begin(); at != views.end();) {
       const View* view = schema.find_view(at->first);
       if (view != nullptr && text_of(*view, schema) == at->second) {
@@ -260,7 +269,12 @@ struct ReadTables::Impl {
   }
   Result<void> add_views(const Schema& schema) {
     for (const auto& [id, view] : schema.views) {
-      if (views.contains(view.name)) continue;
+      if (views.contains(view.name) || provided.contains(view.name)) continue;
+      if (provide && module_table(view)) {
+        provide(context.db, view.name);
+        provided[view.name] = view.sql;
+        continue;
+      }
       std::string text = text_of(view, schema);
       auto done = run(text);
       if (!done && sqlite3_errcode(context.db) == SQLITE_ERROR) done = run(placeholder_for(view, done.error()));
@@ -295,6 +309,8 @@ Result<void> ReadTables::use_schema(std::shared_ptr<const Schema> schema) {
   if (auto done = impl_->add_beyond(*schema); !done) return done;
   return impl_->add_views(*schema);
 }
+
+void ReadTables::provide_by(std::function<void(sqlite3*, const std::string&)> provide) { impl_->provide = std::move(provide); }
 
 void ReadTables::forget_views() { impl_->views.clear(); }
 

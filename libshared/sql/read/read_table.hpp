@@ -44,6 +44,8 @@ class ReadTables {
   /// Registers the schema's tables and creates its views, and takes away those that are gone. Between statements
   /// only; statements prepared for another version must not be stepped again (SQLite would not notice).
   Result<void> use_schema(std::shared_ptr<const Schema> schema);
+  /// As SessionOptions::provide_table. Before the first schema.
+  void provide_by(std::function<void(sqlite3*, const std::string&)> provide);
   /// Somebody else drops the views of the schema in use.
   void forget_views();
   const std::shared_ptr<const Schema>& schema() const;

@@ -4,6 +4,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/stand_in.hpp"
 #include "sql/parse/text_definition.hpp"
 
 namespace ddb::sql {
@@ -43,7 +44,7 @@ std::optional<ModuleTable> parse_module_table(const ParsedStatement& create) {
 }
 
 std::optional<ModuleTable> module_table(const View& view) {
-  if (!view.sql.ends_with("')") || !view.sql.contains(" WHERE raise_error(")) return std::nullopt;
+  if (!stand_in_condition(view)) return std::nullopt;
   const ParsedStatement s = parse_statement(view.sql);
   const std::string create = s.name(s.tokens.size() - 2);
   auto table = parse_module_table(parse_statement(create));

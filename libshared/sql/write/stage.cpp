@@ -9,6 +9,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/stand_in.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/row_decoder.hpp"
@@ -344,6 +345,7 @@ void Stages::forget() {
   view_triggers_.clear();
   stages_.clear();
   triggers_ready_.clear();
+  shadow_tables_.clear();
   last_changed_ = nullptr;
   always_claims_ = false;
 }
@@ -464,7 +466,10 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));
     }
-    for (const std::string& view : rewritten.views) writes.push_back(to_lower(view));
+    for (const std::string& view : rewritten.views) {
+      writes.push_back(to_lower(view));
+      if (auto made = create_shadow_stages(view, writes); !made) return made;
+    }
     for (const uint64_t id : rewritten.claims) {
       always_claims_ = true;
       if (auto done = create_claims(*stages_.at(id)); !done) return done;
@@ -473,6 +478,10 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
     if (schema_->find_view(table_or_view) != nullptr) view_triggers_.push_back(trigger->name);
   }
   const Table* const table = schema_->find_table(table_or_view);
+  // A duplicate has to fail at its own key, before a module finds it among its keys.
+  if (table != nullptr && !shadow_tables_.empty() &&
+      std::ranges::any_of(writes, [&](const std::string& name) { return schema_->find_view(name) != nullptr; }))
+    if (auto done = create_claims(*stages_.at(table->id)); !done) return done;
   if (auto made = table != nullptr ? create_programs(*table) : Result<void>{}; !made) return made;
   return table != nullptr && foreign_keys_.acts_at_once(table->id) ? create_actions(*table, writes) : Result<void>{};
 }
@@ -493,6 +502,22 @@ Result<void> Stages::create_programs(const Table& table) {
         quote_name("$" + table.name + "$before$" + verb), verb, quote_name(stage_name(table.name)), internal::live_function,
         internal::before_function, table.id, static_cast<int>(event), kept_values(values));
     if (auto made = run_once(sql); !made) return made;
+  }
+  return {};
+}
+
+/// If the view stands in for a module's table. No stage can be made once the trigger runs.
+Result<void> Stages::create_shadow_stages(const std::string& view, std::vector<std::string>& writes) {
+  const View* const found = schema_->find_view(view);
+  if (found == nullptr || !stand_in_condition(*found)) return {};
+  for (const auto& [id, table] : schema_->tables) {
+    if (!same_name(std::string_view{table.name}.substr(0, table.name.rfind('_')), view)) continue;
+    const auto stage = stage_of(id);
+    if (!stage) return std::unexpected(stage.error());
+    if (auto done = create_claims(**stage); !done) return done;
+    always_claims_ = true;
+    shadow_tables_.insert(id);
+    writes.push_back(to_lower(table.name));
   }
   return {};
 }
@@ -529,7 +554,8 @@ Result<void> Stages::create_actions(const Table& table, std::vector<std::string>
   for (const char* event : {"UPDATE", "DELETE"}) {
     const std::string name = quote_name("$" + table.name + "$acts$" + event);
     const std::string sql = "CREATE TRIGGER " + name + " AFTER " + event + " ON " + quote_name(stage_name(table.name)) +
-                            " BEGIN SELECT " + std::string{internal::act_function} + "(); END";
+                            " WHEN " + std::string{internal::live_function} + "() = 1 BEGIN SELECT " +
+                            std::string{internal::act_function} + "(); END";
     if (auto made = run_once(sql); !made) return made;
   }
   return {};
@@ -656,6 +682,19 @@ Result<void> Stages::begin_run(bool claims, bool foreign_keys) {
   return begin_.run();
 }
 
+/// No trigger runs, because the pass is not the real one.
+Result<void> Stages::empty_stages() {
+  std::string sql;
+  for (const auto& [id, stage] : stages_) {
+    sql += "DELETE FROM main." + quote_name(stage->name) + ";";
+    if (stage->text != nullptr) sql += "DELETE FROM main." + quote_name(stage_name(stage->name)) + ";";
+  }
+  const int64_t before = sqlite3_total_changes64(db_);
+  const auto emptied = run_once(sql + "RELEASE \"$run\"");
+  paged_rows_ += sqlite3_total_changes64(db_) - before;
+  return emptied;
+}
+
 bool Stages::end_run() {
   pass_ = Pass::paging;
   paged_.clear();
@@ -674,7 +713,10 @@ bool Stages::end_run() {
   looked_up_.clear();
   const bool rolled_back = sqlite3_get_autocommit(db_) != 0;
   if (!rolled_back) {
-    const auto empty = [&] { return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run(); };
+    const auto empty = [&] {
+      if (keeps_temporary_) return empty_stages();
+      return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
+    };
     auto emptied = empty();
     if (!emptied)
       emptied = empty();  // SQLite counts the steps of all its runs towards the next yield, which may bring an interrupt

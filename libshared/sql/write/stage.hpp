@@ -85,6 +85,9 @@ class Stages {
   /// `claims`: rows that conflict must be found (ST2). Between statements.
   Result<void> prepare(const std::string& table_or_view, bool claims);
 
+  /// A trigger that is prepared changes a module's table (read/virtual_table.hpp), which keeps its data in this one.
+  bool is_shadow_table(uint64_t table) const { return shadow_tables_.contains(table); }
+
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
   /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
   void begin_statement(bool stays_open);
@@ -121,6 +124,8 @@ class Stages {
   Result<void> page_in(uint64_t table, BytesView key, BytesView value) { return page_in(*stages_.at(table), key, value); }
   /// The first error of hook or page-in; it tells more than SQLite's about the same failure.
   std::optional<Error> take_error();
+  /// While on, runs keep what they do to temporary tables: rows of stages are deleted instead. Returns whether it was on.
+  bool keep_temporary(bool on) { return std::exchange(keeps_temporary_, on); }
   /// True when SQLite has rolled back by itself (ON CONFLICT ROLLBACK).
   bool end_run();
   /// A stored row, and what decode_stored() has made of it.
@@ -164,6 +169,8 @@ class Stages {
   Result<void> create_triggers(const std::string& table_or_view, std::vector<std::string>& writes);
   Result<void> create_programs(const Table& table);
   void on_temporary_change(int operation, const char* table);
+  Result<void> create_shadow_stages(const std::string& view, std::vector<std::string>& writes);
+  Result<void> empty_stages();
   Result<void> create_text(Stage& stage);
   Result<void> call_text(Stage& stage, bool command, int64_t number);
   Result<void> check_size() const;
@@ -218,6 +225,7 @@ class Stages {
   bool claims_ = false;
   bool always_claims_ = false;    // a trigger's statement needs them
   bool triggers_ = true;
+  bool keeps_temporary_ = false;
   bool alone_ = false;
   bool expects_deletes_ = false;
   bool foreign_keys_on_ = false;
@@ -243,6 +251,7 @@ class Stages {
   int64_t paged_rows_ = 0;
   std::vector<std::pair<Stage*, IndexEntry>> claimed_;  // in the dry pass
   std::set<uint64_t> written_;
+  std::set<uint64_t> shadow_tables_;
   std::vector<ValueView> old_values_, new_values_;
   std::optional<Error> error_;
   std::optional<int64_t> counted_;  // rows that a trigger's last statement has changed

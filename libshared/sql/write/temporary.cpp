@@ -32,6 +32,7 @@ bool Temporary::owns(const ParsedStatement& ddl) const {
   if (head.temporary) return true;
   if (head.object.empty()) return false;
   const std::string schema = head.object.size() > 1 ? head.object.front() : "";
+  if (head.tag == "DROP TRIGGER" && schema.empty() && triggers_.has(head.object.back())) return true;
   // What is created is where its table is; a table or view, in main unless it says otherwise.
   if (head.kind != StatementKind::create) return owns(schema, head.object.back());
   if (is_temp(schema)) return true;

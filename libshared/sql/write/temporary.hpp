@@ -12,6 +12,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/write/temporary_triggers.hpp"
 
 struct sqlite3;
 
@@ -20,7 +21,10 @@ namespace ddb::sql {
 /// Not thread-safe.
 class Temporary {
  public:
-  explicit Temporary(sqlite3* db) : db_{db} {}
+  explicit Temporary(sqlite3* db) : db_{db}, triggers_{db} {}
+
+  TemporaryTriggers& triggers() { return triggers_; }
+  const TemporaryTriggers& triggers() const { return triggers_; }
 
   /// There are, or were, temporary objects.
   bool used() const { return used_; }
@@ -58,6 +62,7 @@ class Temporary {
   Result<void> run(const std::string& sql) const;
 
   sqlite3* db_;
+  TemporaryTriggers triggers_;
   bool used_ = false;
   uint64_t uses_ = 0;
   bool active_ = false;   // a transaction of the connection runs

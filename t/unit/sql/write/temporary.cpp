@@ -88,6 +88,7 @@ TEST_CASE("what cannot be temporary") {
   Database database;
   const auto session = database.session();
   script(*session, both);
-  CHECK(run(*session, "CREATE TEMP TRIGGER r AFTER INSERT ON main.t BEGIN SELECT 1; END") == "Error: cannot create triggers on virtual tables\n");
+  CHECK(run(*session, "CREATE TEMP TABLE t(a)").empty());
+  CHECK(run(*session, "CREATE TEMP TRIGGER r AFTER INSERT ON main.t BEGIN SELECT 1; END").contains("while two have that name"));
   CHECK(run(*session, "CREATE TEMP TABLE \"$src\"(a)") == "Error: the name \"$src\" is reserved\n");
 }
