@@ -77,6 +77,38 @@ test_expect_success 'other clients cannot use them, and their dump serves SQLite
 	ddb-route --data loaded modules.sql && ddb-dump --data loaded >again.sql && test_cmp modules.sql again.sql
 '
 
+test_expect_success 'the schema behaves as that of a file' '
+	$python "$top/t/sqlite/schema.py" schema_file.db far_file.db &&
+	for file in schema.db far.db; do sqlite3 $file VACUUM && ddb-sqlite adopt $file || return; done &&
+	ddb-sqlite run -- $python "$top/t/sqlite/schema.py" schema.db far.db
+'
+
+test_expect_success 'other edits of sqlite_schema fail, and change nothing' '
+	ask schema.db .schema >expected &&
+	for edit in "UPDATE sqlite_schema SET sql = replace(sql, '\''note TEXT'\'', '\''note INT'\'')" \
+		"UPDATE sqlite_schema SET sql = replace(replace(sql, '\''< 100'\'', '\''< 0'\''), '\''SELECT 5'\'', '\''SELECT 6'\'')" \
+		"UPDATE sqlite_schema SET sql = replace(sql, '\''UNIQUE (n)'\'', '\''UNIQUE (id, n)'\'')" \
+		"UPDATE sqlite_schema SET sql = sql || '\''; DROP TABLE part'\''" "UPDATE sqlite_schema SET rootpage = 2" "DELETE FROM sqlite_schema"; do
+		! ask schema.db "PRAGMA writable_schema = ON" "$edit" || return
+	done && ask schema.db .schema >out && test_cmp expected out
+'
+
+test_expect_success 'the dump of the sqlite3 shell restores whole' '
+	ask schema.db "CREATE VIRTUAL TABLE bare USING fts5(a, content = '\'\'\'\''); INSERT INTO bare (rowid, a) VALUES (4, '\''desk'\'');
+		CREATE VIRTUAL TABLE box USING rtree(id, a, b); INSERT INTO box VALUES (1, 2, 3); DELETE FROM recounted" .dump >whole.sql &&
+	check="SELECT rowid, * FROM words('\''lamp'\''); SELECT rowid FROM bare('\''desk'\''); SELECT * FROM box; SELECT * FROM sqlite_sequence;
+		INSERT INTO words (words) VALUES ('\''integrity-check'\''); SELECT * FROM part" &&
+	ask schema.db "$check" >expected && grep -x 4 expected && sqlite3 -bail whole.db <whole.sql && sqlite3 whole.db "$check" >out && test_cmp expected out
+'
+
+test_expect_success 'a stub has the header and size of a database, and may be edited; the text alone is one, too' '
+	sqlite3 marked.db "PRAGMA application_id = 1196444487; CREATE TABLE t (a); INSERT INTO t VALUES (1)" && ddb-sqlite adopt marked.db &&
+	test "$(head -c 15 marked.db)" = "SQLite format 3" && test "$(tail -c +69 marked.db | head -c 4)" = GPKG &&
+	test $(($(wc -c <marked.db) % 1024)) = 0 && ! sqlite3 marked.db "VACUUM" 2>err && grep "not a database" err &&
+	LC_ALL=C sed "s/^oracle .*/&,$DDB_ORACLE/" marked.db >edited.db && test "$(ask edited.db "SELECT * FROM t")" = 1 &&
+	printf "ddb-sqlite 1\noracle %s\ndatabase marked\n" "$DDB_ORACLE" >text.db && test "$(ask text.db "SELECT * FROM t")" = 1
+'
+
 test_expect_success 'the example in Python' '
 	sqlite3 app.db "CREATE TABLE visit (at TEXT DEFAULT CURRENT_TIMESTAMP)" && eval "$(example "ddb-sqlite adopt" | sed "s/10.0.0.1:7101/$DDB_ORACLE/")" &&
 	listing "import sqlite3" >visit.py && test "$(PATH=$PATH:/usr/bin && eval "$(example "python3 " | sed "s|python3|$python|")")" = 1
@@ -181,9 +213,8 @@ test_expect_success 'a program that had the file open, and idle, cannot write to
 '
 
 test_expect_success 'a file that cannot be adopted keeps its journal mode' '
-	sqlite3 tree.db "PRAGMA journal_mode = WAL; CREATE VIRTUAL TABLE places USING rtree(id, a, b); CREATE TABLE t (id);
-		CREATE TRIGGER gone AFTER DELETE ON t BEGIN DELETE FROM places WHERE id = old.id; END" &&
-	test_expect_code 77 ddb-sqlite adopt tree.db 2>err && grep "places is left out.*trigger gone uses it" err && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
+	sqlite3 tree.db "PRAGMA journal_mode = WAL; CREATE VIRTUAL TABLE places USING dbstat" &&
+	test_expect_code 77 ddb-sqlite adopt tree.db 2>err && grep "places is left out" err && test "$(sqlite3 tree.db "PRAGMA journal_mode")" = wal
 '
 
 test_expect_success 'a slow node is no busy row to a program without a busy timeout' '

@@ -73,25 +73,13 @@ bool DatabaseImport::wanted(std::string_view name) const {
          std::ranges::any_of(options_.tables, [&](const auto& one) { return sql::same_name(one, name); });
 }
 
-/// Takes those out of the list that only programs can use, and returns the names of those that come along. One that a trigger uses does
-/// not: without the trigger it would be out of date unnoticed.
-Result<std::vector<std::string>> DatabaseImport::take_module_tables(std::vector<SqliteObject>& virtuals) {
-  const auto triggers = file_.triggers();
-  if (!triggers) return std::unexpected(triggers.error());
+/// Takes those out of the list that only programs can use, and returns the names of those that come along.
+std::vector<std::string> DatabaseImport::take_module_tables(std::vector<SqliteObject>& virtuals) {
   std::vector<std::string> names;
   for (SqliteObject& object : std::exchange(virtuals, {})) {
     const auto table = sql::parse_module_table(sql::parse_statement(object.sql));
     if (!table) {
       virtuals.push_back(std::move(object));
-      continue;
-    }
-    VirtualTables one;
-    one.add(object.sql);
-    const auto user = std::ranges::find_if(*triggers, [&](const auto& trigger) { return !one.used_by(trigger.sql).empty(); });
-    virtual_.add(object.sql);  // views cannot use it either
-    if (user != triggers->end()) {
-      options_.report(fmt::format("{} is left out, with what only it holds: trigger {} uses it, which only statements can",
-                                  object.name, user->name));
       continue;
     }
     names.push_back(object.name);
@@ -104,8 +92,7 @@ Result<void> DatabaseImport::plan(sql::Session& session) {
   auto virtuals = file_.virtual_tables();
   if (!virtuals) return std::unexpected(virtuals.error());
   const auto owners = options_.module_tables ? take_module_tables(*virtuals) : std::vector<std::string>{};
-  if (!owners) return std::unexpected(owners.error());
-  auto found = file_.tables(*owners);
+  auto found = file_.tables(owners);
   if (!found) return std::unexpected(found.error());
   for (const SqliteObject& object : *virtuals) {
     if (const auto text = loadable_text(object.sql)) {

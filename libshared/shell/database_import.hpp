@@ -56,7 +56,7 @@ class DatabaseImport {
 
  private:
   bool wanted(std::string_view name) const;
-  Result<std::vector<std::string>> take_module_tables(std::vector<SqliteObject>& virtuals);
+  std::vector<std::string> take_module_tables(std::vector<SqliteObject>& virtuals);
   Result<void> look_for(sql::Session& session, Table& table);
   Result<void> fill(sql::Session& session, Table& table);
   Result<void> copy_rows(sql::Session& session, Table& table);

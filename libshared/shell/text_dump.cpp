@@ -119,14 +119,29 @@ Result<void> each_row_as_lists(sql::Session& session, const sql::Table& table, c
   return entry ? row.give() : std::unexpected(entry.error());
 }
 
+/// In the order of their rowids, which come first.
+Result<void> each_document(sql::Session& session, const sql::Table& table, const TakeLists& take) {
+  struct Documents final : sql::RowSink {
+    Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+    Result<void> row(std::span<const sql::ValueView> values) override { return take(values); }
+    TakeLists take;
+  } documents;
+  documents.take = take;
+  const auto done =
+      session.execute(fmt::format("SELECT rowid, * FROM main.{} ORDER BY rowid", sql::quote_name(table.name)), {}, documents);
+  return done ? Result<void>{} : std::unexpected(done.error().error);
+}
+
 Result<void> index_in(const Spool& spool, sql::Session& session, const sql::Table& table) {
-  auto done = take_listed_tokens(spool.get(), table.text->tokenizer.front());
+  const bool has_documents = table.text->content == sql::Content::own;
+  auto done = has_documents ? Result<void>{} : take_listed_tokens(spool.get(), table.text->tokenizer.front());
   if (done) done = spool.run(table.sql);
   if (!done) return done;
   const std::string head = fmt::format("INSERT INTO {}(rowid, {})", sql::quote_name(table.name), sql::declared_columns(table));
   const auto insert = sql::Query::prepare(spool.get(), with_values(head, table.columns.size() + 1, 1));
   if (!insert) return std::unexpected(insert.error());
-  return each_row_as_lists(session, table, [&](std::span<const sql::ValueView> row) { return insert->run(row); });
+  const TakeLists take = [&](std::span<const sql::ValueView> row) { return insert->run(row); };
+  return has_documents ? each_document(session, table, take) : each_row_as_lists(session, table, take);
 }
 
 /// For a table whose files this SQLite is too old to make. Only ddb has the command 'tokens'.
@@ -166,15 +181,23 @@ Result<void> dump_rank(sql::Session& session, const sql::Table& table, DumpSink&
   return with_rank(session, table, [&](std::string_view sql) { return sink.statement(sql); });
 }
 
-Result<void> dump_token_index(sql::Session& session, const sql::Table& table, DumpSink& sink) {
-  if (!sql::can_declare(table)) return dump_as_commands(session, table, sink);
-  const auto opened = Spool::open();
-  if (!opened) return std::unexpected(opened.error());
+Result<std::unique_ptr<Spool>> text_in_spool(sql::Session& session, const sql::Table& table) {
+  auto opened = Spool::open();
+  if (!opened) return opened;
   const Spool& spool = **opened;
   auto done = index_in(spool, session, table);
   if (done) done = with_rank(session, table, [&](std::string_view sql) { return spool.run(sql); });
   if (done) done = spool.run("COMMIT");  // FTS5 writes what it has kept in memory
-  if (done) done = sink.statement("PRAGMA writable_schema=ON");
+  if (!done) return std::unexpected(done.error());
+  return opened;
+}
+
+Result<void> dump_token_index(sql::Session& session, const sql::Table& table, DumpSink& sink) {
+  if (!sql::can_declare(table)) return dump_as_commands(session, table, sink);
+  const auto filled = text_in_spool(session, table);
+  if (!filled) return std::unexpected(filled.error());
+  const Spool& spool = **filled;
+  auto done = sink.statement("PRAGMA writable_schema=ON");
   if (done)
     done = sink.statement(fmt::format("INSERT INTO sqlite_schema(type,name,tbl_name,rootpage,sql)VALUES('table',{0},{0},0,{1})",
                                       sql::quote_text(table.name), sql::quote_text(table.sql)));

@@ -6,8 +6,12 @@
 
 #include "base/result.hpp"
 #include "shell/dump.hpp"
+#include "shell/spool.hpp"
 
 namespace ddb::shell {
+
+/// A real FTS5 table with the same definition and index; the same rows always give the same bytes. Errors: as dump_token_index().
+Result<std::unique_ptr<Spool>> text_in_spool(sql::Session& session, const sql::Table& table);
 
 /// The statement that sets the rank function, if there is one; for a table with its own documents.
 Result<void> dump_rank(sql::Session& session, const sql::Table& table, DumpSink& sink);

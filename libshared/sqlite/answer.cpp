@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 namespace ddb::sqlite {
 
@@ -23,6 +24,12 @@ uint64_t mix(uint64_t digest, std::string_view bytes) {
 
 namespace {
 
+size_t bytes_in_memory(const sql::ValueView& value) {
+  if (const auto* text = std::get_if<std::string_view>(&value)) return sizeof(sql::Value) + text->size();
+  const auto* blob = std::get_if<codec::BlobView>(&value);
+  return sizeof(sql::Value) + (blob != nullptr ? blob->bytes.size() : 0);
+}
+
 uint64_t add(uint64_t digest, const sql::ValueView& value) {
   digest = mix(digest, value.index());
   if (const auto* integer = std::get_if<int64_t>(&value)) return mix(digest, std::bit_cast<uint64_t>(*integer));
@@ -41,13 +48,36 @@ Result<void> Answer::columns(std::span<const sql::ColumnInfo> columns) {
 }
 
 Result<void> Answer::row(std::span<const sql::ValueView> values) {
+  if (auto spilled = newest_bytes_ > block_bytes ? spill() : Result<void>{}; !spilled) return spilled;
   ++rows_;
   digest_ = mix(digest_, rows_);
   for (const auto& value : values) {
     digest_ = add(digest_, value);
-    values_.push_back(codec::to_owned(value));
+    newest_.values.push_back(codec::to_owned(value));
+    newest_bytes_ += bytes_in_memory(value);
   }
   return {};
+}
+
+Result<void> Answer::spill() {
+  if (!file_) {
+    auto made = RowFile::create();
+    if (!made) return std::unexpected(made.error());
+    file_ = *std::move(made);
+  }
+  if (auto written = file_->append(newest_.values); !written) return written;
+  first_rows_.push_back(std::exchange(newest_.first_row, rows_));
+  newest_.values.clear();
+  newest_bytes_ = 0;
+  return {};
+}
+
+Result<void> Answer::reach(size_t row) const {
+  if (row >= newest_.first_row) return {};
+  if (row >= read_.first_row && (row - read_.first_row) * columns_.size() < read_.values.size()) return {};
+  const auto block = std::ranges::upper_bound(first_rows_, row) - 1;
+  read_.first_row = *block;
+  return file_->read(static_cast<size_t>(block - first_rows_.begin()), read_.values);
 }
 
 void Answer::set(const std::string& name, const sql::ValueView& value) {
@@ -58,13 +88,21 @@ void Answer::set(const std::string& name, const sql::ValueView& value) {
 
 bool Answer::begins_like(const Answer& other, size_t rows) const {
   if (std::min(rows_, other.rows_) < rows || columns_.size() != other.columns_.size()) return rows == 0;
-  const size_t values = rows * columns_.size();
-  return std::ranges::equal(std::span{values_}.first(values), std::span{other.values_}.first(values));
+  for (size_t row = 0; row < rows; ++row) {
+    if (!reach(row) || !other.reach(row)) return false;
+    for (size_t i = 0; i < columns_.size(); ++i)
+      if (at(row, i) != other.at(row, i)) return false;
+  }
+  return true;
 }
 
 void Answer::clear() {
   columns_.clear();
-  values_.clear();
+  newest_.first_row = newest_bytes_ = 0;
+  newest_.values.clear();
+  read_ = {};
+  file_.reset();
+  first_rows_.clear();
   rows_ = 0;
   digest_ = 0;
 }

@@ -2,15 +2,21 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "sql/parse/answer.hpp"
+#include "sqlite/row_file.hpp"
 
 namespace ddb::sqlite {
 
+/// Memory holds two blocks of rows at most: the newest, and the one that is being read. The others are in a temporary file.
 class Answer final : public sql::RowSink {
  public:
+  static constexpr size_t block_bytes = size_t{4} << 20;
+
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
+  /// Errors: as RowFile.
   Result<void> row(std::span<const sql::ValueView> values) override;
   void clear();
   /// One row of one column.
@@ -18,15 +24,32 @@ class Answer final : public sql::RowSink {
 
   const std::vector<sql::ColumnInfo>& columns() const { return columns_; }
   size_t rows() const { return rows_; }
-  const sql::Value& at(size_t row, size_t column) const { return values_[row * columns_.size() + column]; }
+  /// Brings a row into memory, if there is such a row. Errors: as RowFile.
+  Result<void> reach(size_t row) const;
+  /// Of the row that was reached last, or any row of an answer below `block_bytes`.
+  const sql::Value& at(size_t row, size_t column) const {
+    const Block& block = row >= newest_.first_row ? newest_ : read_;
+    return block.values[(row - block.first_row) * columns_.size() + column];
+  }
   /// Both have these many rows at least, and the same ones.
   bool begins_like(const Answer& other, size_t rows) const;
   /// Of all that a program can tell: two answers with the same one are the same.
   uint64_t digest() const { return digest_; }
 
  private:
+  struct Block {
+    size_t first_row = 0;
+    std::vector<sql::Value> values;
+  };
+
+  Result<void> spill();
+
   std::vector<sql::ColumnInfo> columns_;
-  std::vector<sql::Value> values_;
+  Block newest_;
+  size_t newest_bytes_ = 0;
+  mutable Block read_;
+  std::shared_ptr<RowFile> file_;
+  std::vector<size_t> first_rows_;  // of its blocks
   size_t rows_ = 0;
   uint64_t digest_ = 0;
 };

@@ -72,6 +72,11 @@ int tell(sqlite3_vtab* table, const Trouble& trouble) {
   return trouble.code;
 }
 
+int reach_row(Cursor& cursor) {
+  const auto reached = cursor.answer.reach(cursor.row);
+  return reached ? SQLITE_OK : tell(cursor.pVtab, {SQLITE_IOERR, to_string(reached.error())});
+}
+
 bool same_column(const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
   return a.name == b.name && a.declared_type == b.declared_type;
 }
@@ -111,16 +116,16 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
     columns = given;
     statement->origins.reset();
   }
-  return SQLITE_OK;
+  return reach_row(cursor);
 }
 
 int next(sqlite3_vtab_cursor* where) {
   Cursor& cursor = of(where);
   ++cursor.row;
-  if (cursor.change == nullptr) return SQLITE_OK;
+  if (cursor.change == nullptr) return reach_row(cursor);
   Connection& connection = cursor.change->connection;
   const auto advanced = connection.open_changes.advance(*cursor.change, cursor.row);
-  return advanced ? SQLITE_OK : tell(where->pVtab, connection.trouble(advanced.error()));
+  return advanced ? reach_row(cursor) : tell(where->pVtab, connection.trouble(advanced.error()));
 }
 
 int eof(sqlite3_vtab_cursor* cursor) { return of(cursor).row >= of(cursor).answer.rows() ? 1 : 0; }

@@ -5,6 +5,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
@@ -14,20 +15,21 @@ namespace ddb::sqlite {
 
 namespace {
 
-std::set<std::string> attached_to(sqlite3* outer) {
-  std::set<std::string> names;
+/// In lower case, and in the order in which SQLite searches them.
+std::vector<std::string> attached_to(sqlite3* outer) {
+  std::vector<std::string> names;
   for (int i = 2;; ++i) {  // after main and temp
     const char* const name = sqlite3_db_name(outer, i);
     if (name == nullptr) return names;
-    names.insert(sql::to_lower(name));
+    names.push_back(sql::to_lower(name));
   }
 }
 
 /// Whether a qualified name in the statement begins with one of `databases`.
-bool names_one_of(const sql::ParsedStatement& s, const std::set<std::string>& databases) {
+bool names_one_of(const sql::ParsedStatement& s, const std::vector<std::string>& databases) {
   for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
     const bool begins = s.is_name(i) && s.symbol(i + 1, ".") && (i == 0 || !s.symbol(i - 1, "."));
-    if (begins && databases.contains(sql::to_lower(s.name(i)))) return true;
+    if (begins && std::ranges::count(databases, sql::to_lower(s.name(i))) > 0) return true;
   }
   return false;
 }
@@ -55,12 +57,26 @@ std::vector<std::string> objects_of(const sql::ParsedStatement& s) {
   return names;
 }
 
-bool has_object(sqlite3* outer, const std::string& database, const std::string& name) {
+bool has_object(Connection& connection, const std::string& database, const std::string& name) {
+  if (Connection* const attachment = connection.beside.adopted().find(database)) {
+    const auto schema = attachment->schema_for(sql::quote_name(name));
+    return schema && is_in(*schema, name);
+  }
+  sqlite3* const outer = connection.outer();
   const ReentrancyGuard inside;
   const auto query =
       sql::Query::prepare(outer, "SELECT 1 FROM " + sql::quote_name(database) + ".sqlite_schema WHERE name = ? COLLATE NOCASE");
   if (query) query->bind(1, std::string_view{name});
   return query && query->step() == SQLITE_ROW;
+}
+
+/// The database that a name without one refers to, in lower case; empty: none has it.
+std::string database_of(Connection& connection, const std::string& name) {
+  const auto schema = connection.schema();
+  if (!schema || is_in(**schema, name) || name.starts_with("sqlite_") || connection.is_temporary(name)) return "main";
+  for (const std::string& database : attached_to(connection.outer()))
+    if (has_object(connection, database, name)) return database;
+  return "";
 }
 
 bool creates_temporary_virtual(const sql::ParsedStatement& s) {
@@ -100,10 +116,17 @@ Result<void> show_tables(Connection& connection, ShownTables& tables, const sql:
       return tables.show(connection, database, name, source);
     };
     Result<void> shown;
-    if (name.starts_with(std::string{own_table_mark} + "sqlite_"))
-      shown = show("main", sql::quote_name(name.substr(own_table_mark.size())));
-    if (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr)
-      shown = show("main", "main." + sql::quote_name(name));
+    const bool is_own = name.starts_with(std::string{own_table_mark} + "sqlite_");
+    const std::string source = is_own ? sql::quote_name(name.substr(own_table_mark.size())) : "main." + sql::quote_name(name);
+    const auto is_there = [&](const sql::Schema& in) {
+      return is_own || in.find_table(name) != nullptr || in.find_view(name) != nullptr;
+    };
+    if (is_there(schema) || sql::owner_of_part(schema, name) != nullptr) shown = show("main", source);
+    for (const std::string& database : attached_to(connection.outer())) {
+      Connection* const attachment = connection.beside.adopted().find(database);
+      const auto its_schema = attachment != nullptr ? attachment->schema_for(statement.text) : nullptr;
+      if (shown && its_schema && is_there(*its_schema)) shown = show(database, source);
+    }
     if (shown && connection.is_temporary(name)) shown = show("temp", "temp." + sql::quote_name(name));
     if (!shown) return shown;
   }
@@ -179,6 +202,14 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
          (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
 }
 
+/// The adopted attachment in which the statement changes or creates a table; empty: none.
+std::string target_attachment(Connection& connection, const sql::ParsedStatement& s) {
+  if (connection.beside.adopted().empty()) return "";
+  std::string database = s.head.object.size() == 2 ? s.head.object.front() : s.head.dml.schema;
+  if (database.empty() && changes_rows(s.head.kind)) database = database_of(connection, s.head.dml.table);
+  return connection.beside.adopted().find(database) != nullptr ? database : "";
+}
+
 /// Sets query_only for this step alone, because the outer connection must still be able to create shown tables.
 int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
   (void)run_outer(outer, "PRAGMA query_only = ON");
@@ -197,15 +228,16 @@ bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& st
          (dml.schema.empty() ? !connection.is_temporary(dml.table) : is_main(dml.schema.c_str()));
 }
 
-std::string with_shown_schema(const sql::ParsedStatement& statement) {
+std::string with_shown_schema(const Connection& connection, const sql::ParsedStatement& statement) {
   sql::Edits edits{statement.text};
   for (const sql::SourceName& source : sql::sources_of(statement)) {
     std::string name = sql::to_lower(statement.name(source.name));
     const std::string database = source.schema == source.name ? "main" : statement.name(source.schema);
     const bool is_schema = name.starts_with("sqlite_") && (name.ends_with("_master") || name.ends_with("_schema"));
-    if (!is_schema || is_attached(database.c_str())) continue;
-    if (!is_main(database.c_str())) name = "sqlite_temp_schema";
-    edits.replace(statement.tokens[source.schema].offset, statement.tokens[source.name].end(),
+    const bool is_adopted = connection.beside.adopted().find(database) != nullptr;
+    if ((!is_schema && name != "sqlite_sequence") || (is_attached(database.c_str()) && !is_adopted)) continue;
+    if (is_schema && sql::same_name(database, "temp")) name = "sqlite_temp_schema";
+    edits.replace(statement.tokens[is_adopted ? source.name : source.schema].offset, statement.tokens[source.name].end(),
                   sql::quote_name(std::string{own_table_mark} + name));
   }
   return edits.apply();
@@ -240,13 +272,30 @@ bool AttachedDatabases::is_named(Connection& connection, const sql::ParsedStatem
   const auto databases = attached_to(connection.outer());
   if (databases.empty()) return false;
   if (names_one_of(statement, databases)) return true;
-  if (statement.is(0, "VACUUM") && databases.contains(sql::to_lower(statement.name(1)))) return true;
-  const auto schema = connection.schema();
-  return schema && std::ranges::any_of(objects_of(statement), [&](const std::string& name) {
-           const auto has_it = [&](const std::string& database) { return has_object(connection.outer(), database, name); };
-           return !is_in(**schema, name) && !name.starts_with("sqlite_") && !connection.is_temporary(name) &&
-                  std::ranges::any_of(databases, has_it);
-         });
+  if (statement.is(0, "VACUUM") && std::ranges::count(databases, sql::to_lower(statement.name(1))) > 0) return true;
+  return std::ranges::any_of(objects_of(statement), [&](const std::string& name) {
+    const std::string database = database_of(connection, name);
+    return !database.empty() && is_attached(database.c_str());
+  });
+}
+
+std::string AttachedDatabases::sole_attachment(Connection& connection, const sql::ParsedStatement& s) const {
+  if (adopted_.empty()) return "";
+  const sql::Head& head = s.head;
+  std::set<std::string> databases;
+  if (head.kind == sql::StatementKind::create)
+    databases.insert(head.object.size() == 2 ? sql::to_lower(head.object.front()) : "main");
+  if (head.kind != sql::StatementKind::create || !head.create_as.select.empty()) {
+    for (const std::string& name : objects_of(s)) databases.insert(database_of(connection, name));
+    for (const sql::SourceName& source : sql::sources_of(s))
+      if (source.schema != source.name) databases.insert(sql::to_lower(s.name(source.schema)));
+    const bool names_database = s.is(0, "VACUUM") || (head.kind == sql::StatementKind::analyze && s.symbol(2, "."));
+    for (const std::string& name : {head.dml.schema, head.pragma.schema, head.object.size() == 2 ? head.object.front() : "",
+                                    names_database ? s.name(1) : ""})
+      databases.insert(sql::to_lower(name));
+  }
+  databases.erase("");
+  return databases.size() == 1 && adopted_.find(*databases.begin()) != nullptr ? *databases.begin() : "";
 }
 
 std::expected<std::optional<Transfer>, Trouble> AttachedDatabases::plan(Connection& connection,
@@ -262,12 +311,17 @@ std::expected<std::optional<Transfer>, Trouble> AttachedDatabases::plan(Connecti
   }
   std::optional<Transfer> transfer;
   const bool is_virtual = aims_at_virtual(connection.outer(), statement) || aims_at_module_table(connection, statement, **schema);
-  if (!is_virtual && aims_at_cluster(connection, statement, **schema)) {
+  const std::string attachment = target_attachment(connection, statement);
+  if (!is_virtual && (!attachment.empty() || aims_at_cluster(connection, statement, **schema))) {
     transfer = transfer_of(statement);
+    if (transfer && !attachment.empty()) {
+      for (std::string* text : {&transfer->insert, &transfer->create}) *text = as_main(sql::parse_statement(*text), attachment);
+      transfer->attachment = attachment;
+    }
     if (!transfer)
       return std::unexpected(Trouble{SQLITE_ERROR,
-                                     "only INSERT and CREATE TABLE AS can change the adopted database by an attached or virtual "
-                                     "table: copy its rows into a table first"});
+                                     "only INSERT and CREATE TABLE AS can change an adopted database by a table of another "
+                                     "database: copy its rows into a table first"});
   }
   if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual, warden_))
     return std::unexpected(*std::move(wrong));
@@ -277,7 +331,9 @@ std::expected<std::optional<Transfer>, Trouble> AttachedDatabases::plan(Connecti
 sql::SqlResult<void> AttachedDatabases::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) {
   using enum sql::StatementKind;
   if (!used_ || connection.modules.are_at_work()) return {};
+  const auto adopted_followed = adopted_.follow(connection, sql, kind);
   auto followed = follow_transaction(connection, sql, kind);
+  if (followed) followed = adopted_followed;
   const bool failed_to_end = kind == empty && !connection.in_transaction();
   if (failed_to_end || kind == rollback || kind == rollback_to || (may_write(kind) && !changes_rows(kind)))
     shown_.refresh(connection);

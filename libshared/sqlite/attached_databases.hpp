@@ -10,6 +10,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/session.hpp"
+#include "sqlite/adopted_attachments.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/shown_tables.hpp"
 #include "sqlite/transfer.hpp"
@@ -24,6 +25,8 @@ class AttachedDatabases {
   bool takes(const sql::ParsedStatement& statement);
   /// The statement names an attached database, an object that only one of them has, or a temporary virtual table.
   bool is_named(Connection& connection, const sql::ParsedStatement& statement);
+  /// The adopted attachment that has all the objects of such a statement; empty: there is none.
+  std::string sole_attachment(Connection& connection, const sql::ParsedStatement& statement) const;
   /// Plans such a statement, or one on a module's table. Returns nullopt if SQLite can run it unchanged.
   std::expected<std::optional<Transfer>, Trouble> plan(Connection& connection, const sql::ParsedStatement& statement);
   /// Before SQLite runs a statement: attached databases join the transaction that is open.
@@ -38,11 +41,14 @@ class AttachedDatabases {
   int step(Connection& connection, sqlite3_stmt* stmt);
   bool is_used() const { return used_; }
   ShownTables& shown() { return shown_; }
+  AdoptedAttachments& adopted() { return adopted_; }
+  const AdoptedAttachments& adopted() const { return adopted_; }
 
  private:
   static sql::SqlResult<void> follow_transaction(Connection& connection, std::string_view sql, sql::StatementKind kind);
 
   ShownTables shown_;
+  AdoptedAttachments adopted_;
   std::shared_ptr<const sql::Schema> schema_;  // the version that shown_ reflects
   void* warden_ = nullptr;                     // the authorizer's data while plan() checks a statement
   bool used_ = false;
@@ -53,6 +59,6 @@ class AttachedDatabases {
 bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema);
 
 /// Rewrites the statement for the outer connection, where sqlite_schema and similar tables would describe the wrong database.
-std::string with_shown_schema(const sql::ParsedStatement& statement);
+std::string with_shown_schema(const Connection& connection, const sql::ParsedStatement& statement);
 
 }  // namespace ddb::sqlite

@@ -77,6 +77,7 @@ bool within(const Blob& blob, int bytes, int offset) {
 
 int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const char* column, sqlite3_int64 rowid, int flags,
                       sqlite3_blob** blob) {
+  resolve_attachment(db, schema);
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
   if (flags != 0 && (connection->query_only || (connection->read_only && is_main(schema)))) {

@@ -36,6 +36,7 @@ int sqlite3_get_autocommit(sqlite3* db) {
   return connection != nullptr ? static_cast<int>(!connection->in_transaction()) : own.sqlite3_get_autocommit(db);
 }
 int sqlite3_txn_state(sqlite3* db, const char* schema) {
+  resolve_attachment(db, schema);
   const auto* const connection = Connection::find(db);
   if (connection == nullptr || !is_main(schema)) return own.sqlite3_txn_state(db, schema);
   return connection->transaction_state();
@@ -63,16 +64,19 @@ int sqlite3_busy_handler(sqlite3* db, int (*handler)(void*, int), void* app) {
 }
 
 const char* sqlite3_db_filename(sqlite3* db, const char* schema) {
+  resolve_attachment(db, schema);
   const auto* const connection = Connection::find(db);
   return connection != nullptr && is_main(schema) ? connection->file_name() : own.sqlite3_db_filename(db, schema);
 }
 int sqlite3_db_readonly(sqlite3* db, const char* schema) {
+  resolve_attachment(db, schema);
   const auto* const connection = Connection::find(db);
   return connection != nullptr && is_main(schema) ? static_cast<int>(connection->read_only) : own.sqlite3_db_readonly(db, schema);
 }
 
 int sqlite3_table_column_metadata(sqlite3* db, const char* schema, const char* table, const char* column, const char** type,
                                   const char** collation, int* not_null, int* primary_key, int* autoincrement) {
+  resolve_attachment(db, schema);
   auto* const connection = Connection::find(db);
   if (connection == nullptr || is_attached(schema)) {
     const ReentrancyGuard inside;

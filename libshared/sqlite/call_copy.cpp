@@ -25,6 +25,8 @@ int tell(Connection& connection, const Error& error) { return set_error(connecti
 }  // namespace
 
 sqlite3_backup* sqlite3_backup_init(sqlite3* to, const char* to_name, sqlite3* from, const char* from_name) {
+  resolve_attachment(to, to_name);
+  resolve_attachment(from, from_name);
   auto* const target = Connection::find(to);
   auto* const source = Connection::find(from);
   if (target == nullptr && source == nullptr) return own.sqlite3_backup_init(to, to_name, from, from_name);
@@ -69,6 +71,7 @@ int sqlite3_backup_finish(sqlite3_backup* backup) {
 }
 
 unsigned char* sqlite3_serialize(sqlite3* db, const char* schema, sqlite3_int64* bytes, unsigned flags) {
+  resolve_attachment(db, schema);
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_serialize(db, schema, bytes, flags);
   const ReentrancyGuard inside;

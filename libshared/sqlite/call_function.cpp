@@ -105,6 +105,12 @@ int on_inner(Connection& connection, Body body) {
 
 int add(Connection& connection, const char* name, int arguments, int encoding, const Function& function) {
   connection.mirror().forget();
+  const std::string own_name = name != nullptr ? name : "";
+  connection.beside.adopted().share(sql::to_lower(own_name) + "/" + std::to_string(arguments), [=](sqlite3* db) {
+    Connection& attachment = *Connection::find(db);
+    add(attachment, own_name.c_str(), arguments, encoding,
+        {attachment, function.app, function.function, function.step, function.final, function.value, function.inverse, nullptr});
+  });
   // For queries that name attached databases or virtual tables, which SQLite runs by itself.
   if (function.value != nullptr)
     own.sqlite3_create_window_function(connection.outer(), name, arguments, encoding, function.app, function.step, function.final,
@@ -135,6 +141,10 @@ int add(Connection& connection, const char* name, int encoding, const Collation&
     return own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare,
                                            collation.destroy);
   own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare, nullptr);
+  const std::string own_name = name != nullptr ? name : "";
+  connection.beside.adopted().share(sql::to_lower(own_name), [=](sqlite3* db) {
+    call::sqlite3_create_collation(db, own_name.c_str(), encoding, collation.app, collation.compare);
+  });
   if (collation.compare == nullptr)
     return on_inner(connection, [&](sqlite3* inner) {
       return own.sqlite3_create_collation_v2(inner, name, encoding, nullptr, nullptr, nullptr);

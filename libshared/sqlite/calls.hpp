@@ -152,6 +152,7 @@
   X(int, sqlite3_blob_write, (sqlite3_blob * blob, const void* from, int bytes, int offset), (blob, from, bytes, offset))        \
   X(sqlite3_backup*, sqlite3_backup_init, (sqlite3 * to, const char* to_name, sqlite3* from, const char* from_name),             \
     (to, to_name, from, from_name))                                                                                              \
+  X(int, sqlite3_vtab_on_conflict, (sqlite3 * db), (db))                                                                         \
   X(int, sqlite3_backup_finish, (sqlite3_backup * backup), (backup))                                                             \
   X(unsigned char*, sqlite3_serialize, (sqlite3 * db, const char* schema, sqlite3_int64* bytes, unsigned flags),                 \
     (db, schema, bytes, flags))                                                                                                  \

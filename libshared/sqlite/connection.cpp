@@ -8,6 +8,7 @@
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/directory_server.hpp"
+#include "sqlite/listed_schema.hpp"
 
 namespace ddb::sqlite {
 
@@ -237,8 +238,10 @@ Trouble Connection::enter(const Stub& stub) {
   options.triggers_run = [this](sql::TriggerPass pass) { only_looks = pass == sql::TriggerPass::looks; };
   options.extend = [this](sqlite3* inner) -> Result<void> {
     inner_ = inner;
+    list_schema(inner, [this] { return seat_.session->present_schema(); });
     return {};
   };
+  options.provide_table = [this](sqlite3* inner, const std::string& name) { modules.proxies.provide(*this, inner, name); };
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
@@ -287,8 +290,8 @@ bool Connection::leave() {
 
 sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view sql) {
   if (functions_running > 0) {
-    const LoopGuard loop_lock{home_->loop_lock()};
-    return seat_.session->describe_within(sql);
+    auto about = (LoopGuard{home_->loop_lock()}, seat_.session->describe_within(sql));
+    return modules.proxies.connect_wanted(*this, !about) ? describe(sql) : about;
   }
   const auto body = [&] {
     auto about = seat_.session->describe(sql);
@@ -298,6 +301,7 @@ sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view 
     return resumed ? seat_.session->describe(sql) : std::unexpected(resumed.error());
   };
   auto about = use(body, [](sql::SqlError error) { return error; });
+  if (modules.proxies.connect_wanted(*this, !about)) return describe(sql);
   if (!about) modules.note(&about.error(), true);
   return about;
 }
@@ -307,6 +311,8 @@ Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Param
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
   open_changes.settle();
   Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
+  if (!result && modules.proxies.wants_table() && functions_running == 0) history_.forget_last();
+  if (modules.proxies.connect_wanted(*this, !result)) return run(sql, parameters, answer);
   modules.note(result ? nullptr : &result.error(), in_transaction_ || functions_running > 0);
   return result;
 }

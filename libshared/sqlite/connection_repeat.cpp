@@ -283,6 +283,8 @@ void Connection::take_counts(const Request& request, const Ran& result) {
 Connection::Ran Connection::run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const LoopGuard loop_lock{home_->loop_lock()};
   Ran result = seat_.session->query_within(sql, parameters, answer);
+  if (result && changes_rows(result->kind)) changes_ = result->changes;
+  if (result && result->kind == sql::StatementKind::insert) last_insert_rowid_ = result->last_insert_rowid;
   // The function might go on without the rows, and its result would be wrong.
   if (!result && (is_passing(result.error()) || result.error().error.code == Code::unavailable)) failed_within = result.error();
   return result;

@@ -4,6 +4,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 
@@ -17,21 +18,15 @@ std::unexpected<sql::SqlError> failed(std::string message) {
   return std::unexpected(to_error({SQLITE_ERROR, std::move(message)}));
 }
 
-/// Where a CREATE TRIGGER names the tables that it is on, and that it writes to.
-void add_trigger_tables(const sql::ParsedStatement& s, std::vector<std::pair<std::string, std::string>>& tables) {
-  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-  for (size_t i = on; i < s.tokens.size(); ++i) {
-    if (i != on && !s.is(i, "INTO") && !s.is(i, "UPDATE")) continue;
-    const size_t name = s.is(i + 1, "OR") ? i + 3 : i + 1;
-    if (s.symbol(name + 1, ".")) tables.emplace_back(s.name(name), s.name(name + 2));
-    else tables.emplace_back("", s.name(name));
-  }
-}
-
 /// The tables that a statement names, each behind its database; that may be empty.
 std::vector<std::pair<std::string, std::string>> tables_of(const sql::ParsedStatement& s) {
   const sql::Head& head = s.head;
   std::vector<std::pair<std::string, std::string>> tables;
+  if (head.tag == "CREATE VIEW") return tables;
+  if (head.tag == "CREATE TRIGGER") {
+    const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
+    return {s.symbol(on + 2, ".") ? std::pair{s.name(on + 1), s.name(on + 3)} : std::pair{std::string{}, s.name(on + 1)}};
+  }
   for (const sql::SourceName& source : sql::sources_of(s))
     tables.emplace_back(source.schema == source.name ? "" : s.name(source.schema), s.name(source.name));
   if (changes_rows(head.kind)) tables.emplace_back(head.dml.schema, head.dml.table);
@@ -40,7 +35,6 @@ std::vector<std::pair<std::string, std::string>> tables_of(const sql::ParsedStat
     tables.emplace_back(head.object.size() == 2 ? head.object.front() : "", head.object.back());
   if (head.pragma.name == "table_info" || head.pragma.name == "table_xinfo")
     tables.emplace_back(head.pragma.schema, head.pragma.value);
-  if (head.tag == "CREATE TRIGGER") add_trigger_tables(s, tables);
   return tables;
 }
 
@@ -54,6 +48,18 @@ std::optional<sql::ModuleTable> module_table_in(Connection& connection, const sq
     if (table && (database.empty() ? !connection.is_temporary(name) : is_main(database.c_str()))) return table;
   }
   return std::nullopt;
+}
+
+/// The first part of a full-text table that a query or a change names; empty: none.
+std::string part_in(Connection& connection, const sql::ParsedStatement& s) {
+  if (s.head.kind != sql::StatementKind::select && !changes_rows(s.head.kind)) return "";
+  std::shared_ptr<const sql::Schema> schema;
+  for (const auto& [database, name] : tables_of(s)) {
+    if (!name.contains('_') || (!database.empty() && !is_main(database.c_str()))) continue;
+    if (!schema) schema = connection.schema_for(s.text);
+    if (schema && sql::owner_of_part(*schema, name) != nullptr && !connection.is_temporary(name)) return name;
+  }
+  return "";
 }
 
 Ran run_in_session(Connection& connection, const std::string& sql) {
@@ -88,15 +94,23 @@ Ran rename_table(Connection& connection, const sql::Schema& schema, const sql::M
   if (has_name(schema, name)) return failed("there is already another table or index with this name: " + name);
   const std::string create =
       "CREATE VIRTUAL TABLE " + sql::quote_name(name) + " USING " + sql::quote_name(table.module) + table.arguments;
-  const std::string stand_in =
-      sql::stand_in({name, table.module, table.arguments, create}, columns_at_outer(connection, table.name));
+  const std::vector<std::string> own_columns = columns_at_outer(connection, table.name);
+  const std::string stand_in = sql::stand_in({name, table.module, table.arguments, create}, own_columns);
   const std::string before = "main." + sql::quote_name(table.name);
   if (!run_outer(connection.outer(), "ALTER TABLE " + before + " RENAME TO " + sql::quote_name(name)))
     return std::unexpected(to_error(trouble_at(connection.outer())));
   // The session may yet undo the change.
   if (const auto dropped = drop_shown(connection, "main", name); !dropped) return failed(dropped.error().message);
-  const Ran gone = run_in_session(connection, "DROP VIEW " + before);
-  return gone ? run_in_session(connection, stand_in) : gone;
+  // A table takes the stand-in's place for a moment, so that SQLite renames it in views and triggers.
+  std::string columns = sql::quote_name(table.name) + ", docid";
+  for (const std::string& column : own_columns)
+    if (!sql::same_name(column, table.name) && !sql::same_name(column, "docid")) columns += ", " + sql::quote_name(column);
+  const std::string after = sql::quote_name(name);
+  Ran ran;
+  for (const std::string& step : {"DROP VIEW " + before, "CREATE TABLE " + before + "(" + columns + ")",
+                                  "ALTER TABLE " + before + " RENAME TO " + after, "DROP TABLE main." + after, stand_in})
+    if (ran) ran = run_in_session(connection, step);
+  return ran;
 }
 
 /// CREATE VIRTUAL TABLE, DROP TABLE or ALTER TABLE ... RENAME TO.
@@ -137,8 +151,8 @@ std::vector<sql::ColumnInfo> columns_of(const sql::Query& query) {
 /// A query or a change of rows. It is prepared anew for each run: a program may finalize all statements that it finds on its connection.
 class RowStatement {
  public:
-  explicit RowStatement(const sql::ParsedStatement& parsed)
-      : text_{with_shown_schema(parsed)}, kind_{parsed.head.kind}, on_conflict_{parsed.head.dml.on_conflict} {}
+  RowStatement(const Connection& connection, const sql::ParsedStatement& parsed)
+      : text_{with_shown_schema(connection, parsed)}, kind_{parsed.head.kind}, on_conflict_{parsed.head.dml.on_conflict} {}
 
   /// Shows its tables, unless they still are.
   sql::SqlResult<void> plan(Connection& connection) {
@@ -200,7 +214,7 @@ class RowStatement {
     int code = query->step();
     for (; code == SQLITE_ROW; code = query->step()) {
       for (size_t i = 0; i < row.size(); ++i) row[i] = query->column(static_cast<int>(i));
-      (void)answer.row(row);
+      if (const auto kept = answer.row(row); !kept) return std::unexpected(sql::to_sql_error(kept.error()));
     }
     if (code != SQLITE_DONE) return std::unexpected(to_error(trouble_at(outer)));
     const int64_t changes = changes_rows(kind_) ? own.sqlite3_changes64(outer) : 0;
@@ -225,8 +239,7 @@ std::string objection(const sql::ParsedStatement& s, const std::string& table) {
   if (s.head.tag == "DROP VIEW") return "use DROP TABLE to delete table " + table;
   if (s.head.tag == "ALTER TABLE")
     return s.is(last - 3, "RENAME") && s.is(last - 2, "TO") ? "" : "virtual tables may not be altered";
-  return "views and triggers of an adopted database cannot use the virtual table " + table +
-         ": name it in a statement, or use fts5";
+  return "cannot create triggers on virtual tables";
 }
 
 }  // namespace
@@ -234,14 +247,21 @@ std::string objection(const sql::ParsedStatement& s, const std::string& table) {
 bool is_about_module_table(Connection& connection, const sql::ParsedStatement& statement) {
   const auto& object = statement.head.object;
   if (sql::parse_module_table(statement)) return object.size() == 1 || (object.size() == 2 && is_main(object.front().c_str()));
-  return module_table_in(connection, statement).has_value();
+  if (!part_in(connection, statement).empty()) return true;
+  if (!module_table_in(connection, statement)) return false;
+  if (!changes_rows(statement.head.kind) || connection.beside.is_named(connection, statement)) return true;
+  // The session changes its own tables, and reads the module's through a proxy.
+  const auto schema = connection.schema();
+  return schema && aims_at_module_table(connection, statement, **schema);
 }
 
 std::optional<Trouble> describe_for_module(Statement& statement, const sql::ParsedStatement& parsed) {
   Connection& connection = statement.connection;
   statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
+  if (const std::string part = part_in(connection, parsed); !part.empty() && sql::same_name(part, parsed.head.dml.table))
+    return Trouble{SQLITE_ERROR, "table " + part + " may not be modified"};
   if (!may_write(parsed.head.kind) || changes_rows(parsed.head.kind) || !parsed.head.create_as.select.empty()) {
-    RowStatement rows{parsed};
+    RowStatement rows{connection, parsed};
     if (const auto planned = rows.plan(connection); !planned) return trouble_of(planned.error());
     statement.about.columns = rows.columns(connection);
     statement.instead = std::move(rows);

@@ -88,13 +88,19 @@ struct Relay : sqlite3_module {
     const Call call{modules};
     const int code =
         (is_new ? relay.real->xCreate : relay.real->xConnect)(outer, relay.app, count, own_words.data(), table, error);
+    if (code == SQLITE_OK) modules.connected_[sql::to_lower(words[2])] = *table;
     if (code == SQLITE_OK && is_new) modules.written_.push_back(*table);
     return code;
+  }
+
+  static void forget(Modules& modules, const sqlite3_vtab* table) {
+    std::erase_if(modules.connected_, [&](const auto& entry) { return entry.second == table; });
   }
 
   static int disconnect(sqlite3_vtab* table) {
     Modules& modules = of(table).modules;
     if (table == &modules.absent_) return SQLITE_OK;
+    forget(modules, table);
     if (std::erase(modules.written_, table) > 0) {
       pass<&sqlite3_module::xRollback>(table);
       if (modules.in_statement_) modules.failure = to_error({SQLITE_SCHEMA, "database schema has changed"});
@@ -103,7 +109,11 @@ struct Relay : sqlite3_module {
   }
 
   static int drop(sqlite3_vtab* table) {
-    return of(table).modules.intent_ == Modules::Intent::destroy ? pass<&sqlite3_module::xDestroy>(table) : disconnect(table);
+    if (of(table).modules.intent_ != Modules::Intent::destroy) return disconnect(table);
+    Modules& modules = of(table).modules;
+    const int code = pass<&sqlite3_module::xDestroy>(table);
+    if (code == SQLITE_OK) forget(modules, table);
+    return code;
   }
 
   /// A function in a statement about attached databases can reach the table.
@@ -124,11 +134,7 @@ struct Relay : sqlite3_module {
   }
 
   static void call_overload(sqlite3_context* context, int count, sqlite3_value** values) {
-    const auto& overload = *static_cast<const Overload*>(own.sqlite3_user_data(context));
-    const auto before = std::exchange(running_overload, {context, overload.app});
-    const Call call{*overload.modules};
-    overload.function(context, count, values);
-    running_overload = before;
+    Modules::call_overload(own.sqlite3_user_data(context), context, count, values);
   }
 
   static int find_function(sqlite3_vtab* table, int count, const char* function_name, Overload::Function* function, void** data) {
@@ -187,6 +193,19 @@ std::optional<std::string> Modules::relay_for(std::string_view module) const {
 }
 
 bool Modules::is_relay(std::string_view name) { return name.starts_with(relay_mark); }
+
+sqlite3_vtab* Modules::connected(const std::string& table) const {
+  const auto found = connected_.find(sql::to_lower(table));
+  return found != connected_.end() ? found->second : nullptr;
+}
+
+void Modules::call_overload(void* data, sqlite3_context* context, int count, sqlite3_value** values) {
+  const auto& overload = *static_cast<const Overload*>(data);
+  const auto before = std::exchange(running_overload, {context, overload.app});
+  const Relay::Call call{*overload.modules};
+  overload.function(context, count, values);
+  running_overload = before;
+}
 
 std::optional<void*> Modules::user_data(const sqlite3_context* context) {
   return running_overload.first == context ? std::optional{running_overload.second} : std::nullopt;

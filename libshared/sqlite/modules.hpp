@@ -8,6 +8,7 @@
 #include <sqlite3.h>
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "sql/parse/answer.hpp"
+#include "sqlite/module_proxy.hpp"
 
 namespace ddb::sqlite {
 
@@ -36,6 +38,32 @@ class Modules {
   static bool is_relay(std::string_view name);
   /// What sqlite3_user_data() is for the function that a module has overloaded; nullopt: no such one runs in this context.
   static std::optional<void*> user_data(const sqlite3_context* context);
+
+  /// Calls such a function, by the data that a relay's xFindFunction has given.
+  static void call_overload(void* data, sqlite3_context* context, int count, sqlite3_value** values);
+  /// The module's own object for a table of the outer connection; its methods are the relay's. nullptr: it is not connected.
+  sqlite3_vtab* connected(const std::string& table) const;
+
+  /// Until the end of a scope a proxy calls a module. That is a statement of its own for the modules, also within another.
+  class Nested {
+   public:
+    explicit Nested(Modules& modules)
+        : modules_{modules},
+          written_{std::exchange(modules.written_, {})},
+          in_statement_{std::exchange(modules.in_statement_, true)} {}
+    ~Nested() {
+      modules_.written_ = std::move(written_);
+      modules_.in_statement_ = in_statement_;
+      if (!in_statement_) modules_.failure.reset();
+    }
+    Nested(const Nested&) = delete;
+    Nested& operator=(const Nested&) = delete;
+
+   private:
+    Modules& modules_;
+    std::vector<sqlite3_vtab*> written_;
+    const bool in_statement_;
+  };
 
   /// Why SQLite's own connection creates or drops a table.
   enum class Intent : uint8_t {
@@ -75,13 +103,15 @@ class Modules {
 
   /// A statement of a module has failed for a reason that is not its own. The module might go on without it, so all further ones fail, too.
   std::optional<sql::SqlError> failure;
+  ModuleProxies proxies;
 
  private:
   friend struct Relay;
 
-  std::vector<std::unique_ptr<Relay>> relays_;  // replaced ones too: their tables may still be connected
-  std::vector<sqlite3_vtab*> written_;          // by the running statement
-  sqlite3_vtab absent_{};                       // stands for a table that is connected to be forgotten
+  std::vector<std::unique_ptr<Relay>> relays_;      // replaced ones too: their tables may still be connected
+  std::vector<sqlite3_vtab*> written_;              // by the running statement
+  std::map<std::string, sqlite3_vtab*> connected_;  // by name, in lower case
+  sqlite3_vtab absent_{};                           // stands for a table that is connected to be forgotten
   Intent intent_ = Intent::use;
   bool in_statement_ = false;
   int calls_ = 0;

@@ -91,7 +91,8 @@ void database_list(Connection& connection, Answer& answer) {
   (void)answer.columns(columns);
   for (int i = 0; const char* const name = sqlite3_db_name(connection.outer(), i); ++i) {
     if (i == 1 && !connection.is_temporary("")) continue;
-    const char* const file = i == 0 ? connection.file_name() : own.sqlite3_db_filename(connection.outer(), name);
+    const Connection* const adopted = i == 0 ? &connection : connection.beside.adopted().find(name);
+    const char* const file = adopted != nullptr ? adopted->file_name() : own.sqlite3_db_filename(connection.outer(), name);
     const sql::ValueView row[] = {int64_t{i}, std::string_view{name}, std::string_view{file == nullptr ? "" : file}};
     (void)answer.row(row);
   }

@@ -16,6 +16,7 @@
 #include "sqlite/copy.hpp"
 #include "sqlite/module_statements.hpp"
 #include "sqlite/pragmas.hpp"
+#include "sqlite/schema_edits.hpp"
 
 namespace ddb::sqlite {
 
@@ -110,9 +111,11 @@ bool resets(sqlite3* outer) {
 sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& parsed) {
   Connection& connection = statement.connection;
   if (auto wrong = syntax_error(connection, parsed)) return std::unexpected(*std::move(wrong));
+  if (edits_schema(parsed) && !may_edit_schema(connection))
+    return std::unexpected(to_error({SQLITE_ERROR, "table sqlite_master may not be modified"}));
   if (changes_rows(parsed.head.kind) && sql::to_lower(parsed.head.dml.table).starts_with("sqlite_")) {
     statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
-    statement.instead = change_own_table;
+    statement.instead = edits_schema(parsed) ? run_schema_edit : change_own_table;
     return {};
   }
   if (parsed.is(0, "VACUUM") && resets(connection.outer()))
@@ -122,6 +125,7 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   statement.about = *std::move(about);
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
+  if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;
   if (parsed.head.kind != sql::StatementKind::pragma) return {};
   if (sql::DatabaseNumbers::has(parsed.head.pragma)) {
     if (!statement.writes) statement.about.columns = {{parsed.head.pragma.name, ""}};
@@ -142,10 +146,19 @@ void describe(Statement& statement, const sql::ParsedStatement& parsed, Transfer
   };
 }
 
+/// An ATTACH or DETACH that SQLite cannot be left with. A file may also be adopted after the statement was prepared.
+bool may_attach_adopted(const Connection& connection, const sql::ParsedStatement& parsed) {
+  return parsed.is(0, "ATTACH") || (parsed.is(0, "DETACH") && !connection.beside.adopted().empty());
+}
+
 /// The statement is about an attached database. Returns as prepare_for().
 std::optional<int> prepare_beside(Statement& statement, const sql::ParsedStatement& parsed, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
-  const std::string text = with_shown_schema(parsed);
+  if (const std::string attachment = connection.beside.sole_attachment(connection, parsed); !attachment.empty()) {
+    const auto routed = AdoptedAttachments::route(statement, parsed, attachment);
+    return routed ? std::nullopt : std::optional{set_error(connection.outer(), trouble_of(routed.error()))};
+  }
+  const std::string text = with_shown_schema(connection, parsed);
   const auto fitted = sql::parse_statement(text);
   auto transfer = connection.beside.plan(connection, fitted);
   if (!transfer) return set_error(connection.outer(), transfer.error());
@@ -176,8 +189,14 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
   if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
   statement.ignored = verdict.ignored;
   const bool of_file = parsed.head.kind == sql::StatementKind::pragma && is_of_outer(parsed.head.pragma);
-  if (connection.beside.takes(parsed) || of_file)
-    return prepare_own(connection, verdict.ignored ? "SELECT 1 WHERE 0" : parsed.text, flags, stmt);
+  const bool is_sqlites = connection.beside.takes(parsed) || of_file;
+  if (!verdict.ignored && may_attach_adopted(connection, parsed)) {
+    if (const auto wrong = syntax_error(connection, parsed)) return refuse(connection, *wrong, begin);
+    statement.about = {parsed.head.kind, {}, sql::parameter_names(parsed)};
+    statement.instead = AdoptedAttachments::attach_or_detach;
+    return std::nullopt;
+  }
+  if (is_sqlites) return prepare_own(connection, verdict.ignored ? "SELECT 1 WHERE 0" : parsed.text, flags, stmt);
   if (!connection.limits.empty()) {
     if (const auto beyond = connection.fitted_mirror().beyond(statement.sql, connection.limits))
       return set_error(connection.outer(), *beyond);

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <memory>
 
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/connection.hpp"
+#include "sqlite/listed_schema.hpp"
 
 namespace ddb::sqlite {
 
@@ -70,11 +72,13 @@ bool finds_all(const ShownTables::Key& key, sqlite3_value* value) {
   return type != SQLITE_INTEGER && type != SQLITE_FLOAT;
 }
 
+int reach_shown(ShownCursor& cursor) { return cursor.rows->reach(cursor.row) ? SQLITE_OK : SQLITE_IOERR; }
+
 int filter_shown(sqlite3_vtab_cursor* where, int plan, const char*, int, sqlite3_value** values) {
   ShownCursor& cursor = ShownCursor::of(where);
   auto& table = *static_cast<ShownTable*>(where->pVtab);
   cursor.row = 0;
-  if (cursor.has_all) return SQLITE_OK;
+  if (cursor.has_all) return reach_shown(cursor);
   const auto* const key = plan != 0 ? &table.about.keys.at(plan - key_plans) : nullptr;
   std::string query = table.about.query;
   std::vector<sql::Parameter> wanted;
@@ -83,11 +87,12 @@ int filter_shown(sqlite3_vtab_cursor* where, int plan, const char*, int, sqlite3
     wanted.push_back({"", codec::to_owned(sql::view_of(values[0]))});
   }
   Answer rows;
-  const auto read = table.connection->run(query, wanted, rows);
-  if (read && std::ranges::equal(rows.columns(), table.about.columns, {}, &sql::ColumnInfo::name, &sql::ColumnInfo::name)) {
+  const auto read = table.about.read ? table.about.read(query, wanted, rows) : sql::SqlResult<void>{};
+  if (read && table.about.read &&
+      std::ranges::equal(rows.columns(), table.about.columns, {}, &sql::ColumnInfo::name, &sql::ColumnInfo::name)) {
     cursor.rows = std::move(rows);
     cursor.has_all = wanted.empty();
-    return SQLITE_OK;
+    return reach_shown(cursor);
   }
   const Trouble trouble = read ? Trouble{SQLITE_SCHEMA, "database schema has changed"} : trouble_of(read.error());
   sqlite3_free(table.zErrMsg);
@@ -118,7 +123,7 @@ constexpr sqlite3_module shown_module = [] {
   module.xFilter = filter_shown;
   module.xNext = [](sqlite3_vtab_cursor* cursor) {
     ++ShownCursor::of(cursor).row;
-    return SQLITE_OK;
+    return reach_shown(ShownCursor::of(cursor));
   };
   module.xEof = [](sqlite3_vtab_cursor* where) {
     const ShownCursor& cursor = ShownCursor::of(where);
@@ -161,6 +166,10 @@ Result<ShownTables::Table> look_at(Connection& connection, const std::string& so
     if (i < origins.size()) table.declaration += collation_of(mirror, origins[i]);
   }
   table.declaration += ")";
+  table.read = [&connection](const std::string& query, std::span<const sql::Parameter> wanted, Answer& rows) {
+    const auto read = connection.run(query, wanted, rows);
+    return read ? sql::SqlResult<void>{} : std::unexpected(read.error());
+  };
   return table;
 }
 
@@ -192,7 +201,7 @@ std::string text_at(sqlite3* outer, const std::string& table) {
 
 Result<void> drop_shown(Connection& connection, const std::string& database, const std::string& name) {
   const Modules::Intends intends{connection.modules, Modules::Intent::forget};
-  return run_outer(connection.outer(), "DROP TABLE IF EXISTS " + database + "." + sql::quote_name(name));
+  return run_outer(connection.outer(), "DROP TABLE IF EXISTS " + sql::quote_name(database) + "." + sql::quote_name(name));
 }
 
 Result<void> run_outer(sqlite3* outer, const std::string& sql) {
@@ -224,7 +233,10 @@ Result<void> ShownTables::show(Connection& connection, const std::string& databa
   if (const auto table = in_main ? sql::find_module_table(**schema, name) : std::nullopt) return show(connection, *table, false);
   if (!std::exchange(has_module_, true))
     own.sqlite3_create_module_v2(outer, shown_module_name, &shown_module, &connection, nullptr);
-  auto now = look_at(connection, source);
+  const sql::Table* const owner = in_main ? sql::owner_of_part(**schema, name) : nullptr;
+  Connection* const attachment = connection.beside.adopted().find(database);
+  auto now =
+      owner != nullptr ? shown_part(connection, *owner, name) : look_at(attachment != nullptr ? *attachment : connection, source);
   if (!now) return std::unexpected(now.error());
   if (const sql::Table* const table = in_main ? (*schema)->find_table(name) : nullptr) now->keys = keys_of(*table);
   Table& known = tables_[{database, sql::to_lower(name)}];
@@ -232,8 +244,8 @@ Result<void> ShownTables::show(Connection& connection, const std::string& databa
     if (auto dropped = drop_shown(connection, database, name); !dropped) return dropped;
   }
   known = *std::move(now);
-  return run_outer(
-      outer, "CREATE VIRTUAL TABLE IF NOT EXISTS " + database + "." + sql::quote_name(name) + " USING " + shown_module_name);
+  return run_outer(outer, "CREATE VIRTUAL TABLE IF NOT EXISTS " + sql::quote_name(database) + "." + sql::quote_name(name) +
+                              " USING " + shown_module_name);
 }
 
 Result<void> ShownTables::show(Connection& connection, const sql::ModuleTable& table, bool is_new) {
@@ -262,8 +274,12 @@ void ShownTables::refresh(Connection& connection) {
   }
 }
 
+void ShownTables::forget(const std::string& database) {
+  losses_ += std::erase_if(tables_, [&](const auto& entry) { return sql::same_name(entry.first.first, database); });
+}
+
 const ShownTables::Table* ShownTables::find(const std::string& database, const std::string& name) const {
-  const auto found = tables_.find({database, sql::to_lower(name)});
+  const auto found = tables_.find({sql::to_lower(database), sql::to_lower(name)});
   return found == tables_.end() ? nullptr : &found->second;
 }
 

@@ -2,6 +2,7 @@
 // with the same names, affinities, collations and rowids. In the place of a stand-in it has the virtual table itself (modules.hpp).
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@ struct sqlite3;
 
 namespace ddb::sqlite {
 
+class Answer;
 class Connection;
 
 class ShownTables {
@@ -31,13 +33,17 @@ class ShownTables {
     std::string declaration;  // for sqlite3_declare_vtab()
     std::vector<sql::ColumnInfo> columns{};
     std::map<int, Key> keys{};  // by the column's position; -1: the rowid
+    /// Runs `query`, perhaps with a condition on a key.
+    std::function<sql::SqlResult<void>(const std::string& query, std::span<const sql::Parameter>, Answer&)> read{};
   };
-  /// `database`: main or temp.
+  /// `database`: main, temp or an adopted attachment, in lower case.
   Result<void> show(Connection& connection, const std::string& database, const std::string& name, const std::string& source);
   /// Connects a module's table. `is_new`: the module creates it. Errors: failed, in the words of SQLite or the module.
   Result<void> show(Connection& connection, const sql::ModuleTable& table, bool is_new);
   /// Brings them up to date: after a rollback, which may have taken them away, and after a change of the schema.
   void refresh(Connection& connection);
+  /// The attachment has gone, and its tables with it.
+  void forget(const std::string& database);
   /// How many tables refresh() has taken away.
   uint64_t losses() const { return losses_; }
   bool empty() const { return tables_.empty(); }
@@ -56,7 +62,7 @@ void forbid_tables(sqlite3* outer);
 /// The same for another authorizer, by what SQLite asks it.
 bool is_forbidden(int action, const char* module, const char* database);
 
-/// Takes a table from SQLite's own connection, and nothing from the database. `database`: main or temp.
+/// Takes a table from SQLite's own connection, and nothing from the database.
 Result<void> drop_shown(Connection& connection, const std::string& database, const std::string& name);
 
 /// Runs statements without rows on SQLite's own connection.

@@ -1,5 +1,6 @@
 #include "sqlite/transfer.hpp"
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/connection.hpp"
 
@@ -31,8 +32,8 @@ sql::SqlResult<std::string> columns_for(sqlite3* outer, const std::string& query
 }
 
 /// False: CREATE TABLE IF NOT EXISTS has found the table, so no rows are to be copied.
-sql::SqlResult<bool> create_table(Connection& connection, const Transfer& transfer) {
-  const auto columns = columns_for(connection.outer(), transfer.query);
+sql::SqlResult<bool> create_table(sqlite3* outer, Connection& connection, const Transfer& transfer) {
+  const auto columns = columns_for(outer, transfer.query);
   if (!columns) return std::unexpected(columns.error());
   const auto count = [&] {
     Answer answer;
@@ -44,29 +45,34 @@ sql::SqlResult<bool> create_table(Connection& connection, const Transfer& transf
   return count() != before;
 }
 
-sql::SqlResult<sql::StatementResult> copy_rows(Connection& connection, const Transfer& transfer,
+sql::SqlResult<sql::StatementResult> copy_rows(sqlite3* outer, Connection& connection, const Transfer& transfer,
                                                std::span<const sql::Parameter> arguments) {
   const ReentrancyGuard inside;
   sql::StatementResult result{.kind = sql::StatementKind::insert, .tag = "INSERT"};
-  const auto wanted = transfer.create.empty() ? sql::SqlResult<bool>{true} : create_table(connection, transfer);
+  const auto wanted = transfer.create.empty() ? sql::SqlResult<bool>{true} : create_table(outer, connection, transfer);
   if (!wanted) return std::unexpected(wanted.error());
   if (!*wanted) return result;
-  const auto query = sql::Query::prepare(connection.outer(), transfer.query);
-  if (!query) return std::unexpected(error_at(connection.outer()));
+  const auto query = sql::Query::prepare(outer, transfer.query);
+  if (!query) return std::unexpected(error_at(outer));
   for (int i = 0; i < query->parameters() && static_cast<size_t>(i) < arguments.size(); ++i)
     query->bind(i + 1, codec::to_view(arguments[static_cast<size_t>(i)].value));
   // All rows come first, because the query may read the table that they go to.
-  std::vector<std::vector<sql::Parameter>> rows;
+  Answer rows;
+  std::vector<sql::ValueView> views(static_cast<size_t>(query->columns()));
+  (void)rows.columns(std::vector<sql::ColumnInfo>(views.size()));
   int code = query->step();
   for (; code == SQLITE_ROW; code = query->step()) {
-    auto& values = rows.emplace_back();
-    for (int i = 0; i < query->columns(); ++i) values.push_back({"", codec::to_owned(query->column(i))});
+    for (size_t i = 0; i < views.size(); ++i) views[i] = query->column(static_cast<int>(i));
+    if (const auto kept = rows.row(views); !kept) return std::unexpected(sql::to_sql_error(kept.error()));
   }
-  if (code != SQLITE_DONE) return std::unexpected(error_at(connection.outer()));
+  if (code != SQLITE_DONE) return std::unexpected(error_at(outer));
   std::string insert = transfer.insert + " VALUES (?";
   for (int i = 1; i < query->columns(); ++i) insert += ",?";
   insert += ")";
-  for (const auto& values : rows) {
+  std::vector<sql::Parameter> values(views.size());
+  for (size_t row = 0; row < rows.rows(); ++row) {
+    if (const auto reached = rows.reach(row); !reached) return std::unexpected(sql::to_sql_error(reached.error()));
+    for (size_t i = 0; i < values.size(); ++i) values[i].value = rows.at(row, i);
     const auto inserted = run_without_rows(connection, insert, values);
     if (!inserted) return inserted;
     result.changes += inserted->changes;
@@ -76,18 +82,25 @@ sql::SqlResult<sql::StatementResult> copy_rows(Connection& connection, const Tra
 
 }  // namespace
 
-sql::SqlResult<sql::StatementResult> run_transfer(Connection& connection, const Transfer& transfer,
+sql::SqlResult<sql::StatementResult> run_transfer(Connection& from, const Transfer& transfer,
                                                   std::span<const sql::Parameter> arguments) {
+  Connection* const attachment = from.beside.adopted().find(transfer.attachment);
+  if (attachment == nullptr && !transfer.attachment.empty())
+    return std::unexpected(to_error({SQLITE_ERROR, "unknown database " + transfer.attachment}));
+  if (const auto joined = attachment != nullptr ? AdoptedAttachments::join(from, *attachment) : sql::SqlResult<void>{}; !joined)
+    return std::unexpected(joined.error());
+  Connection& connection = attachment != nullptr ? *attachment : from;
   const bool alone = !connection.in_transaction();
   if (auto begun = run_without_rows(connection, alone ? "BEGIN" : "SAVEPOINT \"$transfer\""); !begun) return begun;
-  auto result = copy_rows(connection, transfer, arguments);
+  auto result = copy_rows(from.outer(), connection, transfer, arguments);
   if (!result && !alone) (void)run_without_rows(connection, "ROLLBACK TO \"$transfer\"");
   if (result || !alone) {
     const auto ended = run_without_rows(connection, alone ? "COMMIT" : "RELEASE \"$transfer\"");
     if (result && !ended) result = ended;
   }
   if (alone && connection.in_transaction()) (void)run_without_rows(connection, "ROLLBACK");
-  if (result) connection.set_changes(result->changes);
+  if (result) from.count_attached(result->changes, attachment != nullptr ? result->changes : 0);
+  if (result && result->changes > 0) from.set_last_insert_rowid(connection.last_insert_rowid());
   return result;
 }
 

@@ -12,9 +12,10 @@ class Connection;
 
 /// INSERT ... SELECT or CREATE TABLE ... AS, taken apart.
 struct Transfer {
-  std::string query;   // parameters by number
-  std::string insert;  // up to VALUES
-  std::string create;  // up to the columns; empty: the table is there
+  std::string query;         // parameters by number
+  std::string insert;        // up to VALUES
+  std::string create;        // up to the columns; empty: the table is there
+  std::string attachment{};  // the adopted attachment that has the table; empty: the main database
 };
 
 /// All rows, or none.

@@ -111,6 +111,54 @@ class Modules(unittest.TestCase):
         ]
         self.same_as_in_memory("CREATE VIRTUAL TABLE page USING fts4(body)", self.seeded(250, choose) + commands)
 
+    def test_triggers_and_views_use_them(self):
+        definitions = """CREATE VIRTUAL TABLE doc_words USING fts4(content=doc, body)
+            CREATE VIRTUAL TABLE doc_boxes USING rtree(id, low, high)
+            CREATE TABLE shelf (id INTEGER PRIMARY KEY)
+            WITH n(i) AS (VALUES (0) UNION ALL SELECT i + 1 FROM n WHERE i < 9) INSERT INTO shelf SELECT i FROM n
+            PRAGMA foreign_keys = ON
+            CREATE VIEW lamps AS SELECT docid, snippet(doc_words) AS part FROM doc_words WHERE doc_words MATCH 'lamp'
+            CREATE VIEW placed AS SELECT id, low, body FROM doc_boxes JOIN doc USING (id)"""
+        add = "INSERT INTO doc_words (docid, body) VALUES (new.id, new.body); REPLACE INTO doc_boxes VALUES (new.id, new.x, 2000)"
+        remove = "DELETE FROM doc_words WHERE docid = old.id; DELETE FROM doc_boxes WHERE id = old.id"
+        triggers = [
+            f"CREATE TRIGGER doc_{i} {when} ON doc BEGIN {body}; END"
+            for i, (when, body) in enumerate(
+                (("AFTER INSERT", add), ("AFTER UPDATE", add), ("BEFORE UPDATE", remove), ("BEFORE DELETE", remove))
+            )
+        ]
+
+        def choose(seeds):
+            key, x, text = seeds.randrange(300), seeds.randrange(1000), " ".join(seeds.choices(WORDS, k=3))
+            many = "WITH n(i) AS (VALUES (0) UNION ALL SELECT i + 1 FROM n WHERE i < 9) "
+            return seeds.choice(
+                [
+                    (many + "INSERT INTO doc SELECT ?1 + i, ?2 + i, ?3, i FROM n", key, x, text),
+                    (many + "INSERT OR IGNORE INTO doc SELECT ?1 + i, ?2 / 2, ?3, NULL FROM n", key, x, text),
+                    ("UPDATE doc SET body = ?, x = x / 2 WHERE id IN (SELECT id FROM doc_boxes WHERE low > ?)", text, 700 + x // 4),
+                    ("DELETE FROM doc WHERE id BETWEEN ?1 AND ?1 + 5", key),
+                    ("REPLACE INTO shelf VALUES (?)", key % 10),
+                    ("SELECT * FROM placed WHERE low BETWEEN ?1 AND ?1 + 99 ORDER BY id", x),
+                    ("SELECT * FROM lamps ORDER BY 1",),
+                ]
+            )
+
+        last = """INSERT INTO doc_words (doc_words) VALUES ('integrity-check')
+            ALTER TABLE shelf RENAME TO shelves
+            ALTER TABLE doc_boxes RENAME TO doc_places
+            INSERT INTO doc VALUES (1000, 1, 'lamp', NULL)
+            SELECT * FROM doc_places JOIN lamps ON id = docid ORDER BY id
+            SELECT count(*) FROM placed
+            SELECT name FROM pragma_table_info('lamps')
+            CREATE TRIGGER wrong AFTER INSERT ON doc_places BEGIN SELECT 1; END
+            DROP TABLE doc_places
+            INSERT INTO doc VALUES (1001, 1, 'lamp', NULL)
+            SELECT * FROM placed"""
+        self.same_as_in_memory(
+            "CREATE TABLE doc (id INTEGER PRIMARY KEY, x, body, shelf REFERENCES shelf ON DELETE CASCADE)",
+            [(sql,) for sql in definitions.splitlines() + triggers] + self.seeded(120, choose) + [(sql,) for sql in last.splitlines()],
+        )
+
     def test_definitions_are_parts_of_transactions(self):
         self.db.executescript(
             "BEGIN; CREATE VIRTUAL TABLE spot USING rtree(id, a, b); INSERT INTO spot VALUES (1, 2, 3); ROLLBACK"

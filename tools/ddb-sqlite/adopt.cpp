@@ -117,6 +117,8 @@ class Adoption {
     if (!first) return std::unexpected(first.error());
     auto file = shell::SqliteFile::open(file_);
     if (!file) return std::unexpected(file.error());
+    stub_.user_version = static_cast<int32_t>((*file)->setting("user_version").value_or(0));
+    stub_.application_id = static_cast<int32_t>((*file)->setting("application_id").value_or(0));
     size_t left_out = 0;
     shell::DatabaseImport import{**file,
                                  {.tables = {},

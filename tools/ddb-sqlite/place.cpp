@@ -70,7 +70,7 @@ Result<void> sync_directory(const std::string& file) {
 }
 
 Result<void> write_stub(const std::string& path, const Stub& stub) {
-  const auto text = to_text(stub);
+  const auto text = to_file(stub);
   if (!text) return std::unexpected(text.error());
   const std::string fresh = path + ".new";
   const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);

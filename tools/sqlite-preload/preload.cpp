@@ -83,7 +83,8 @@ bool may_be_adopted(const char* name) {
   if (name == nullptr || *name == '\0' || *name == ':') return false;
   if (strncmp(name, "file:", 5) == 0) return true;
   struct stat about;
-  if (stat(name, &about) != 0 || !S_ISREG(about.st_mode) || about.st_size == 0 || about.st_size > 511) return false;
+  if (stat(name, &about) != 0 || !S_ISREG(about.st_mode) || about.st_size == 0) return false;
+  if (about.st_size > 511) return labs(about.st_size - 17L * 1024) <= 511;
   char head[13];
   const int file = open(name, O_RDONLY | O_CLOEXEC);
   if (file < 0) return false;

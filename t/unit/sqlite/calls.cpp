@@ -46,7 +46,7 @@ constexpr Group as_they_are[] = {
      "value_text16le value_type"},
     {"of a virtual table's module, on the connection where it is registered",
      "declare_vtab vtab_collation vtab_config vtab_distinct vtab_in vtab_in_first vtab_in_next vtab_nochange "
-     "vtab_on_conflict vtab_rhs_value"},
+     "vtab_rhs_value"},
     {"of SQLite's own connection: its errors, mutex and settings are the program's",
      "backup_pagecount backup_remaining backup_step db_cacheflush db_mutex db_name "
      "db_release_memory db_status enable_load_extension errcode errmsg errmsg16 extended_errcode "

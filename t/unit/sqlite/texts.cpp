@@ -10,13 +10,18 @@
 using namespace ddb;
 using namespace ddb::sqlite;
 
-TEST_CASE("a stub is read as it was written, and is shorter than any SQLite file") {
+TEST_CASE("a stub is read as it was written, with and without its header") {
   const Stub stub{
       .oracles = "10.0.0.1:7101,[::1]:7101", .data = "", .database = "my app", .file = "/srv/a b.db-before", .returning = ""};
   const auto text = to_text(stub);
   REQUIRE(text);
   CHECK(text->size() < 512);
   CHECK(*parse_stub(*text) == stub);
+  Stub with_header = stub;
+  with_header.user_version = -7;
+  with_header.application_id = 0x47504B47;
+  CHECK(to_file(with_header)->size() == stub_file_bytes);
+  CHECK(*parse_stub(*to_file(with_header)) == with_header);
   CHECK(parse_stub("SQLite format 3").error().code == Code::bad_data);
   CHECK(parse_stub(std::string{stub_head} + "oracle a:1\nnew thing\n").error().code == Code::bad_data);
   CHECK(parse_stub(std::string{stub_head} + "database x\n").error().message.contains("names no cluster"));
