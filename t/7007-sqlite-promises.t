@@ -93,12 +93,13 @@ test_expect_success 'other edits of sqlite_schema fail, and change nothing' '
 	done && ask schema.db .schema >out && test_cmp expected out
 '
 
-test_expect_success 'the dump of the sqlite3 shell restores whole' '
+test_expect_success 'the dump of the sqlite3 shell restores whole, in a file and in an adopted one' '
 	ask schema.db "CREATE VIRTUAL TABLE bare USING fts5(a, content = '\'\'\'\''); INSERT INTO bare (rowid, a) VALUES (4, '\''desk'\'');
 		CREATE VIRTUAL TABLE box USING rtree(id, a, b); INSERT INTO box VALUES (1, 2, 3); DELETE FROM recounted" .dump >whole.sql &&
 	check="SELECT rowid, * FROM words('\''lamp'\''); SELECT rowid FROM bare('\''desk'\''); SELECT * FROM box; SELECT * FROM sqlite_sequence;
 		INSERT INTO words (words) VALUES ('\''integrity-check'\''); SELECT * FROM part" &&
-	ask schema.db "$check" >expected && grep -x 4 expected && sqlite3 -bail whole.db <whole.sql && sqlite3 whole.db "$check" >out && test_cmp expected out
+	ask schema.db "$check" >expected && grep -x 4 expected && sqlite3 -bail whole.db <whole.sql && sqlite3 whole.db "$check" >out && test_cmp expected out &&
+	sqlite3 again.db VACUUM && ddb-sqlite adopt again.db && ask -bail again.db <whole.sql && ask again.db "$check" >out && test_cmp expected out
 '
 
 test_expect_success 'a stub has the header and size of a database, and may be edited; the text alone is one, too' '

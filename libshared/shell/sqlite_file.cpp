@@ -56,10 +56,12 @@ bool SqliteFile::is_one(const std::string& path) {
     return false;  // whoever writes to a pipe must not lose its reader
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return false;
-  std::array<char, beginning.size()> bytes{};
+  constexpr std::string_view of_stub = "ddb-sqlite ";  // behind the header, in an adopted file
+  std::array<char, 100 + of_stub.size()> bytes{};
   const ssize_t size = ::pread(fd, bytes.data(), bytes.size(), 0);
   ::close(fd);
-  return size == static_cast<ssize_t>(bytes.size()) && beginning == std::string_view{bytes.data(), bytes.size()};
+  const std::string_view head{bytes.data(), size > 0 ? static_cast<size_t>(size) : 0};
+  return head.starts_with(beginning) && !head.ends_with(of_stub);
 }
 
 Result<std::unique_ptr<SqliteFile>> SqliteFile::connect(const std::string& name, const std::string& path) {

@@ -130,8 +130,7 @@ sql::SqlResult<void> AdoptedAttachments::attach(Connection& connection, const st
   if (auto attached = run_on_outer(connection, "ATTACH 'file:shown?mode=memory&cache=private' AS " + sql::quote_name(name));
       !attached)
     return attached;
-  all_[sql::to_lower(name)] = std::move(made);
-  return {};
+  return join(connection, *(all_[sql::to_lower(name)] = std::move(made)).connection);
 }
 
 sql::SqlResult<void> AdoptedAttachments::detach(Connection& connection, const std::string& name) {
@@ -168,7 +167,8 @@ sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection
   Answer keys;
   if (const auto read = connection.run("PRAGMA foreign_keys", {}, keys); !read) return std::unexpected(read.error());
   auto ready = run_attached(attachment, "PRAGMA foreign_keys = " + std::to_string(std::get<int64_t>(keys.at(0, 0))));
-  return ready && connection.in_transaction() ? run_attached(attachment, "BEGIN") : ready;
+  // A module's statement may be in a transaction that is not the program's.
+  return ready && connection.in_transaction() && !connection.modules.are_at_work() ? run_attached(attachment, "BEGIN") : ready;
 }
 
 sql::SqlResult<void> AdoptedAttachments::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const {

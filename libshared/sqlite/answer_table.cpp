@@ -85,6 +85,8 @@ bool same_column(const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
 sql::SqlResult<sql::StatementResult> run(Statement& statement, Answer& answer) {
   using enum sql::StatementKind;
   Connection& connection = statement.connection;
+  if (const auto loaded = connection.dumped.load_before(connection, statement.sql); !loaded)
+    return std::unexpected(loaded.error());
   auto result = connection.open_changes.run(statement, answer);
   const sql::StatementKind kind = result ? statement.about.kind : empty;
   if (kind == create || kind == drop || kind == alter || kind == rollback || kind == rollback_to)

@@ -106,6 +106,7 @@ int on_inner(Connection& connection, Body body) {
 int add(Connection& connection, const char* name, int arguments, int encoding, const Function& function) {
   connection.mirror().forget();
   const std::string own_name = name != nullptr ? name : "";
+  connection.function_names.insert(sql::to_lower(own_name));
   connection.beside.adopted().share(sql::to_lower(own_name) + "/" + std::to_string(arguments), [=](sqlite3* db) {
     Connection& attachment = *Connection::find(db);
     add(attachment, own_name.c_str(), arguments, encoding,

@@ -10,6 +10,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 
@@ -18,6 +19,7 @@
 #include "sqlite/calls.hpp"
 #include "sqlite/cluster_client.hpp"
 #include "sqlite/data_version.hpp"
+#include "sqlite/dumped_tables.hpp"
 #include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
@@ -152,6 +154,8 @@ class Connection {
   /// `body`, in which modules run statements, is one statement for the program: it has one snapshot, happens whole or not at all, and is
   /// repeated as run() repeats. `writes`: it may change rows, so it takes the write lock until its transaction ends.
   sql::SqlResult<sql::StatementResult> run_as_one(bool writes, const std::function<sql::SqlResult<sql::StatementResult>()>& body);
+  /// `body` writes in the open transaction, which cannot be repeated after a conflict from then on.
+  sql::SqlResult<void> run_unrepeatable(const std::function<Result<void>(sql::Session&)>& body);
   /// The schema as far as it is known here, with all that is committed about this statement. nullptr: there is no session.
   std::shared_ptr<const sql::Schema> schema_for(std::string_view sql);
   /// The schema that the next statement will see.
@@ -208,10 +212,12 @@ class Connection {
   Hooks hooks;
   AttachedDatabases beside;
   Modules modules;
+  DumpedTables dumped;
   Interrupts interrupts;
   OpenChanges open_changes{*this};
   StatementCache spares;
-  int functions_running = 0;  // of the program, called by the session
+  std::set<std::string> function_names;  // of the program, in lower case
+  int functions_running = 0;             // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;
   int function_code = 0;    // what such a function has given to sqlite3_result_error_code() in the last statement

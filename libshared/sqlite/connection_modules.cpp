@@ -45,6 +45,15 @@ Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& 
   }
 }
 
+sql::SqlResult<void> Connection::run_unrepeatable(const std::function<Result<void>(sql::Session&)>& body) {
+  const Ran ran = run_as_one(true, [&]() -> Ran {
+    history_.give_up();
+    const auto done = with_session(body);
+    return done ? Ran{} : std::unexpected(sql::to_sql_error(done.error()));
+  });
+  return ran ? sql::SqlResult<void>{} : std::unexpected(ran.error());
+}
+
 /// Writers take turns, as in a file: nearly any two would meet in the root of a tree, or in a list of segments.
 sql::SqlResult<void> Connection::begin_as_one(bool alone, bool writes, Duration wait) {
   if (const auto begun = alone ? control("BEGIN") : Ran{}; !begun) return std::unexpected(begun.error());

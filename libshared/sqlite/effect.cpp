@@ -6,6 +6,7 @@
 #include "sql/access/statement.hpp"
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/write/temporary_triggers.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -66,7 +67,10 @@ Effect effect_of(std::string_view sql, const sql::Session& session, sqlite3* inn
     case select: return Effect::queries;
     case insert:
     case update:
-    case erase: return is_temporary_table(session, s.head.dml.schema, s.head.dml.table) ? Effect::temporary : Effect::changes;
+    case erase: {
+      const bool is_temporary = is_temporary_table(session, s.head.dml.schema, s.head.dml.table);
+      return is_temporary && !sql::TemporaryTriggers::lead_to_stored_tables(inner) ? Effect::temporary : Effect::changes;
+    }
     case create:
     case drop:
     case alter: return effect_of_definition(s, session);

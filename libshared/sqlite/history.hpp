@@ -20,6 +20,8 @@ class History {
   /// been told something that is no longer so, or too much to be remembered. An error: of the attempt, which may be repeated.
   sql::SqlResult<bool> repeat(sql::Session& session);
   void clear();
+  /// The transaction has done something that is no step.
+  void give_up() { steps_ = {}, has_last_ = false, bytes_ = bytes_max + 1; }
   /// The program has not been told what the last run() returned.
   void forget_last();
   /// Nor what any has since there were so many steps.

@@ -4,9 +4,11 @@
 #include <set>
 
 #include "sql/read/generate_series.hpp"
+#include "sql/read/virtual_table.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/write/temporary_triggers.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -75,6 +77,9 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   });
   const auto run = [&](const std::string& sql) { (void)sql::run_with_library(db_, sql); };
   run("BEGIN");
+  // If the module is SQLite's own, its table and shadow tables take their names first. Otherwise the stand-in does.
+  for (const auto& [id, view] : schema->views)
+    if (const auto table = sql::module_table(view)) run(table->sql);
   for (const auto& [id, table] : schema->tables) run(sql::declarable_sql(table));
   for (const auto& [id, table] : schema->tables)
     for (const sql::Index& index : table.indexes) run(sql::declarable_sql(table, index));
@@ -82,8 +87,11 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   for (const auto& [id, trigger] : schema->triggers) run(sql::declarable_sql(trigger));
   run("PRAGMA writable_schema = ON");  // the sqlite3 shell has a table sqlite_parameters
   // SQLite keeps these without the word TEMP, which an index does not take.
-  each_row(inner, "SELECT iif(type = 'index', sql, 'CREATE TEMP' || substr(sql, 7)) FROM sqlite_temp_schema WHERE sql NOT NULL",
+  each_row(inner,
+           "SELECT iif(type = 'index', sql, 'CREATE TEMP' || substr(sql, 7)) FROM sqlite_temp_schema WHERE sql NOT NULL AND name "
+           "NOT GLOB '$$*'",
            [&](const sql::Query& object) { run(object.text(0)); });
+  each_row(inner, sql::TemporaryTriggers::definitions_query(), [&](const sql::Query& trigger) { run(trigger.text(0)); });
   run("PRAGMA writable_schema = OFF");
   run("COMMIT");
 }

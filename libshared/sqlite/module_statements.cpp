@@ -6,7 +6,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
-#include "sql/row/query.hpp"
+#include "sqlite/query_rows.hpp"
 
 namespace ddb::sqlite {
 
@@ -139,15 +139,6 @@ Ran run_counted(Connection& connection, bool writes, const std::function<Ran()>&
   return result;
 }
 
-std::vector<sql::ColumnInfo> columns_of(const sql::Query& query) {
-  std::vector<sql::ColumnInfo> columns;
-  for (int i = 0; i < query.columns(); ++i) {
-    const char* const type = own.sqlite3_column_decltype(query.get(), i);
-    columns.push_back({own.sqlite3_column_name(query.get(), i), type != nullptr ? type : ""});
-  }
-  return columns;
-}
-
 /// A query or a change of rows. It is prepared anew for each run: a program may finalize all statements that it finds on its connection.
 class RowStatement {
  public:
@@ -164,7 +155,7 @@ class RowStatement {
     auto transfer = connection.beside.plan(connection, parsed);
     if (!transfer) return std::unexpected(to_error(transfer.error()));
     transfer_ = *std::move(transfer);
-    writes_ = transfer_ || aims_at_module_table(connection, parsed, **schema);
+    writes_ = (transfer_ && transfer_->attachment.empty()) || aims_at_module_table(connection, parsed, **schema);
     schema_ = *schema;
     losses_ = connection.beside.shown().losses();
     return {};
@@ -207,16 +198,7 @@ class RowStatement {
     sqlite3* const outer = statement.connection.outer();
     const auto query = sql::Query::prepare(outer, text_);
     if (!query) return std::unexpected(to_error(trouble_at(outer)));
-    for (int i = 0; i < query->parameters() && static_cast<size_t>(i) < statement.arguments.size(); ++i)
-      query->bind(i + 1, codec::to_view(statement.arguments[static_cast<size_t>(i)].value));
-    (void)answer.columns(columns_of(*query));
-    std::vector<sql::ValueView> row(answer.columns().size());
-    int code = query->step();
-    for (; code == SQLITE_ROW; code = query->step()) {
-      for (size_t i = 0; i < row.size(); ++i) row[i] = query->column(static_cast<int>(i));
-      if (const auto kept = answer.row(row); !kept) return std::unexpected(sql::to_sql_error(kept.error()));
-    }
-    if (code != SQLITE_DONE) return std::unexpected(to_error(trouble_at(outer)));
+    if (const auto taken = take_rows(*query, statement.arguments, answer); !taken) return std::unexpected(taken.error());
     const int64_t changes = changes_rows(kind_) ? own.sqlite3_changes64(outer) : 0;
     statement.connection.count_attached(changes, changes);
     return sql::StatementResult{

@@ -6,6 +6,7 @@
 
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sqlite/query_rows.hpp"
 
 namespace ddb::sqlite {
 
@@ -86,6 +87,15 @@ sql::SqlResult<sql::StatementResult> data_version(Connection& connection, const 
   return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
 }
 
+sql::SqlResult<sql::StatementResult> ask_mirror(Connection& connection, const sql::ParsedStatement& pragma, Answer& answer) {
+  const ReentrancyGuard inside;
+  sqlite3* const mirror = connection.fitted_mirror().db();
+  const auto query = sql::Query::prepare(mirror, pragma.text);
+  if (!query) return std::unexpected(to_error(trouble_at(mirror)));
+  if (const auto taken = take_rows(*query, {}, answer); !taken) return std::unexpected(taken.error());
+  return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = pragma.head.tag};
+}
+
 void database_list(Connection& connection, Answer& answer) {
   const sql::ColumnInfo columns[] = {{"seq", ""}, {"name", ""}, {"file", ""}};
   (void)answer.columns(columns);
@@ -104,10 +114,16 @@ bool is_of_outer(const sql::PragmaHead& pragma) {
   return std::ranges::count(of_outer, pragma.name) > 0 || pragma.name == "wal_checkpoint";
 }
 
+bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma) {
+  return connection.functions_running > 0 && std::ranges::count(with_subject, pragma.name) > 0 &&
+         !pragma.name.ends_with("_check");
+}
+
 sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer) {
   const sql::ParsedStatement statement = sql::parse_statement(sql);
   const sql::PragmaHead& pragma = statement.head.pragma;
   if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
+  if (is_for_mirror(connection, pragma)) return ask_mirror(connection, statement, answer);
   // A page for each object, as a small file has it.
   if (pragma.name == "page_count") return connection.run("SELECT count(*) + 1 AS page_count FROM sqlite_schema", {}, answer);
   if (pragma.name == "data_version") return data_version(connection, statement, answer);

@@ -11,6 +11,9 @@ namespace ddb::sqlite {
 /// SQLite's own connection runs it.
 bool is_of_outer(const sql::PragmaHead& pragma);
 
+/// A function asks about the schema while the session runs a statement, so the mirror answers.
+bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma);
+
 /// Runs any other PRAGMA, here or in the session.
 sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer);
 

@@ -14,6 +14,7 @@
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/copy.hpp"
+#include "sqlite/lone_call.hpp"
 #include "sqlite/module_statements.hpp"
 #include "sqlite/pragmas.hpp"
 #include "sqlite/schema_edits.hpp"
@@ -120,11 +121,13 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   }
   if (parsed.is(0, "VACUUM") && resets(connection.outer()))
     return std::unexpected(sql::to_sql_error({Code::refused, "an adopted database cannot be reset", "drop its tables", {}}));
-  auto about = connection.describe(parsed.text);
+  auto about = is_for_mirror(connection, parsed.head.pragma) ? sql::Session::Description{parsed.head.kind, {}, {}}
+                                                             : connection.describe(parsed.text);
   if (!about) return std::unexpected(about.error());
   statement.about = *std::move(about);
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
+  if (is_lone_call(connection, parsed)) statement.instead = run_lone_call;
   if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;
   if (parsed.head.kind != sql::StatementKind::pragma) return {};
   if (sql::DatabaseNumbers::has(parsed.head.pragma)) {
@@ -177,11 +180,32 @@ std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedSta
   return refused ? std::optional{set_error(connection.outer(), *refused)} : std::nullopt;
 }
 
+/// The statement may be about a full-text table of a dump. Returns as prepare_for().
+std::optional<int> prepare_dumped(Statement& statement, const sql::ParsedStatement& parsed, size_t begin) {
+  Connection& connection = statement.connection;
+  if (const auto wrong = syntax_error(connection, parsed)) return refuse(connection, *wrong, begin);
+  const Verdict verdict = judge(connection, parsed.text);
+  if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
+  statement.ignored = verdict.ignored;
+  statement.about = {parsed.head.kind, {}, {}};
+  statement.instead = [edits = edits_schema(parsed)](const Statement& self,
+                                                     Answer& answer) -> sql::SqlResult<sql::StatementResult> {
+    const auto taken = self.connection.dumped.take(self.connection, self.sql);
+    if (!taken) return std::unexpected(taken.error());
+    if (*taken) return sql::StatementResult{.kind = self.about.kind, .tag = ""};
+    return edits ? run_schema_edit(self, answer) : self.connection.run(self.sql, {}, answer);
+  };
+  return std::nullopt;
+}
+
 /// Prepares what is not SQLite's alone. A result: the statement is not needed, because of an error, or since SQLite runs the text.
 std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
   const auto parsed = sql::parse_statement(statement.sql);
   statement.writes = may_write(parsed.head) || parsed.is(0, "TRUNCATE");
+  if (const auto loaded = connection.dumped.load_before(connection, statement.sql); !loaded)
+    return refuse(connection, loaded.error(), begin);
+  if (connection.dumped.may_take(connection, parsed)) return prepare_dumped(statement, parsed, begin);
   const bool may_be_virtual = (flags & SQLITE_PREPARE_NO_VTAB) == 0;
   if (may_be_virtual && is_about_module_table(connection, parsed)) return prepare_for_module(statement, parsed, begin);
   if (connection.beside.is_named(connection, parsed)) return prepare_beside(statement, parsed, flags, stmt);

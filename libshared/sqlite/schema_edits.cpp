@@ -146,7 +146,7 @@ class SchemaEdit {
     const auto of_module = sql::parse_module_table(sql::parse_statement(is.sql));
     if (sql::parse_text_definition(is.sql))
       return fail(Code::refused, "a full-text table cannot be written into sqlite_schema: " + is.name,
-                  "give the whole dump to ddb-route, or load it into a file and adopt that");
+                  "run the whole dump in one transaction, or use CREATE VIRTUAL TABLE");
     if (is.type == "table" && !of_module) return refuse(is, "would have no pages");
     steps_.push_back(of_module ? sql::stand_in(*of_module, {}) : is.sql);
     return {};

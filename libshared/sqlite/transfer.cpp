@@ -1,8 +1,8 @@
 #include "sqlite/transfer.hpp"
 
 #include "sql/parse/sql_error.hpp"
-#include "sql/row/query.hpp"
 #include "sqlite/connection.hpp"
+#include "sqlite/query_rows.hpp"
 
 namespace ddb::sqlite {
 
@@ -54,22 +54,13 @@ sql::SqlResult<sql::StatementResult> copy_rows(sqlite3* outer, Connection& conne
   if (!*wanted) return result;
   const auto query = sql::Query::prepare(outer, transfer.query);
   if (!query) return std::unexpected(error_at(outer));
-  for (int i = 0; i < query->parameters() && static_cast<size_t>(i) < arguments.size(); ++i)
-    query->bind(i + 1, codec::to_view(arguments[static_cast<size_t>(i)].value));
   // All rows come first, because the query may read the table that they go to.
   Answer rows;
-  std::vector<sql::ValueView> views(static_cast<size_t>(query->columns()));
-  (void)rows.columns(std::vector<sql::ColumnInfo>(views.size()));
-  int code = query->step();
-  for (; code == SQLITE_ROW; code = query->step()) {
-    for (size_t i = 0; i < views.size(); ++i) views[i] = query->column(static_cast<int>(i));
-    if (const auto kept = rows.row(views); !kept) return std::unexpected(sql::to_sql_error(kept.error()));
-  }
-  if (code != SQLITE_DONE) return std::unexpected(error_at(outer));
+  if (const auto taken = take_rows(*query, arguments, rows); !taken) return std::unexpected(taken.error());
   std::string insert = transfer.insert + " VALUES (?";
   for (int i = 1; i < query->columns(); ++i) insert += ",?";
   insert += ")";
-  std::vector<sql::Parameter> values(views.size());
+  std::vector<sql::Parameter> values(rows.columns().size());
   for (size_t row = 0; row < rows.rows(); ++row) {
     if (const auto reached = rows.reach(row); !reached) return std::unexpected(sql::to_sql_error(reached.error()));
     for (size_t i = 0; i < values.size(); ++i) values[i].value = rows.at(row, i);

@@ -144,6 +144,7 @@ class Modules(unittest.TestCase):
             )
 
         last = """INSERT INTO doc_words (doc_words) VALUES ('integrity-check')
+            SELECT rtreecheck('doc_boxes')
             ALTER TABLE shelf RENAME TO shelves
             ALTER TABLE doc_boxes RENAME TO doc_places
             INSERT INTO doc VALUES (1000, 1, 'lamp', NULL)

@@ -76,20 +76,6 @@ class Overlaps(unittest.TestCase):
         self.one.create_function("create_table", 0, lambda: self.one.execute("CREATE TABLE astray (a)").rowcount)
         self.assertRaises(sqlite3.OperationalError, self.one.execute, "SELECT create_table() FROM aux.far")
 
-    def test_no_view_or_trigger_uses_a_virtual_table(self):
-        self.one.executescript("CREATE TABLE plain (id); CREATE VIRTUAL TABLE boxes USING rtree(id, a, b)")
-        for sql in (
-            "CREATE VIEW all_boxes AS SELECT * FROM boxes",
-            "DELETE FROM plain WHERE id IN (SELECT id FROM boxes)",
-            "CREATE TRIGGER grows AFTER INSERT ON plain BEGIN UPDATE OR IGNORE boxes SET a = 0; END",
-        ):
-            self.assertRaisesRegex(sqlite3.OperationalError, "virtual table", self.one.execute, sql)
-        self.one.executescript(
-            "CREATE TRIGGER early AFTER INSERT ON plain BEGIN DELETE FROM late; END; CREATE VIRTUAL TABLE late USING fts4"
-        )
-        self.assertRaises(sqlite3.OperationalError, self.one.execute, "INSERT INTO plain VALUES (1)")
-        self.one.execute("DROP TRIGGER early")
-
     def test_a_module_writes_after_its_snapshot_is_outdated(self):
         self.one.executescript(
             """CREATE TABLE aside (a); CREATE VIRTUAL TABLE words USING fts4(a);

@@ -216,6 +216,11 @@ class Schema(unittest.TestCase):
             INSERT OR ROLLBACK INTO item VALUES (5, 'twice')
             SELECT * FROM near LEFT JOIN item USING (id) ORDER BY id
             SELECT name FROM far.sqlite_schema UNION ALL SELECT name FROM sqlite_schema WHERE name = 'near' ORDER BY 1
+            CREATE VIRTUAL TABLE spots USING rtree(id, a, b)
+            INSERT INTO spots VALUES (20, 1, 2)
+            INSERT INTO far.item SELECT id, 'spot' FROM spots
+            SELECT count(*) FROM item
+            DELETE FROM log WHERE id = 20
             PRAGMA far.table_info(item)
             PRAGMA far.user_version = 4
             PRAGMA far.user_version
@@ -226,6 +231,16 @@ class Schema(unittest.TestCase):
             SELECT * FROM item"""
         )
         self.assertEqual(connect(OTHER).execute("SELECT * FROM log ORDER BY 1").fetchall(), [(1, "aa"), (2, "bb"), (5, "cc")])
+
+    def test_a_function_that_looks_at_the_schema_or_changes_it(self):
+        for db in self.db, self.memory:
+            db.create_function("run", 1, lambda sql, db=db: repr(db.execute(sql).fetchall()))
+        self.same(
+            """SELECT run('CREATE TABLE made (a DEFAULT 4)')
+            SELECT run('INSERT INTO made DEFAULT VALUES RETURNING a') AS answer
+            SELECT run('PRAGMA table_info(made)') FROM made
+            SELECT run('wrong')"""
+        )
 
     def test_a_result_that_is_larger_than_a_block(self):
         count = 30_000

@@ -79,6 +79,15 @@ bool TemporaryTriggers::has(std::string_view name) const {
   return std::ranges::any_of(fitted_, [&](const Definition& one) { return same_name(one.name, name); });
 }
 
+bool TemporaryTriggers::lead_to_stored_tables(sqlite3* db) {
+  const auto rows = Query::prepare(db, fmt::format("SELECT 1 FROM {} WHERE host = 0", trigger_definitions));
+  return rows && rows->step() == SQLITE_ROW;
+}
+
+std::string TemporaryTriggers::definitions_query() {
+  return fmt::format("SELECT 'CREATE TEMP' || substr(sql, 7) FROM {}", trigger_definitions);
+}
+
 bool TemporaryTriggers::has_changed(const Schema& schema) const { return read(schema) != fitted_; }
 
 Result<std::optional<std::string>> TemporaryTriggers::translate(const ParsedStatement& ddl, const Schema& schema) const {

@@ -29,6 +29,10 @@ class TemporaryTriggers {
   /// Whether new ones can be made. Nothing checks the rights that their statements need.
   void allow(bool allowed) { allowed_ = allowed; }
   bool has(std::string_view name) const;
+  /// A change of one of the connection's temporary tables may change stored ones.
+  static bool lead_to_stored_tables(sqlite3* db);
+  /// Gives the CREATE TEMP TRIGGER of each on the session's connection, or fails if there never was one.
+  static std::string definitions_query();
   /// What to run for a definition of a temporary object. nullopt: the statement itself. Errors: failed, in SQLite's words.
   Result<std::optional<std::string>> translate(const ParsedStatement& ddl, const Schema& schema) const;
   /// After a definition: whether fit() is due.

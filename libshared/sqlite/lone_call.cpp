@@ -1,0 +1,32 @@
+#include "sqlite/lone_call.hpp"
+
+#include "sqlite/query_rows.hpp"
+
+namespace ddb::sqlite {
+
+bool is_lone_call(const Connection& connection, const sql::ParsedStatement& s) {
+  if (!s.is(0, "SELECT") || !s.symbol(2, "(")) return false;
+  if (!connection.function_names.contains(sql::to_lower(s.name(1))) && !s.is(1, "rtreecheck")) return false;
+  const size_t end = sql::skip_parentheses(s, 2, s.tokens.size());
+  for (size_t i = 3; i < end; ++i)
+    if (s.is_identifier(i) && !s.is(i, "NULL")) return false;
+  return end == s.tokens.size() || (s.is(end, "AS") && end + 2 == s.tokens.size());
+}
+
+sql::SqlResult<sql::StatementResult> run_lone_call(const Statement& statement, Answer& answer) {
+  Connection& connection = statement.connection;
+  if (statement.pointers.any()) {
+    const BoundPointers::Run run{statement.pointers, statement.sql, statement.arguments};
+    return connection.run(run.sql, run.arguments, answer);
+  }
+  const auto query = sql::Query::prepare(connection.outer(), statement.sql);
+  if (!query) return connection.run(statement.sql, statement.arguments, answer);
+  const auto step = [&] {
+    const ReentrancyGuard outside{false};
+    return own.sqlite3_step(query->get());
+  };
+  if (const auto taken = take_rows(*query, statement.arguments, answer, step); !taken) return std::unexpected(taken.error());
+  return sql::StatementResult{.kind = sql::StatementKind::select, .tag = "SELECT"};
+}
+
+}  // namespace ddb::sqlite
