@@ -681,8 +681,10 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
   read_tables_->expect_other_values(bound->plan->reads_temporary || bound->plan->temporary);
   const env::LockMode locks = std::exchange(next_locks_, env::LockMode::none);
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
+  const bool kept = plan.calls && plan.reads_temporary && !stages_.keep_temporary(true);  // a ROLLBACK TO would end its scan
   auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change_with_temporary_triggers(*bound, check_unique)
                  : plan.calls ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
+  if (kept) stages_.keep_temporary(false);
   read_tables_->lock_rows(env::LockMode::none);
   if (!waits() && !is_nested()) read_tables_->end_statement();
   if (!one_statement_) judged_ = {};

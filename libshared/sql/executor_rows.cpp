@@ -83,7 +83,8 @@ class Executor::RowByRow {
     std::deque<Values> rows;
     size_t bytes = 0;
     auto scanned = scan([&](Values row) -> SqlResult<void> {
-      if ((bytes += bytes_of(row)) > e_.options_.transaction_bytes_max)
+      bytes += bytes_of(row);
+      if (bytes > e_.options_.transaction_bytes_max)
         return checked(fail(Code::too_long, "the rows that the statement changes do not fit into one transaction",
                             "change fewer at a time"));
       rows.push_back(std::move(row));

@@ -32,7 +32,8 @@ SqlResult<Session::Description> Session::describe_within(std::string_view sql) {
 SqlResult<StatementResult> Session::query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink) {
   const auto may = describe_within(sql);
   if (!may) return std::unexpected(may.error());
-  return may->kind == StatementKind::select ? execute(sql, parameters, sink) : impl_->executor.change_shadow_table(sql, parameters);
+  return may->kind == StatementKind::select ? execute(sql, parameters, sink)
+                                            : impl_->executor.change_shadow_table(sql, parameters);
 }
 
 bool Session::is_running() const { return impl_ && impl_->executor.is_running(); }

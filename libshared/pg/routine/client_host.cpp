@@ -63,7 +63,9 @@ SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const st
   SqlResult<void> done;
   for (const auto& [name, value] : routine.settings) {
     const std::string present = settings.get(name).value_or("");
-    if (done && present != value && (done = settings.set(name, value, true))) before.emplace_back(name, present);
+    if (!done || present == value) continue;
+    done = settings.set(name, value, true);
+    if (done) before.emplace_back(name, present);
   }
   if (done && routine.definer) done = as_owner(id, body);
   else if (done) body();

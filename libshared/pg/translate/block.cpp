@@ -344,9 +344,8 @@ class Reader {
     using Direction = BlockStep::Direction;
     BlockStep out{.kind = Kind::fetch, .text = "1"};
     const auto is_cursor = [&] { return word(at_ + 1, "INTO") || tokens_[at_ + 1].kind == TokenKind::semicolon; };
-    if (accept("FIRST")) out.direction = Direction::absolute;
-    else if (accept("LAST")) out.direction = Direction::absolute, out.text = "-1";
-    else if (accept("ABSOLUTE")) out.direction = Direction::absolute;
+    if (accept("LAST")) out.direction = Direction::absolute, out.text = "-1";
+    else if (accept("FIRST") || accept("ABSOLUTE")) out.direction = Direction::absolute;
     else if (accept("RELATIVE")) out.direction = Direction::relative;
     else if (accept("PRIOR") || accept("BACKWARD")) out.direction = Direction::backward;
     else if (!accept("NEXT")) accept("FORWARD");

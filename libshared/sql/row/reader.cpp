@@ -13,7 +13,7 @@ namespace {
 
 constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
 constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
-constexpr size_t together_max = 2'048;  // rows and their parents in one round trip
+constexpr size_t rows_together_max = 2'048;  // rows and their parents in one round trip
 
 /// Merges own writes into snapshot rows, both in scan order.
 template <class Iterator, class Before>
@@ -135,7 +135,7 @@ Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Byt
     return some;
   };
   const auto is_own = [&](const Bytes& key) { return knows(key); };
-  if (parents.empty() || keys.size() + parents.size() > together_max || claimed_ + keys.size() > claimed_max ||
+  if (parents.empty() || keys.size() + parents.size() > rows_together_max || claimed_ + keys.size() > claimed_max ||
       std::ranges::any_of(keys, is_own))
     return get_locked(keys, how);
   std::array<env::KeyGroup, 2> groups{{{.keys = distinct({keys.begin(), keys.end()}), .lock = how},

@@ -714,7 +714,7 @@ bool Stages::end_run() {
   const bool rolled_back = sqlite3_get_autocommit(db_) != 0;
   if (!rolled_back) {
     const auto empty = [&] {
-      if (keeps_temporary_) return empty_stages();
+      if (keeps_temporary_ && nested_) return empty_stages();
       return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
     };
     auto emptied = empty();
