@@ -194,7 +194,7 @@ test_expect_success 'a program with its own SQLite is told that the stub is no d
 test_expect_success 'what cannot be done is refused, and nothing is written elsewhere' '
 	! ask app.db "CREATE VIRTUAL TABLE pages USING dbstat" 2>err && grep "not supported: pages USING dbstat" err &&
 	for sql in "CREATE VIEW v AS SELECT * FROM aux.t" "UPDATE account SET n = (SELECT a FROM aux.t)"; do
-		! ask app.db "ATTACH '\'':memory:'\'' AS aux; CREATE TABLE aux.t (a); $sql" 2>err && grep -E "attached|database aux" err || return
+		! ask app.db "ATTACH '\'':memory:'\'' AS aux; CREATE TABLE aux.t (a); $sql" 2>err && grep -E "attached|another database" err || return
 	done &&
 	! ask -readonly app.db "DELETE FROM account" 2>err && grep "attempt to write a readonly database" err
 '
