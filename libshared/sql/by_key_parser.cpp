@@ -28,7 +28,10 @@ class ByKey::Parser : TokenCursor {
     const size_t limit = find_word(s_, where, "LIMIT");
     if (!read_results(results) || !read_key({where.first, limit})) return false;
     if (limit == where.last) return true;
-    enter({limit + 1, where.last});
+    // PostgreSQL's clients have ifnull(?1, -1). A NULL is left to SQLite anyway.
+    const bool may_be_null =
+        s_.is(limit + 1, "ifnull") && s_.symbol(limit + 4, ",") && skip_parentheses(s_, limit + 2, where.last) == where.last;
+    enter(may_be_null ? TokenSpan{limit + 3, limit + 4} : TokenSpan{limit + 1, where.last});
     plan_.limit_ = operand();
     return plan_.limit_ && !more();
   }

@@ -5,6 +5,7 @@
 
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/materialized.hpp"
@@ -285,9 +286,10 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .constraint = deferrable || is_constraint(table, index),
                    .deferrable = deferrable,
                    .deferred = deferrable && !sql::is_immediate_at_first(index),
-                   .columns = index.columns,
+                   .columns = queries::declared_keys(table, index),
                    .where = index.where});
     take_words(index.sql);
+    out.back().equal_nulls = queries::has_equal_nulls(index);
     if (index.sql.contains("/* comment")) out.back().comment = sql::comment_on(sql::parse_statement(index.sql), "");
     if (const auto exclusion = sql::Exclusion::of(index.sql)) take_exclusion(out.back(), *exclusion);
     for (sql::KeyColumn& key : out.back().columns) show_constructor(key.expression);
@@ -316,7 +318,7 @@ std::string index_text(const IndexView& index, Parentheses parentheses) {
                                                                   : std::string_view{of}.substr(0, point);
   out += shown_identifier(name.substr(name.find('.') + 1)) + " ON " +
          shown_place({space, std::string_view{of}.substr(point + 1)}, true) + " USING " + index.method() + " " +
-         columns_text(index, parentheses) + options_text(index);
+         columns_text(index, parentheses) + (index.equal_nulls ? " NULLS NOT DISTINCT" : "") + options_text(index);
   return index.where.empty() ? out : out + " WHERE " + index_condition(index, parentheses);
 }
 
@@ -340,7 +342,7 @@ std::string index_column(const IndexView& index, size_t position) {
 
 std::string constraint_text(const IndexView& index) {
   std::string out = index.primary ? "PRIMARY KEY " : index.unique ? "UNIQUE " : "EXCLUDE USING " + index.method() + " ";
-  out += columns_text(index, Parentheses::all, true);
+  out += (index.equal_nulls ? "NULLS NOT DISTINCT " : "") + columns_text(index, Parentheses::all, true);
   if (!index.excludes.empty())
     out += options_text(index) + (index.where.empty() ? "" : " WHERE (" + index_condition(index) + ")");
   return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");

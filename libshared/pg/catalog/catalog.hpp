@@ -45,6 +45,7 @@ struct IndexView {
   sql::IndexWords words = {};
   std::vector<std::string> excludes = {};  // of an EXCLUDE: the operator of each of its own columns
   std::string comment = {};
+  bool equal_nulls = false;  // NULLS NOT DISTINCT
 
   std::string method() const { return words.method.empty() ? "btree" : words.method; }
 };

@@ -88,6 +88,19 @@ Result<std::shared_ptr<const sql::ListRows>> ancestor_rows(const sql::Schema& sc
   return sql::list_of(std::move(rows));
 }
 
+/// The same for its partitions.
+Result<std::shared_ptr<const sql::ListRows>> tree_rows(const sql::Schema& schema) {
+  sql::ListRows rows;
+  for (const auto& [id, table] : schema.tables) {
+    if (!PartitionKey::of(table)) continue;
+    rows.push_back({oid_of(id), {}, int64_t{0}, int64_t{0}, oid_of(id)});
+    for (const Partition& one : partitions_of(schema, table.name))
+      for (const uint64_t top : {id, one.id})
+        rows.push_back({oid_of(one.id), oid_of(id), int64_t{1}, int64_t{top == id}, oid_of(top)});
+  }
+  return sql::list_of(std::move(rows));
+}
+
 /// What PostgreSQL has as functions, or not at all: clients learn a type by pg_truths.
 int add_own(sqlite3* db, Environment* environment) {
   const auto truths = []() -> Result<std::shared_ptr<const sql::ListRows>> {
@@ -100,6 +113,10 @@ int add_own(sqlite3* db, Environment* environment) {
                                   keyword_rows);
   const auto ancestors = [environment] { return ancestor_rows(*environment->schema()); };
   if (rc == SQLITE_OK) rc = sql::register_list_table(db, "pg_partition_ancestors", "relid oid, relation HIDDEN int8", ancestors);
+  const auto tree = [environment] { return tree_rows(*environment->schema()); };
+  if (rc == SQLITE_OK)
+    rc = sql::register_list_table(db, "pg_partition_tree",
+                                  "relid oid, parentrelid oid, isleaf bool, level int, relation HIDDEN int8", tree);
   return rc != SQLITE_OK ? rc
                          : sql::register_list_table(db, "pg_options_to_table",
                                                     "option_name text, option_value text, options HIDDEN text", none);

@@ -9,6 +9,8 @@
 #include "pg/catalog/attributes.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domains.hpp"
+#include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/partition.hpp"
@@ -325,7 +327,7 @@ Rows pg_index(const Environment&, const Schema& schema, sqlite3*) {
                      number(static_cast<int64_t>(index.columns.size())),
                      number(static_cast<int64_t>(index.keys)),
                      boolean(index.unique),
-                     boolean(false),
+                     boolean(index.equal_nulls),
                      boolean(index.primary),
                      boolean(!index.excludes.empty()),
                      boolean(!index.deferrable),
@@ -347,9 +349,9 @@ Rows pg_index(const Environment&, const Schema& schema, sqlite3*) {
 }
 
 /// CHECK (...) without its word and the parentheses that belong to that.
-std::string expression_of(const ConstraintView& check) {
+std::string expression_of(const std::string& check) {
   constexpr std::string_view word = "CHECK (";
-  return check.text.substr(word.size(), check.text.rfind(')') - word.size());
+  return check.substr(word.size(), check.rfind(')') - word.size());
 }
 
 std::string number_array(const std::vector<size_t>& numbers) {
@@ -369,70 +371,53 @@ int64_t referenced_index(const ConstraintView& key) {
 }
 
 Rows pg_constraint(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
+  NamedRows out{"pg_constraint"};
+  // `of`: the stored name of its table or domain.
+  const auto add = [&](int64_t oid, Value name, std::string_view of, std::string_view kind, bool deferrable, bool deferred) {
+    out.add({{"oid", number(oid)},
+             {"conname", std::move(name)},
+             {"connamespace", number(namespace_oid(schema, of))},
+             {"contype", text(kind)},
+             {"condeferrable", boolean(deferrable || deferred)},
+             {"condeferred", boolean(deferred)}});
+    for (const char* const column :
+         {"conrelid", "contypid", "conindid", "conparentid", "confrelid", "coninhcount", "connoinherit"})
+      out.set(column, number(0));
+    for (const char* const column : {"confupdtype", "confdeltype", "confmatchtype"}) out.set(column, text(" "));
+    for (const char* const column : {"convalidated", "conislocal"}) out.set(column, boolean(true));
+  };
   for (const ConstraintView& one : constraints_of(schema)) {
-    const bool check = one.is_check();
-    out.push_back({number(one.oid),
-                   own_name(schema, one.name),
-                   number(namespace_oid(schema, one.table->name)),
-                   text(check ? "c" : "f"),
-                   boolean(one.deferred || one.deferrable),
-                   boolean(one.deferred),
-                   boolean(one.valid),
-                   number(oid_of(one.table->id)),
-                   number(0),
-                   number(referenced_index(one)),
-                   number(0),
-                   number(one.parent == nullptr ? 0 : oid_of(one.parent->id)),
-                   text(std::string{one.on_update}),
-                   text(std::string{one.on_delete}),
-                   text(check      ? " "
-                        : one.full ? "f"
-                                   : "s"),
-                   boolean(true),
-                   number(0),
-                   boolean(false),
-                   text(number_array(one.columns)),
-                   check ? null() : text(number_array(one.parent_columns)),
-                   null(),
-                   null(),
-                   null(),
-                   null(),
-                   null(),
-                   check ? text(expression_of(one)) : null()});
+    add(one.oid, own_name(schema, one.name), one.table->name, one.is_check() ? "c" : "f", one.deferrable, one.deferred);
+    out.set("convalidated", boolean(one.valid)), out.set("conrelid", number(oid_of(one.table->id)));
+    out.set("conkey", text(number_array(one.columns)));
+    if (one.is_check()) {
+      out.set("conbin", text(expression_of(one.text)));
+      continue;
+    }
+    out.set("conindid", number(referenced_index(one))),
+        out.set("confrelid", number(one.parent == nullptr ? 0 : oid_of(one.parent->id)));
+    out.set("confupdtype", text(std::string{one.on_update})), out.set("confdeltype", text(std::string{one.on_delete}));
+    out.set("confmatchtype", text(one.full ? "f" : "s")), out.set("confkey", text(number_array(one.parent_columns)));
   }
   for (const auto& [id, table] : schema.tables) {
     for (const IndexView& index : indexes_of(table)) {
       if (!index.constraint) continue;
-      std::string key = "{";
+      std::vector<size_t> key;
       for (const auto& part : std::span{index.columns}.first(index.keys))
-        key += (key.size() > 1 ? "," : "") + std::to_string(part.expression.empty() ? table.position(part.column) + 1 : 0);
-      out.push_back({number(index.oid),
-                     own_name(schema, index.name),
-                     number(namespace_oid(schema, table.name)),
-                     text(index.primary  ? "p"
-                          : index.unique ? "u"
-                                         : "x"),
-                     boolean(index.deferrable),
-                     boolean(index.deferred),
-                     boolean(true),
-                     number(oid_of(id)),
-                     number(0),
-                     number(index.oid),
-                     number(0),
-                     number(0),
-                     text(" "),
-                     text(" "),
-                     text(" "),
-                     boolean(true),
-                     number(0),
-                     boolean(true),
-                     text(key + "}"),
-                     null(),
-                     null()});
+        key.push_back(part.expression.empty() ? table.position(part.column) + 1 : 0);
+      const char* const kind = index.primary ? "p" : index.unique ? "u" : "x";
+      add(index.oid, own_name(schema, index.name), table.name, kind, index.deferrable, index.deferred);
+      out.set("conrelid", number(oid_of(id))), out.set("conindid", number(index.oid));
+      out.set("connoinherit", boolean(true)), out.set("conkey", text(number_array(key)));
     }
   }
-  return out;
+  for (const DomainView& domain : domains_in(schema)) {
+    for (const DomainView::Check& check : domain.checks) {
+      add(check.oid, text(check.name), domain.name, "c", false, false);
+      out.set("contypid", number(domain.oid)), out.set("conbin", text(expression_of(check.text)));
+    }
+  }
+  return out.take();
 }
 
 constexpr int64_t oid_of_attrdef = 2604;

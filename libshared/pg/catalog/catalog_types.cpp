@@ -4,6 +4,7 @@
 #include <set>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/catalog/domains.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
@@ -128,6 +129,24 @@ void add_made_types(const Schema& schema, Rows& out) {
     if (!sql::Sequence::of(table)) add(id, table.name, type_of_composite(table.name));
 }
 
+/// A domain's row is that of the type below it, which `out` has, but for these columns.
+void add_domains(const Schema& schema, Rows& out) {
+  constexpr size_t typname = 1, typnamespace = 2, typtype = 6, typrelid = 11, typelem = 13, typarray = 14, typnotnull = 24,
+                   typbasetype = 25, typtypmod = 26, typdefaultbin = 29, typdefault = 30;
+  for (const DomainView& domain : domains_in(schema)) {
+    const auto below = std::ranges::find(out, number(domain.type.oid), [](const CatalogRow& row) { return row.front(); });
+    if (below == out.end()) continue;
+    CatalogRow row = *below;
+    row.front() = number(domain.oid), row[typtype] = text("d");
+    row[typname] = own_name(schema, domain.name), row[typnamespace] = number(namespace_oid(schema, domain.name));
+    row[typrelid] = row[typelem] = row[typarray] = number(0);
+    row[typnotnull] = boolean(domain.not_null), row[typbasetype] = number(domain.base);
+    row[typtypmod] = number(domain.base == domain.type.oid ? domain.type.modifier : -1);
+    if (!domain.default_sql.empty()) row[typdefaultbin] = row[typdefault] = text(domain.default_sql);
+    out.push_back(std::move(row));
+  }
+}
+
 /// Of each range that is known, PostgreSQL's own and those of CREATE TYPE.
 Rows pg_range(const Environment&, const Schema& schema, sqlite3*) {
   Rows out;
@@ -205,6 +224,7 @@ Rows pg_type(const Environment&, const Schema& schema, sqlite3*) {
                                       : is_range(type.oid) ? "range_out"
                                                            : name + (is_underscored(type.oid) ? "_out" : "out")}));
   }
+  add_domains(schema, out);
   return out;
 }
 
@@ -213,6 +233,9 @@ Rows pg_type(const Environment&, const Schema& schema, sqlite3*) {
 std::vector<CatalogRow> type_dependencies(const Schema& schema) {
   constexpr int64_t oid_of_class = 1259, oid_of_type = 1247;
   Rows out;
+  for (const DomainView& domain : domains_in(schema))
+    out.push_back(
+        {number(oid_of_type), number(domain.oid), number(0), number(oid_of_type), number(domain.base), number(0), text("n")});
   for (const auto& [id, view] : schema.views) {
     const auto type = Composite::of(view);
     if (!type) continue;

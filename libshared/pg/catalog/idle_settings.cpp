@@ -27,6 +27,7 @@ constexpr std::array idle_settings{
     Idle{"debug_print_plan", "off"},
     Idle{"debug_print_rewritten", "off"},
     Idle{"default_statistics_target", "100"},
+    Idle{"default_with_oids", "off"},  // dumps before PostgreSQL 12 turn it off; it cannot be turned on
     Idle{"effective_cache_size", "4GB"},
     Idle{"enable_async_append", "on"},
     Idle{"enable_bitmapscan", "on"},

@@ -4,9 +4,9 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domains.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
-#include "pg/translate/domain.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -104,10 +104,10 @@ Rows check_constraints(const Environment& environment, const Schema& schema, sql
 Rows domain_constraints(const Environment& environment, const Schema& schema, sqlite3*) {
   Rows out;
   const Value database = text(environment.database);
-  for (const auto& [id, view] : schema.views)
-    if (const auto domain = Domain::of(view); domain && sql::to_lower(domain->definition).contains("check"))
-      out.push_back({database, space(schema, domain->name), own_name(schema, domain->constraint()), database,
-                     space(schema, domain->name), own_name(schema, domain->name), yes_or_no(false), yes_or_no(false)});
+  for (const DomainView& domain : domains_in(schema))
+    for (const DomainView::Check& check : domain.checks)
+      out.push_back({database, space(schema, domain.name), text(check.name), database, space(schema, domain.name),
+                     own_name(schema, domain.name), yes_or_no(false), yes_or_no(false)});
   return out;
 }
 

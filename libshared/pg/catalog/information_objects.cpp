@@ -7,6 +7,7 @@
 #include "pg/catalog/attributes.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domains.hpp"
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
@@ -206,35 +207,15 @@ Rows information_element_types(const Environment& environment, const Schema& sch
   return out.take();
 }
 
-/// The type's words end where a constraint begins.
-DeclaredType type_of_domain(const Domain& domain) {
-  const sql::ParsedStatement s = sql::parse_statement(domain.definition);
-  size_t end = 0;
-  const auto ends = [&](size_t i) {
-    return s.is(i, "DEFAULT") || s.is(i, "CHECK") || s.is(i, "NOT") || s.is(i, "NULL") || s.is(i, "CONSTRAINT") ||
-           s.is(i, "COLLATE");
-  };
-  while (end < s.tokens.size() && !ends(end)) ++end;
-  const std::string words{s.cut({0, end})};
-  if (words.ends_with("]")) return {array_type_named(sql::to_lower(words.substr(0, words.find('[')))).oid, -1};
-  DeclaredType type = declared_type(words);
-  if (sql::equal_nocase(words, "integer")) type.oid = oid::int4;
-  return type;
-}
-
 Rows information_domains(const Environment& environment, const Schema& schema, sqlite3*) {
   NamedRows out{"information_schema.domains"};
-  for (const auto& [id, view] : schema.views) {
-    const auto domain = Domain::of(view);
-    if (!domain) continue;
-    const sql::ParsedStatement s = sql::parse_statement(domain->definition);
-    const size_t word = sql::find_word(s, {0, s.tokens.size()}, "DEFAULT");
+  for (const DomainView& domain : domains_in(schema)) {
     out.add({{"domain_catalog", text(environment.database)},
-             {"domain_schema", space(schema, domain->name)},
-             {"domain_name", own_name(schema, domain->name)},
-             {"domain_default", word + 1 < s.tokens.size() ? text(s.at(word + 1)) : null()},
+             {"domain_schema", space(schema, domain.name)},
+             {"domain_name", own_name(schema, domain.name)},
+             {"domain_default", domain.default_sql.empty() ? null() : text(domain.default_sql)},
              {"dtd_identifier", text("1")}});
-    describe_type(out, environment, schema, type_of_domain(*domain));
+    describe_type(out, environment, schema, domain.type);
   }
   return out.take();
 }

@@ -195,11 +195,16 @@ SqlResult<void> Settings::set(std::string_view name, std::string_view text, bool
   if (value.fixed) return refuse("55P02", "parameter \"" + value.name + "\" cannot be changed");
   auto wanted = normal(key, text, value.value);
   if (!wanted) {
-    const std::string styles = key == "datestyle" ? "only \"ISO\" is" : key == "intervalstyle" ? "only \"postgres\" and \"iso_8601\" are" : "";
-    return bad_value(value.name, text, styles.empty() ? "" : styles + " supported: to_char() has other forms");
+    const std::string lower = sql::to_lower(text);
+    const bool is_style = lower.contains("postgres") || lower.contains("sql") || lower.contains("german");
+    if (!is_style || (key != "datestyle" && key != "intervalstyle")) return bad_value(value.name, text);
+    return refuse("0A000", fmt::format("{} \"{}\" is not supported", value.name, text),
+                  fmt::format("use {}; to_char() has other forms", key == "datestyle" ? "ISO" : "postgres or iso_8601"));
   }
   if (key == "transaction_timeout" && *wanted != "0")
-    return refuse("0A000", "transaction_timeout is not supported", "set statement_timeout and idle_in_transaction_session_timeout");
+    return refuse("0A000", "transaction_timeout is not supported",
+                  "set statement_timeout and idle_in_transaction_session_timeout");
+  if (key == "default_with_oids" && *wanted != "off") return refuse("0A000", "tables declared WITH OIDS are not supported");
   if (!local) state_->before_local.erase(key);
   else if (at_begin_) state_->before_local.try_emplace(key, value.value);
   if (!local || at_begin_) value.value = *std::move(wanted);

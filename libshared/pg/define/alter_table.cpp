@@ -10,7 +10,9 @@
 #include "pg/define/columns.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/not_valid.hpp"
@@ -72,6 +74,18 @@ std::string with_key_type(std::string create, uint32_t type) {
   for (const uint32_t old : {oid::int2, oid::int4})
     if (const size_t at = create.find(key_mark(old)); at != std::string::npos) create.erase(at, key_mark(old).size());
   return type == oid::int8 ? create : create + key_mark(type);
+}
+
+/// The keys of such an index depend on whether a column may be NULL, and on its type. `as_key`: only if it stands there as it is.
+void check_no_equal_nulls(const sql::Table& table, const std::string& name, bool as_key) {
+  const sql::Column* const column = table.find_column(name);
+  const auto has_it = [&](const sql::KeyColumn& key) {
+    return as_key ? key.column == column->id : std::ranges::count(named_columns(key.expression, table), column) > 0;
+  };
+  for (const sql::Index& index : table.indexes)
+    if (column != nullptr && queries::has_equal_nulls(index) && std::ranges::any_of(index.columns, has_it))
+      unsupported(fmt::format("this change of a column of \"{}\", which has NULLS NOT DISTINCT,", index.name),
+                  std::string_view::npos, "drop the index or constraint first, and create it again afterwards");
 }
 
 void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
@@ -154,6 +168,7 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
     unsupported("EXCLUDE on a temporary table", element.node->offset());
   const bool had_none = has_no_columns(table.columns) && !column.empty();
   if (had_none) with.columns.clear();
+  if (is_there) std::erase_if(with.columns, [&](const sql::Column& one) { return sql::same_name(one.name, column); });
   with.id = 0;  // SQLite adds no UNIQUE, so here that of a temporary table is an index too
   Elements parts = table_elements(schema_, {&element, 1}, with);
   if (is_there) parts.sequences.clear(), parts.uniques.clear();
@@ -189,6 +204,12 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const bool conditional = bool{node["missing_ok"]};
   const Node& given = node["def"];
   (void)node["behavior"];
+  const bool has_index = schema_.find_table_of_index(name) != nullptr;
+  const bool needs_ddb = kind == "AT_AlterColumnType" || kind == "AT_ColumnDefault" || kind.ends_with("NotNull") ||
+                         (kind == "AT_AddConstraint" && given["contype"].text() != "CONSTR_UNIQUE") ||
+                         (kind == "AT_DropConstraint" && !conditional && !has_index);
+  if (needs_ddb && table.id >= temporary_ids)  // SQLite keeps these by itself
+    unsupported("this change of a temporary table", part.begin, "say it in CREATE TABLE");
   if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
   if (kind == "AT_AlterColumnType") {
     retype(text, node, part);
@@ -198,6 +219,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
       run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(*found));
     return;
   }
+  if (kind == "AT_DropNotNull") check_no_equal_nulls(table, name, true);
   if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
     return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
   if (kind == "AT_AddIdentity" || kind == "AT_SetIdentity" || kind == "AT_DropIdentity") return change_identity(text, node);
@@ -214,6 +236,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     std::erase_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
   } else if (kind == "AT_DropConstraint") {
     action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
+    std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(place_of(schema_, one.name).name, name); });
     checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
   } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
     action.relief = DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
@@ -265,6 +288,7 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
     value.skip();
     retyping_->keeping.push_back(alter_ + change);
   } else if (value || converts_itself(from.oid, to.oid)) {
+    check_no_equal_nulls(table, name, false);
     const Expression converted{text, value, {text.behind(type.offset(), "USING"), part.end}};
     sql::Table before = table;
     for (sql::Column& one : before.columns)

@@ -43,6 +43,14 @@ void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, s
   for (size_t i = head.returning.first; i < head.returning.last; ++i)  // SQLite knows no alias there
     if (s.is_identifier(i) && s.symbol(i + 1, ".") && sql::same_name(s.name(i), head.table))
       edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), "");
+  if (const size_t open = head.upsert.first + 2; !head.upsert.empty() && s.symbol(open, "(")) {
+    // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
+    const size_t behind = sql::skip_parentheses(s, open, head.upsert.last);
+    const bool has_own = s.is(behind, "WHERE");
+    edits.insert(s.tokens[has_own ? behind : behind - 1].end(),
+                 has_own ? " " + partition.condition + " AND (" : " WHERE " + partition.condition);
+    if (has_own) edits.insert(s.tokens[sql::find_word(s, {behind, head.upsert.last}, "DO") - 1].end(), ")");
+  }
   if (s.head.kind == sql::StatementKind::insert) return;
   const size_t end = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last});
   if (!head.where.empty()) edits.insert(s.tokens[head.where.first].offset, "(");

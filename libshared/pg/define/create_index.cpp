@@ -7,6 +7,7 @@
 #include "pg/define/columns.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
@@ -80,7 +81,8 @@ std::string stated_gin_class(uint32_t type, const sql::Column* column) {
 }
 
 /// Of an IndexElem, which stands in `part`.
-queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words) {
+queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words,
+                         bool equal_nulls = false) {
   queries::Value value{.sql = queries::sql_name(key["name"].text())};
   if (auto range = constructed_range(text, key["expr"], table)) value = *std::move(range);
   else if (key["expr"]) value = stored_key({text, key["expr"], {part.begin, text.behind_list(part.begin)}}, table);
@@ -94,6 +96,8 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
     words.columns.front().operator_class = "tsvector_ops";
   if (words.columns.size() == 1 && words.method == "gin" && words.columns.front().operator_class.empty())
     words.columns.front().operator_class = stated_gin_class(value.type(), table.find_column(key["name"].text()));
+  if (const sql::Column* const column = table.find_column(key["name"].text()); equal_nulls)
+    value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));
   value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value, queries::Level::collation)) +
               own_collation(key["collation"]) + (order == "SORTBY_DESC" ? " DESC" : "");
   return value;
@@ -166,11 +170,13 @@ Command create_index(const Text& text, const Node& root) {
   const Node& relation = root["relation"];
   const sql::Table table = table_named(text.schema(), text.existing(relation));
   (void)root["concurrent"], (void)root["tableSpace"];
-  if (root["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", std::string_view::npos);
+  const bool equal_nulls = root["nulls_not_distinct"] && root["unique"];
   sql::IndexWords words{.method = method_of(root["accessMethod"]), .options = storage_options(text, root["options"])};
   const std::vector<Part> parts = text.list_at(relation.offset());
   std::string keys;
-  for (size_t i = 0; i < parts.size(); ++i) append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words).sql);
+  for (size_t i = 0; i < parts.size(); ++i)
+    append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, equal_nulls).sql);
+  if (equal_nulls) keys += queries::equal_nulls_mark;
   for (const Node& included : root["indexIncludingParams"]) {
     const std::string& name = words.included.emplace_back(included["name"].text());
     if (!table.columns.empty() && table.find_column(name) == nullptr) stop("42703", "column \"" + name + "\" does not exist");

@@ -4,6 +4,8 @@
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -28,6 +30,36 @@ Command renamed_part(const std::string& table, const Node& root) {
                         .column = {},
                         .constraint = of_column ? "" : name,
                         .new_name = of_column ? "" : wanted}}};
+}
+
+/// A constraint that was given no name is called after its table. These changes store those names, which a renamed table keeps.
+std::vector<AlterCommand::Action> fixing_names(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const table = schema.find_table(name);
+  if (table == nullptr || table->id >= temporary_ids || table->text || schema.find_view(name) != nullptr) return {};
+  const sql::ParsedStatement s = sql::parse_statement(table->sql);
+  std::vector<sql::NamedConstraint> all = sql::named_constraints(s, *table, sql::foreign_keys(schema, *table));
+  all.push_back({table->name + "_pkey", sql::key_constraint(s, *table, table->name + "_pkey")});
+  std::vector<AlterCommand::Action> out;
+  for (const auto& [constraint, text] : all)
+    if (!text.empty() && !s.is(text.first, "CONSTRAINT"))
+      out.push_back(
+          {.sql = fmt::format("ALTER TABLE {0} RENAME CONSTRAINT {1} TO {1}", sql::quote_name(name), sql::quote_name(constraint)),
+           .column = {}});
+  return out;
+}
+
+/// The index of a primary key is no object to SQL. nullopt: no key has this name.
+std::optional<Command> renamed_key(const sql::Schema& schema, const std::string& index, const std::string& wanted) {
+  for (const auto& [id, table] : schema.tables) {
+    if (id >= temporary_ids || schema.find_view(table.name) != nullptr || table.primary_key.empty()) continue;
+    const sql::ParsedStatement s = sql::parse_statement(table.sql);
+    for (const std::string_view name : {std::string_view{index}, place_of(schema, index).name})
+      if (beside(schema, table.name, place_of(schema, index).name) == index && !sql::key_constraint(s, table, name).empty())
+        return ScriptCommand{"ALTER INDEX",
+                             {fmt::format("ALTER TABLE {} RENAME CONSTRAINT {} TO {}", sql::quote_name(table.name),
+                                          sql::quote_name(name), sql::quote_name(wanted))}};
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -57,12 +89,15 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   root.skip();
   const std::string name = text.existing(root["relation"]);
   if (!is_relation_kind(kind)) return renamed_part(name, root);
-  if (kind == "VIEW")
+  if (kind == "VIEW" ||
+      (text.schema().find_view(name) != nullptr && text.schema().find_table(name) == nullptr && kind == "TABLE"))
     unsupported(moves ? "ALTER VIEW ... SET SCHEMA" : "ALTER VIEW ... RENAME", 0, "drop it, and create it again");
   const std::string wanted =
       unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
                                            : beside(text.schema(), name, root["newname"].text()));
   if (moves && wanted == name) return NoCommand{kind == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + kind};
+  if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)
+    if (auto key = renamed_key(text.schema(), name, wanted)) return key;
   if (kind == "INDEX") return RenameIndexCommand{name, wanted, conditional};
   if (kind == "MATVIEW")
     return MaterializedCommand{.kind = MaterializedCommand::Kind::rename, .names = {name, wanted}, .conditional = conditional};
@@ -70,7 +105,9 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
     return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}};
   std::string sql = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(wanted);
   if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}};
-  return AlterCommand{name, conditional, {{.sql = std::move(sql), .column = {}}}};
+  AlterCommand out{name, conditional, moves ? std::vector<AlterCommand::Action>{} : fixing_names(text.schema(), name)};
+  out.actions.push_back({.sql = std::move(sql), .column = {}});
+  return out;
 }
 
 Command truncate_tables(const Text& text, const Node& root) {

@@ -9,6 +9,7 @@
 #include "codec/decimal_order.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
+#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -102,8 +103,7 @@ std::string Partition::create_text() const {
                      sql::quote_name(parent), condition);
 }
 
-/// The condition of the default partition changes with the others.
-std::string Partition::mark() const { return words == "DEFAULT" ? marked("1") : condition; }
+std::string Partition::mark(bool unique) const { return words == "DEFAULT" && !unique ? marked("1") : condition; }
 
 std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent) {
   std::vector<Partition> out;
@@ -284,6 +284,14 @@ std::vector<std::string> Partitioning::statements() const {
   changed.condition = default_condition();
   out.push_back("DROP VIEW " + sql::quote_name(rest->name));
   out.push_back(changed.create_text());
+  const auto renew = [&](const std::string& drop, std::string create) {
+    if (const size_t at = create.find(rest->condition); at != std::string::npos)
+      out.insert(out.end(), {drop, create.replace(at, rest->condition.size(), changed.condition)});
+  };
+  for (const sql::Index& index : table_->indexes) renew("DROP INDEX " + sql::quote_name(index.name), index.sql);
+  const sql::ParsedStatement s = sql::parse_statement(table_->sql);
+  for (const auto& [check, text] : sql::named_constraints(s, *table_, {}))
+    renew(alter + " DROP CONSTRAINT " + sql::quote_name(check), fmt::format("{} ADD {}", alter, s.cut(text)));
   return out;
 }
 

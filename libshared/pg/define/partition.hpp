@@ -59,8 +59,10 @@ struct Partition {
 
   PartitionBound bound() const;
   std::string create_text() const;
-  /// With what the conditions of its own indexes and CHECKs begin.
-  std::string mark() const;
+  /// The condition of an index of its own begins with this. That of the default partition changes with its siblings, so there an index that is not
+  /// unique has the rows of all partitions, and need not be built again.
+  std::string mark(bool unique = false) const;
+  bool owns(const sql::Index& of_parent) const { return of_parent.where.starts_with(mark(of_parent.unique)); }
 };
 
 /// In order of creation.
@@ -86,7 +88,8 @@ class Partitioning {
   /// 42P17: the bound is empty or overlaps another one.
   SqlResult<Partition> add(const std::string& name, const PartitionBound& bound);
   void remove(std::string_view name);
-  /// Statements that store the key, and make the parent's CHECK and the default partition fit the other partitions. They read no rows.
+  /// Statements that store the key, and make the parent's CHECK and the default partition fit the other partitions. They read rows only
+  /// for the unique indexes and CHECKs of the default partition.
   std::vector<std::string> statements() const;
   /// SQL that holds for the rows that only a default partition takes.
   std::string default_condition() const;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "pg/parse/tree.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
@@ -27,7 +28,7 @@ struct OwnCheck {
   std::string expression;  // in parentheses
 };
 
-std::string check_begin(const Partition& partition) { return "CHECK (" + partition.mark() + " IS NOT TRUE OR "; }
+std::string check_begin(const Partition& partition) { return "CHECK (" + partition.condition + " IS NOT TRUE OR "; }
 
 std::vector<OwnCheck> own_checks(const sql::Table& parent, const Partition& partition) {
   std::vector<OwnCheck> out;
@@ -85,9 +86,9 @@ std::string moved_index(std::string_view create, const std::string& name, const 
 
 std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& partition) {
   std::vector<sql::Index> out;
-  const std::string mark = partition.mark(), joined = mark + " AND (";
   for (const sql::Index& index : parent.indexes) {
-    if (!index.where.starts_with(mark)) continue;
+    if (!partition.owns(index)) continue;
+    const std::string joined = partition.mark(index.unique) + " AND (";
     sql::Index& own = out.emplace_back(index);
     own.where = index.where.starts_with(joined) ? index.where.substr(joined.size(), index.where.size() - joined.size() - 1) : "";
     own.sql = moved_index(index.sql, index.name, partition.name, own.where);
@@ -98,13 +99,9 @@ std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& p
 /// As PostgreSQL names a partition's part of an index of the parent.
 std::string copy_name(const sql::Table& parent, const sql::Index& index, const Partition& partition) {
   std::string name = partition.name;
-  for (const sql::KeyColumn& key : index.columns)
+  for (const sql::KeyColumn& key : queries::declared_keys(parent, index))
     name += "_" + (parent.column(key.column) == nullptr ? "expr" : parent.column(key.column)->name);
   return name + (index.sql.contains(constraint_mark) ? "_key" : "_idx");
-}
-
-std::unexpected<SqlError> not_on_default(std::string_view what) {
-  return refuse("0A000", std::string{what} + " is not supported on a default partition", "put it on the partitioned table");
 }
 
 /// The first partitioned table below a node that has ONLY before it; empty: none.
@@ -193,16 +190,14 @@ std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Pa
 
 SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  if (s.is(1, "UNIQUE") && partition.bound().is_default()) return not_on_default("a unique index");
   const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
   const size_t where = sql::find_word(s, {on, s.tokens.size()}, "WHERE");
   const std::string own = where < s.tokens.size() ? fmt::format(" AND ({})", s.cut({where + 1, s.tokens.size()})) : "";
-  return moved_index(create, s.name(on - 1), partition.parent, partition.mark() + own);
+  return moved_index(create, s.name(on - 1), partition.parent, partition.mark(s.is(1, "UNIQUE")) + own);
 }
 
 SqlResult<std::string> check_on_parent(const sql::Table& parent, const Partition& partition, const std::string& name,
                                        std::string_view expression) {
-  if (partition.bound().is_default()) return not_on_default("a CHECK");
   if (!stored_check(parent, partition, name).empty())
     return refuse("42710", fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, partition.name));
   int number = 1;

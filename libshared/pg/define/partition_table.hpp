@@ -24,7 +24,7 @@ SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Sche
 /// Statements that remove its own indexes and CHECKs from the parent.
 std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Partition& partition);
 
-/// CREATE INDEX on a partition, as a partial index of the parent. 0A000: a unique one on the default partition.
+/// CREATE INDEX on a partition, as a partial index of the parent.
 SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition);
 /// The same for a CHECK, which gets a number before its name. `expression`: in parentheses.
 SqlResult<std::string> check_on_parent(const sql::Table& parent, const Partition& partition, const std::string& name,

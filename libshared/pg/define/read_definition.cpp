@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 #include "pg/define/ignored_options.hpp"
 #include "pg/define/readers.hpp"
@@ -36,6 +37,21 @@ std::optional<Command> command_of_tree(const Text& text, const Node& root) {
   if (root.is("DropStmt")) return drop_relations(text, root);
   if (root.is("RenameStmt") || root.is("AlterObjectSchemaStmt")) return rename_or_move(text, root);
   return std::nullopt;
+}
+
+/// "CREATE FOREIGN DATA WRAPPER": the words before the object's name.
+std::string statement_name(const Text& text) {
+  constexpr std::string_view continuing = " access data default event foreign large or procedural replace search text trusted ",
+                             endings = " class family mapping view ";
+  std::string out = text.word(0);
+  const bool has_object = out == "create" || out == "alter" || out == "drop" || out == "import" || out == "security";
+  for (size_t i = 1; has_object; ++i) {
+    const std::string word = text.word(0, i);
+    out += " " + word;
+    if (!continuing.contains(" " + word + " ") && !endings.contains(" " + text.word(0, i + 1) + " ")) break;
+  }
+  std::ranges::transform(out, out.begin(), [](char c) { return static_cast<char>(std::toupper(c)); });
+  return out;
 }
 
 std::optional<Command> read_tree(const Text& text, const Node& root, std::vector<std::string>& warnings) {
@@ -82,6 +98,9 @@ SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const
     } else {
       command = root != nullptr ? read_tree(text, *root, warnings) : read_refused(text, error, warnings);
     }
+    // SQLite would call it a syntax error.
+    if (!command && root != nullptr && !root->is("ExplainStmt") && !root->is("MergeStmt"))
+      unsupported(root->is("RenameStmt") ? statement_name(text) + " ... RENAME" : statement_name(text), std::string_view::npos);
     if (!command) return nullptr;
     auto statement = Statement::of_command(reading.text, *std::move(command));
     statement->warnings = std::move(warnings);

@@ -9,7 +9,7 @@
 
 namespace ddb::pg {
 
-/// nullptr: the statement is of another kind.
+/// nullptr: it is EXPLAIN or MERGE. 0A000 names any other kind, so command_statement() has to be asked first.
 SqlResult<std::shared_ptr<Statement>> definition_statement(const Node& root, const Reading& reading);
 /// The same of a text that the grammar refuses, and which may be in SQLite's dialect. nullptr also if SQLite can take it as it is.
 SqlResult<std::shared_ptr<Statement>> definition_in_dialect(const Reading& reading, const SqlError& refusal);

@@ -10,6 +10,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/shown_expression.hpp"
 #include "sql/catalog/alter_table.hpp"
@@ -55,7 +56,7 @@ class Retranslator {
   /// A partition also has those of its parent.
   bool is_own_check(const std::string& name) const { return !partition_ || !stored_check(parent(), *partition_, name).empty(); }
   bool is_own_index(const std::string& name) const {
-    const auto is_it = [&](const sql::Index& one) { return one.name == name && one.where.starts_with(partition_->mark()); };
+    const auto is_it = [&](const sql::Index& one) { return one.name == name && partition_->owns(one); };
     return !partition_ || std::ranges::any_of(parent().indexes, is_it);
   }
   const sql::Table& parent() const { return *reading_.schema.find_table(partition_->parent); }
@@ -154,7 +155,8 @@ class Retranslator {
     };
     const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
     for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i)
-      replace(parts.columns[i], one.columns[i].expression.empty() ? std::nullopt : again(parts.columns[i], key));
+      replace(parts.columns[i],
+              one.columns[i].expression.empty() || queries::has_equal_nulls(one) ? std::nullopt : again(parts.columns[i], key));
     if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
     if (!edits.empty())
       out_.push_back({"index", one.name, words,

@@ -9,6 +9,7 @@
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -91,6 +92,7 @@ class ElementWriter {
             .name = std::string{(*element.node)["colname"].text()}, .rest = element.rest, .is_virtual = element.is_virtual};
         declare(column, *element.text, *element.node);
         add_column(column.name, column.declared);
+        if (column.find("NOTNULL") != nullptr) not_null_.push_back(column.name);
         columns.emplace_back(out_.columns.size(), std::move(column));
         out_.columns.emplace_back();
       }
@@ -151,6 +153,8 @@ class ElementWriter {
     const sql::Sequence drawn = identity == nullptr ? sql::Sequence{.owned = true} : identity_sequence(options, type);
     const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
     const bool in_key = column.find("PRIMARY") != nullptr || has_name(key_, column.name);
+    if (in_key && column.find("GENERATED") != nullptr)
+      unsupported("a generated column in a PRIMARY KEY", std::string_view::npos, "make it UNIQUE and NOT NULL");
     const bool numbers_rows = in_key && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
@@ -209,11 +213,24 @@ class ElementWriter {
           fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
       return name + "PRIMARY KEY" + list;
     }
-    if (node["nulls_not_distinct"]) unsupported("NULLS NOT DISTINCT", node.offset());
-    if (continues || table_.id >= temporary_ids) return name + "UNIQUE" + list;
-    out_.uniques.push_back(
-        {std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred, {}, words.options});
+    const bool equal_nulls = bool{node["nulls_not_distinct"]};
+    if (equal_nulls && (continues || clause.deferrable || clause.deferred))
+      unsupported("NULLS NOT DISTINCT with DEFERRABLE or ON CONFLICT", node.offset());
+    if (!equal_nulls && (continues || table_.id >= temporary_ids)) return name + "UNIQUE" + list;
+    out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred,
+                            equal_nulls ? keys_with_equal_nulls(table_, columns) : "", words.options});
     return {};
+  }
+
+  std::string keys_with_equal_nulls(const sql::Table& table, const std::vector<std::string>& names) const {
+    std::string out;
+    for (const std::string& name : names) {
+      if (table.find_column(name) == nullptr) stop("42703", fmt::format("column \"{}\" named in key does not exist", name));
+      sql::Column column = *table.find_column(name);
+      column.not_null = column.not_null || has_name(not_null_, name);
+      append(out, queries::with_equal_nulls(column).sql);
+    }
+    return out + std::string{queries::equal_nulls_mark};
   }
 
   std::string foreign_key(const Clause& clause) const {
@@ -298,20 +315,24 @@ class ElementWriter {
       if (!index.where.empty() ||
           (index.origin != sql::IndexOrigin::unique && !index.sql.contains(constraint_mark) && !deferrable))
         continue;
-      if (table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(names(index.columns)) + ")");
+      const std::vector<std::string> columns = names(queries::declared_keys(table, index));
+      const std::string keys = queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : "";
+      if (keys.empty() && table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(columns) + ")");
       else
         out_.uniques.push_back({{},
-                                names(index.columns),
+                                columns,
                                 sql::index_words(index.sql).included,
                                 deferrable,
-                                deferrable && !index.sql.contains(sql::immediate_mark)});
+                                deferrable && !index.sql.contains(sql::immediate_mark),
+                                keys});
     }
   }
 
   const sql::Schema& schema_;
   sql::Table& table_;
   const bool strict_;
-  std::vector<std::string> key_;  // the columns of a PRIMARY KEY of the table
+  std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
+  std::vector<std::string> not_null_;  // the new columns that say so
   std::list<Parsed> domains_;
   Elements out_;
 };

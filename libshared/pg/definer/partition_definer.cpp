@@ -417,8 +417,7 @@ SqlResult<void> PartitionDefiner::alter_one(const Partition& partition, const Al
     if (const std::string check = stored_check(parent, partition, altered->name); !check.empty())
       return execute({"ALTER TABLE " + sql::quote_name(parent.name) + " DROP CONSTRAINT " + sql::quote_name(check)});
     const auto index = std::ranges::find(parent.indexes, altered->name, &sql::Index::name);
-    if (index != parent.indexes.end() && index->where.starts_with(partition.mark()))
-      return execute({"DROP INDEX " + sql::quote_name(index->name)});
+    if (index != parent.indexes.end() && partition.owns(*index)) return execute({"DROP INDEX " + sql::quote_name(index->name)});
     if (!action.column.empty()) return {};  // IF EXISTS
   }
   const sql::Column* const column =

@@ -113,7 +113,7 @@ SqlResult<bool> RelationDefiner::index_partition(const std::string& create) {
   std::vector<std::string> columns;
   for (const sql::TokenSpan part : sql::split_row(s, {on + 3, s.tokens.size() - 1})) columns.push_back(sql::unquote(s.cut(part)));
   const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
-  if (implied && (create.contains(constraint_mark) || partition->bound().is_default())) return true;
+  if (implied && create.contains(constraint_mark)) return true;
   const auto index = index_on_parent(create, *partition);
   const auto done = index ? execute_own(*index) : std::unexpected(index.error());
   return done ? SqlResult<bool>{true} : std::unexpected(done.error());

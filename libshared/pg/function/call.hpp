@@ -3,6 +3,7 @@
 
 #include <sqlite3.h>
 
+#include <cmath>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,9 +34,12 @@ class Call {
   int count() const { return count_; }
   bool null(int i) const { return i >= count_ || sqlite3_value_type(values_[i]) == SQLITE_NULL; }
   int type(int i) const { return sqlite3_value_type(values_[i]); }
+  sqlite3_value* value(int i) const { return values_[i]; }
   ValueView view(int i) const { return sql::view_of(values_[i]); }
   int64_t integer(int i) const { return i < count_ ? sqlite3_value_int64(values_[i]) : 0; }
   double real(int i) const { return i < count_ ? sqlite3_value_double(values_[i]) : 0; }
+  /// SQLite has no NaN, so that is a text.
+  double real_or_nan(int i) const { return !null(i) && type(i) == SQLITE_TEXT && text(i) == "NaN" ? NAN : real(i); }
   std::string text(int i) const {
     if (null(i)) return {};
     const bool blob = type(i) == SQLITE_BLOB;  // which asking for its text may turn into one
@@ -44,6 +48,7 @@ class Call {
   }
   void give(std::string_view text) const { sql::set_result(context_, text); }
   void give(int64_t number) const { sql::set_result(context_, number); }
+  void give_real(double number) const { std::isnan(number) ? give("NaN") : give_value(number); }
   void give_value(const ValueView& value) const { sql::set_result(context_, value); }
   void fail(const std::string& message) const { sqlite3_result_error(context_, message.c_str(), -1); }
   /// With its SQLSTATE.
@@ -162,14 +167,8 @@ std::span<const Function> ltree_functions();
 std::span<const Function> money_functions();
 std::span<const Function> geometry_functions();
 /// SQLite's code.
-int add_money_sum(sqlite3* db);
 int add_enumerations(sqlite3* db, Environment* environment);
-int add_sorted_aggregates(sqlite3* db);
-int add_json_aggregates(sqlite3* db);
-int add_numeric_aggregates(sqlite3* db);
-int add_real_aggregates(sqlite3* db);
-int add_statistics(sqlite3* db);
+int add_numeric_collations(sqlite3* db);
 int add_range_collation(sqlite3* db);
-int add_sole(sqlite3* db);
 
 }  // namespace ddb::pg

@@ -11,8 +11,9 @@
 #include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domains.hpp"
 #include "pg/catalog/environment.hpp"
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/query/lateral.hpp"
 #include "pg/query/signatures.hpp"
 #include "pg/translate/folding.hpp"
@@ -36,8 +37,6 @@
 namespace ddb::pg {
 
 namespace {
-
-using sql::set_result;
 
 constexpr int64_t since_1970 = 946'684'800'000'000;  // 2000-01-01
 
@@ -239,41 +238,17 @@ void array_to_string(const Call& call) {
   call.give(out);
 }
 
-struct Aggregate {
-  Array* elements;
-};
-void array_agg_step(sqlite3_context* context, int, sqlite3_value** values) {
-  auto* aggregate = static_cast<Aggregate*>(sqlite3_aggregate_context(context, sizeof(Aggregate)));
-  if (aggregate == nullptr) return;
-  if (aggregate->elements == nullptr) aggregate->elements = new Array;
-  const Call call{context, 1, values};
-  aggregate->elements->push_back(call.null(0) ? std::nullopt : std::optional{call.text(0)});
+// Views of earlier releases call these.
+void add_element(Array& all, const Call& call) { all.push_back(call.null(0) ? std::nullopt : std::optional{call.text(0)}); }
+void give_elements(Array& all, const Call& call) {
+  if (!all.empty()) call.give(array_text(all));
 }
-void array_agg_final(sqlite3_context* context) {
-  auto* aggregate = static_cast<Aggregate*>(sqlite3_aggregate_context(context, 0));
-  if (aggregate == nullptr || aggregate->elements == nullptr) return;
-  set_result(context, std::string_view{array_text(*aggregate->elements)});
-  delete aggregate->elements;
+template <class Join>
+void add_truth(std::optional<bool>& truth, const Call& call) {
+  if (!call.null(0)) truth = Join{}(truth.value_or(call.real(0) != 0), call.real(0) != 0);
 }
-
-/// bool_and(), bool_or().
-struct Truth {
-  int values;  // how many
-  bool all;
-  bool any;
-};
-void truth_step(sqlite3_context* context, int, sqlite3_value** values) {
-  auto* truth = static_cast<Truth*>(sqlite3_aggregate_context(context, sizeof(Truth)));
-  if (truth == nullptr || sqlite3_value_type(values[0]) == SQLITE_NULL) return;
-  const bool value = sqlite3_value_double(values[0]) != 0;
-  truth->all = value && (truth->all || truth->values == 0);
-  truth->any = value || truth->any;
-  truth->values = 1;
-}
-template <bool Truth::* result>
-void truth_final(sqlite3_context* context) {
-  const auto* truth = static_cast<Truth*>(sqlite3_aggregate_context(context, 0));
-  if (truth != nullptr && truth->values > 0) set_result(context, int64_t{truth->*result});
+void give_truth(std::optional<bool>& truth, const Call& call) {
+  if (truth) call.give(int64_t{*truth});
 }
 
 /// Lengths of time sort by their length; all else as it does anyway.
@@ -348,12 +323,13 @@ void give_definition(const Call& call, const std::string& text) {
 std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) {
   const auto schema = call.environment().schema();
   const auto made = made_type(*schema, type);
-  if (!made) return type_words(type, modifier);
-  const Place place = place_of(*schema, made->name);
-  const std::string name = shown_identifier(place.name) + (made->array ? "[]" : "");
+  const std::string stored = made ? made->name : domain_name(*schema, type);
+  if (stored.empty()) return type_words(type, modifier);
+  const Place place = place_of(*schema, stored);
+  const std::string name = shown_identifier(place.name) + (made && made->array ? "[]" : "");
   const bool bare = place.schema == "public"
                         ? looks_in_public(call)
-                        : shown_name(*schema, made->name, search_path(call.environment(), *schema)) == place.name;
+                        : shown_name(*schema, stored, search_path(call.environment(), *schema)) == place.name;
   return bare ? name : std::string{place.schema} + "." + name;
 }
 
@@ -437,6 +413,9 @@ void constraint_definition(const Call& call) {
   if (const auto index = find_index(*schema, call.integer(0))) return call.give(constraint_text(*index));
   for (const auto& one : constraints_of(*schema, parentheses_for(call.integer(1) != 0)))
     if (one.oid == call.integer(0)) return give_definition(call, one.text);
+  for (const DomainView& domain : domains_in(*schema))
+    for (const DomainView::Check& check : domain.checks)
+      if (check.oid == call.integer(0)) return call.give(check.text);
 }
 void view_definition(const Call& call) {
   const auto schema = call.environment().schema();
@@ -479,7 +458,7 @@ void is_visible_object(const Call& call) {
   const auto type = static_cast<uint32_t>(call.integer(0));
   const auto made = made_type(*schema, type);
   const auto routine = made ? std::nullopt : find_routine(*schema, call.integer(0));
-  const std::string name = made ? made->name : routine ? routine->name : std::string{};
+  const std::string name = made ? made->name : routine ? routine->name : domain_name(*schema, type);
   call.give(int64_t{name.empty() ||
                     shown_name(*schema, name, search_path(call.environment(), *schema)) == place_of(*schema, name).name});
 }
@@ -661,23 +640,29 @@ struct IntervalSum {
   int64_t count;
 };
 template <bool away>
-void interval_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto* total = static_cast<IntervalSum*>(sqlite3_aggregate_context(context, sizeof(IntervalSum)));
-  const Call call{context, count, values};
-  const auto interval = call.null(0) ? std::nullopt : interval_of(call.text(0));
-  if (total == nullptr || call.null(0)) return;
+void interval_step(IntervalSum& total, const Call& call) {
+  if (call.null(0)) return;
+  const auto interval = interval_of(call.text(0));
   const auto added = interval && away ? times(*interval, -1) : interval;
-  const auto sum = added ? plus(total->sum, *added) : std::nullopt;
+  const auto sum = added ? plus(total.sum, *added) : std::nullopt;
   if (!sum) return call.fail("no interval, or too long a sum: \"" + call.text(0) + "\"");
-  *total = {*sum, total->count + (away ? -1 : 1)};
+  total = {*sum, total.count + (away ? -1 : 1)};
 }
 template <bool average>
-void interval_final(sqlite3_context* context) {
-  const auto* total = static_cast<const IntervalSum*>(sqlite3_aggregate_context(context, 0));
-  if (total == nullptr || total->count == 0) return;
-  const auto result = average ? times(total->sum, 1.0 / static_cast<double>(total->count)) : total->sum;
-  if (result) set_result(context, std::string_view{interval_text(*result)});
+void interval_value(IntervalSum& total, const Call& call) {
+  if (total.count == 0) return;
+  const auto result = average ? times(total.sum, 1.0 / static_cast<double>(total.count)) : total.sum;
+  if (result) call.give(interval_text(*result));
 }
+
+constexpr std::array own_aggregates{
+    AggregateOf<Array>::make<add_element, give_elements>("array_agg"),
+    AggregateOf<std::optional<bool>>::make<add_truth<std::logical_and<>>, give_truth>("bool_and"),
+    AggregateOf<std::optional<bool>>::make<add_truth<std::logical_and<>>, give_truth>("every"),
+    AggregateOf<std::optional<bool>>::make<add_truth<std::logical_or<>>, give_truth>("bool_or"),
+    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<false>, interval_step<true>>("pg_sum"),
+    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<true>, interval_step<true>>("pg_avg"),
+};
 
 constexpr std::array of_values{
     Function{"pg_bool", 1, entry<to_bool>}.steadily(),
@@ -843,33 +828,14 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
 }
 
 int add_aggregates_and_orders(sqlite3* db) {
-  struct Aggregation {
-    const char* name;
-    void (*step)(sqlite3_context*, int, sqlite3_value**);
-    void (*final)(sqlite3_context*);
-  };
-  for (const auto& [name, step, final] :
-       {Aggregation{"array_agg", array_agg_step, array_agg_final}, Aggregation{"bool_and", truth_step, truth_final<&Truth::all>},
-        Aggregation{"every", truth_step, truth_final<&Truth::all>},
-        Aggregation{"bool_or", truth_step, truth_final<&Truth::any>}}) {
-    const int rc = sqlite3_create_function_v2(db, name, 1, SQLITE_UTF8, nullptr, nullptr, step, final, nullptr);
-    if (rc != SQLITE_OK) return rc;
-  }
-  int rc = sqlite3_create_window_function(db, "pg_sum", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<false>,
-                                          interval_final<false>, interval_step<true>, nullptr);
-  if (rc == SQLITE_OK) {
-    rc = sqlite3_create_window_function(db, "pg_avg", 1, SQLITE_UTF8, nullptr, interval_step<false>, interval_final<true>,
-                                        interval_final<true>, interval_step<true>, nullptr);
-  }
-  if (rc == SQLITE_OK) rc = add_sorted_aggregates(db);
-  if (rc == SQLITE_OK) rc = add_rows_aggregate(db);
-  if (rc == SQLITE_OK) rc = add_json_aggregates(db);
-  if (rc == SQLITE_OK) rc = add_numeric_aggregates(db);
-  if (rc == SQLITE_OK) rc = add_real_aggregates(db);
-  if (rc == SQLITE_OK) rc = add_statistics(db);
-  if (rc == SQLITE_OK) rc = add_range_collation(db);
-  if (rc == SQLITE_OK) rc = add_sole(db);
-  if (rc == SQLITE_OK) rc = add_money_sum(db);
+  int rc = add_rows_aggregate(db) | add_numeric_collations(db) | add_range_collation(db);
+  for (const auto group :
+       {std::span<const Aggregate>{own_aggregates}, sorted_aggregates(), json_aggregates(), numeric_aggregates(),
+        real_aggregates(), statistics_aggregates(), money_aggregates(), query_aggregates()})
+    for (const Aggregate& one : group)
+      if (rc == SQLITE_OK)
+        rc = sqlite3_create_window_function(db, one.name, one.arguments, SQLITE_UTF8, nullptr, one.step, one.final, one.value,
+                                            one.inverse, nullptr);
   for (const auto& [name, compare] : {std::pair{"pg_interval", &compare_intervals},
                                       {"pg_citext", compare_without_case},
                                       {"pg_json", compare_jsons},

@@ -41,6 +41,32 @@ void regrole(const Call& call) {
   number ? call.give(*number) : call.fail("role \"" + name + "\" does not exist");
 }
 
+/// Memberships have no circles.
+bool is_member(const sql::Access& all, const sql::Role* role, const sql::Role* group, bool with_rights) {
+  if (role == nullptr || role == group) return role != nullptr;
+  return (role->inherits || !with_rights) && std::ranges::any_of(role->member_of, [&](const sql::Membership& one) {
+           return is_member(all, all.find(one.role), group, with_rights);
+         });
+}
+
+/// pg_has_role([user,] role, 'USAGE' or 'MEMBER'). Only superusers have the rights of PostgreSQL's predefined roles.
+void has_role(const Call& call) {
+  const Environment& environment = call.environment();
+  const auto name = [&](int i) {
+    return call.type(i) == SQLITE_INTEGER ? role_name(environment, call.integer(i)) : call.text(i);
+  };
+  const std::string user = call.count() > 2 ? name(0) : environment.user, group = name(call.count() - 2);
+  const std::string right = sql::to_lower(call.text(call.count() - 1));
+  for (const std::string& one : {user, group})
+    if (!one.starts_with("pg_") && !role_number(environment, one)) return call.fail("role \"" + one + "\" does not exist");
+  if (right.contains("option")) return call.fail("pg_has_role() is not supported with ADMIN OPTION");
+  const bool has_all = user == environment.user && is_superuser(environment);
+  const sql::Access& all = roles_of(environment);
+  const sql::Role* const role = all.find(user);
+  call.give(int64_t{has_all || (role != nullptr && role->superuser) ||
+                    is_member(all, role, all.find(group), !right.contains("member"))});
+}
+
 /// The bits of UPDATE, INSERT and DELETE: views are not updatable by themselves.
 void relation_changes(const Call& call) {
   const auto schema = call.environment().schema();
@@ -68,6 +94,7 @@ constexpr std::array catalog_function_table{
     Function{"_pg_numeric_scale", strict<size_of_type<&TypeSizes::scale>>},
     Function{"_pg_datetime_precision", strict<size_of_type<&TypeSizes::second_digits>>},
     Function{"pg_regrole", 1, strict<regrole>}.steadily(),
+    Function{"pg_has_role", strict<has_role>},
     Function{"pg_relation_is_updatable", strict<relation_changes>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},

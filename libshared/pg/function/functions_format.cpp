@@ -47,6 +47,7 @@ void format(const Call& call) {
     else place = 0, i = begin;
     const bool left = i < pattern.size() && pattern[i] == '-';
     if (left) ++i;
+    if (i < pattern.size() && pattern[i] == '*') return call.fail(refuse("0A000", "a width of * is not supported").error());
     const auto width = static_cast<size_t>(number());
     const char type = i < pattern.size() ? pattern[i] : '\0';
     if (type != 's' && type != 'I' && type != 'L')

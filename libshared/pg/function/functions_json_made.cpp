@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "codec/json.hpp"
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/json.hpp"
 #include "pg/type/to_json.hpp"
@@ -51,24 +51,14 @@ void built_array(const Call& call) {
   call.give(out + "]");
 }
 
-struct Members {
-  std::string text;
-};
-void member_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto** held = static_cast<Members**>(sqlite3_aggregate_context(context, sizeof(Members*)));
-  if (held == nullptr) return;
-  if (*held == nullptr) *held = new Members;
-  const Call call{context, count, values};
+void member_step(std::string& members, const Call& call) {
   if (call.null(0)) return call.fail("field name must not be null");
-  std::string& text = (*held)->text;
-  text += (text.empty() ? "" : ", ") + codec::json_string(call.text(0)) + " : " + call.text(1);
+  members += (members.empty() ? "" : ", ") + codec::json_string(call.text(0)) + " : " + call.text(1);
 }
-void member_final(sqlite3_context* context) {
-  auto** held = static_cast<Members**>(sqlite3_aggregate_context(context, 0));
-  if (held == nullptr || *held == nullptr) return;
-  const std::unique_ptr<Members> members{*held};
-  sql::set_result(context, std::string_view{"{ " + members->text + " }"});
+void member_value(std::string& members, const Call& call) {
+  if (!members.empty()) call.give("{ " + members + " }");
 }
+constexpr std::array of_members{AggregateOf<std::string>::make<member_step, member_value>("pg_json_object_agg", 2)};
 
 // Taken apart: arrays, for unnest() to make rows of.
 
@@ -141,10 +131,6 @@ constexpr std::array of_made{
 }  // namespace
 
 std::span<const Function> made_json_functions() { return of_made; }
-
-int add_json_aggregates(sqlite3* db) {
-  return sqlite3_create_function_v2(db, "pg_json_object_agg", 2, SQLITE_UTF8, nullptr, nullptr, member_step, member_final,
-                                    nullptr);
-}
+std::span<const Aggregate> json_aggregates() { return of_members; }
 
 }  // namespace ddb::pg

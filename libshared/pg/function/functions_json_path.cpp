@@ -83,7 +83,8 @@ void path_first(const Call& call) {
 
 // Changes.
 
-enum class Change : uint8_t { replace, create, insert_before, insert_behind, remove };
+/// provide: adds the value where there is none, behind as many nulls as an array lacks.
+enum class Change : uint8_t { replace, create, insert_before, insert_behind, remove, provide };
 
 /// Where a path of keys and places leads to; by the rules of PostgreSQL's setPath() (jsonfuncs.c).
 class Changer {
@@ -95,6 +96,7 @@ class Changer {
 
  private:
   bool inserts() const { return change_ == Change::insert_before || change_ == Change::insert_behind; }
+  bool creates() const { return inserts() || change_ == Change::create || change_ == Change::provide; }
   bool in_object(Json& object, size_t level);
   bool in_array(Json& array, size_t level);
   bool refuse_with(std::string message) { return error_ = std::move(message), false; }
@@ -106,7 +108,8 @@ class Changer {
 };
 
 bool Changer::apply(Json& json, size_t level) {
-  if (json.kind != JsonKind::object && json.kind != JsonKind::array) return true;
+  if (json.kind != JsonKind::object && json.kind != JsonKind::array)
+    return change_ != Change::provide || refuse_with("cannot replace existing key: the path leads through a scalar");
   if (!path_[level]) return refuse_with("path element at position " + std::to_string(level + 1) + " is null");
   return json.kind == JsonKind::object ? in_object(json, level) : in_array(json, level);
 }
@@ -123,16 +126,15 @@ bool Changer::in_object(Json& object, size_t level) {
       if (inserts()) return refuse_with("cannot replace existing key");
       const auto at = object.items.begin() + static_cast<ptrdiff_t>(i);
       if (change_ == Change::remove) object.items.erase(at, at + 2);
-      else object.items[i + 1] = value_;
+      else if (change_ != Change::provide) object.items[i + 1] = value_;
       return true;
     }
     if (!after(object.items[i])) continue;
-    if (last && (inserts() || change_ == Change::create))
+    if (last && creates())
       object.items.insert(object.items.begin() + static_cast<ptrdiff_t>(i), {Json{.kind = JsonKind::text, .text = key}, value_});
     return true;
   }
-  if (last && (inserts() || change_ == Change::create))
-    object.items.insert(object.items.end(), {Json{.kind = JsonKind::text, .text = key}, value_});
+  if (last && creates()) object.items.insert(object.items.end(), {Json{.kind = JsonKind::text, .text = key}, value_});
   return true;
 }
 
@@ -149,8 +151,13 @@ bool Changer::in_array(Json& array, size_t level) {
   const bool there = place >= 0 && place < size;
   const auto put = [&](int64_t at) { array.items.insert(array.items.begin() + at, value_); };
   if (level + 1 < path_.size()) return !there || apply(array.items[static_cast<size_t>(place)], level + 1);
-  if (!there) {
-    if (inserts() || change_ == Change::create) put(place < 0 ? 0 : size);
+  if (change_ == Change::provide) {
+    constexpr int64_t elements_max = 1'000'000;
+    if (place < 0 || place > elements_max)
+      return refuse_with("cannot replace existing key: subscript " + text + " is beyond the array");
+    if (!there) array.items.resize(static_cast<size_t>(place), Json{.kind = JsonKind::null}), put(place);
+  } else if (!there) {
+    if (creates()) put(place < 0 ? 0 : size);
   } else if (inserts()) {
     put(place + (change_ == Change::insert_behind ? 1 : 0));
   } else if (change_ == Change::remove) {
@@ -173,6 +180,22 @@ void change_at(const Call& call, Change change) {
   if (!path.empty() && !nothing && !changer.apply(*json, 0)) return call.fail(changer.error());
   call.give(json_text(*json));
 }
+/// SET j['a'][0] = value
+void assign_at(const Call& call) {
+  auto json = json_argument(call, 0);
+  const auto value = json ? json_argument(call, 2) : json;
+  if (!value) return;
+  const Array path = array_of(call.text(1));
+  for (size_t size = 1; size <= path.size(); ++size) {
+    const std::string next = size < path.size() ? path[size].value_or("") : "";
+    const bool counts = !next.empty() && next.find_first_not_of("-0123456789") == std::string::npos;
+    const Array part{path.begin(), path.begin() + static_cast<ptrdiff_t>(size)};
+    const Json empty{.kind = counts ? JsonKind::array : JsonKind::object};
+    if (Changer changer{part, Change::provide, empty}; !changer.apply(*json, 0)) return call.fail(changer.error());
+  }
+  (void)Changer{path, Change::replace, *value}.apply(*json, 0);
+  call.give(json_text(*json));
+}
 void set_at(const Call& call) { change_at(call, call.count() < 4 || is_true(call, 3) ? Change::create : Change::replace); }
 void insert_at(const Call& call) {
   change_at(call, call.count() > 3 && is_true(call, 3) ? Change::insert_behind : Change::insert_before);
@@ -182,7 +205,10 @@ void remove_at(const Call& call) { change_at(call, Change::remove); }
 /// jsonb_object('{a,1,b,2}'), jsonb_object('{a,b}', '{1,2}')
 template <bool binary>
 void object_of_texts(const Call& call) {
-  const Array first = array_of(call.text(0));
+  const std::vector<size_t> sizes = sizes_of(call.text(0));
+  if (sizes.size() > 1 && (call.count() > 1 || sizes.size() > 2 || sizes[1] != 2))
+    return call.fail("array must have even number of elements in one dimension, or two columns");
+  const Array first = leaves_of(call.text(0));
   const Array second = call.count() > 1 ? array_of(call.text(1)) : Array{};
   if (call.count() > 1 && first.size() != second.size()) return call.fail("mismatched array dimensions");
   if (call.count() == 1 && first.size() % 2 == 1) return call.fail("array must have even number of elements");
@@ -207,6 +233,7 @@ constexpr std::array of_paths{
     Function{"num_nulls", entry<count_nulls<true>>},
     Function{"num_nonnulls", entry<count_nulls<false>>},
     Function{"jsonb_object", strict<object_of_texts<true>>},
+    Function{"pg_json_assign", 3, strict<assign_at>},
     Function{"pg_json_object_of", strict<object_of_texts<false>>},
     Function{"jsonb_path_exists", strict<path_exists<false>>},
     Function{"jsonb_path_match", strict<path_matches<false>>},

@@ -3,7 +3,7 @@
 #include <array>
 #include <cmath>
 
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/type/money.hpp"
 
 namespace ddb::pg {
@@ -36,28 +36,21 @@ struct MoneySum {
 };
 
 template <int sign>
-void money_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  const Call call{context, count, values};
-  auto* const sum = static_cast<MoneySum*>(sqlite3_aggregate_context(context, sizeof(MoneySum)));
-  const auto cents = sum == nullptr || call.null(0) ? std::nullopt : cents_of_argument(call);
-  if (cents) sum->cents += *cents * sign, sum->count += sign;
+void money_step(MoneySum& sum, const Call& call) {
+  if (const auto cents = call.null(0) ? std::nullopt : cents_of_argument(call)) sum.cents += *cents * sign, sum.count += sign;
 }
 
-void money_result(sqlite3_context* context) {
-  const auto* const sum = static_cast<const MoneySum*>(sqlite3_aggregate_context(context, 0));
-  if (sum != nullptr && sum->count > 0) give_money(Call{context, 0, nullptr}, static_cast<double>(sum->cents));
+void money_result(MoneySum& sum, const Call& call) {
+  if (sum.count > 0) give_money(call, static_cast<double>(sum.cents));
 }
 
+constexpr std::array money_sums{AggregateOf<MoneySum>::make<money_step<1>, money_result, money_step<-1>>("pg_money_sum")};
 constexpr std::array money_table{Function{"pg_cents", 1, strict<give_cents>},
                                  Function{"pg_of_cents", 1, strict<money_of_argument>}};
 
 }  // namespace
 
 std::span<const Function> money_functions() { return money_table; }
-
-int add_money_sum(sqlite3* db) {
-  return sqlite3_create_window_function(db, "pg_money_sum", 1, SQLITE_UTF8, nullptr, money_step<1>, money_result, money_result,
-                                        money_step<-1>, nullptr);
-}
+std::span<const Aggregate> money_aggregates() { return money_sums; }
 
 }  // namespace ddb::pg

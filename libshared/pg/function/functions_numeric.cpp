@@ -11,9 +11,10 @@
 #include <numeric>
 
 #include "codec/decimal_order.hpp"
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/decimal_powers.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/small_decimal.hpp"
 #include "pg/type/types.hpp"
@@ -33,7 +34,7 @@ std::optional<Decimal> decimal(const Call& call, int i) {
   auto found = call.type(i) == SQLITE_FLOAT ? Decimal::of(call.real(i)) : Decimal::of(trimmed(call.text(i)));
   if (found) return found;
   const std::string text = call.text(i);
-  if (sql::equal_nocase(text, no_number)) call.give(no_number);
+  if (sql::equal_nocase(trimmed(text), no_number)) call.give(no_number);
   else if (call.type(i) == SQLITE_FLOAT || text.ends_with("nfinity"))
     call.fail("this function of an infinite numeric is not supported: cast to float8");
   else call.fail("invalid input syntax for type numeric: \"" + text + "\"");
@@ -171,57 +172,31 @@ void square_root(const Call& call) {
   if (number) give(call, number->square_root());
 }
 
-/// power(), exp() and logarithms have so many digits as PostgreSQL shows, if they are sure: a long double has 18.
-void give_digits(const Call& call, long double value, int scale) {
-  if (!std::isfinite(value)) return call.fail("numeric out of range");
-  const int places = std::clamp(scale, 0, Decimal::scale_max);
-  const int whole = value == 0 ? 0 : static_cast<int>(std::floor(std::log10(std::abs(value)))) + 1;
-  if (whole + places > 18) return call.fail("so many digits of numeric power() and exp() are not supported: cast to float8");
-  call.give(fmt::format("{:.{}f}", value, places));
+void give(const Call& call, const Result<Decimal>& number) { number ? give(call, *number) : call.fail(number.error().message); }
+
+bool is_no_number(const Call& call, int i) { return call.type(i) == SQLITE_TEXT && sql::equal_nocase(call.text(i), no_number); }
+
+template <Result<Decimal> (*compute)(const Decimal&)>
+void of_one_number(const Call& call) {
+  if (const auto number = decimal(call, 0)) give(call, compute(*number));
 }
-long double near(const Decimal& number) { return std::strtold(number.text().c_str(), nullptr); }
+template <Result<Decimal> (*compute)(const Decimal&, const Decimal&)>
+void of_two_numbers(const Call& call) {
+  const auto a = decimal(call, 0), b = a ? decimal(call, 1) : std::nullopt;
+  if (b) give(call, compute(*a, *b));
+}
 
 void numeric_power(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const auto base = decimal(call, 0);
-  const auto exponent = base ? decimal(call, 1) : std::nullopt;
-  if (!exponent) return;
-  if (base->is_zero() && exponent->is_negative()) return call.fail("zero raised to a negative power is undefined");
-  const bool whole = exponent->cut(0) == *exponent;
-  if (base->is_negative() && !whole) return call.fail("a negative number raised to a non-integer power yields a complex result");
-  if (base->is_zero()) return give(call, Decimal{exponent->is_zero() ? 1 : 0}.rounded(16));
-  const long double digits = near(*exponent) * std::log10(std::abs(near(*base)));
-  constexpr int least = 16;
-  const int scale =
-      whole ? std::max(least, base->scale()) : std::max({least - static_cast<int>(digits), base->scale(), exponent->scale()});
-  constexpr int64_t multiplied_max = 1000;
-  const Decimal most{multiplied_max};
-  if (!whole || exponent->is_negative() || *exponent > most)
-    return give_digits(call, std::pow(near(*base), near(*exponent)), scale);
-  Decimal out{1};
-  for (int64_t i = std::stoll(exponent->cut(0).text()); i > 0; --i) out = out.times(*base);
-  give(call, out.rounded(std::clamp(scale, 0, Decimal::scale_max)));
+  const auto is = [&](int i, int64_t wanted) { return Decimal::of(call.text(i)) == Decimal{wanted}; };
+  if ((is_no_number(call, 0) && is(1, 0)) || (is_no_number(call, 1) && is(0, 1))) return call.give("1");
+  extended<of_two_numbers<decimal_power>, limit_of_power>(call);
 }
-void numeric_exp(const Call& call) {
-  const auto number = decimal(call, 0);
-  if (number)
-    give_digits(call, std::exp(near(*number)),
-                std::max(16 - static_cast<int>(near(*number) * 0.434294481903252L), number->scale()));
-}
-template <long double (*function)(long double)>
-void numeric_logarithm(const Call& call) {
-  const auto number = decimal(call, 0);
-  if (!number) return;
-  if (number->is_zero()) return call.fail("cannot take logarithm of zero");
-  if (number->is_negative()) return call.fail("cannot take logarithm of a negative number");
-  const long double value =
-      call.count() > 1 ? std::log(near(decimal(call, 1).value_or(Decimal{}))) / std::log(near(*number)) : function(near(*number));
-  const int weight = value == 0 ? 0 : static_cast<int>(std::log10(std::abs(value)));
-  give_digits(call, value, std::max(16 - weight, number->scale()));
-}
+
+Result<Decimal> common_logarithm(const Decimal& number) { return decimal_log(Decimal{10}, number); }
+
 void numeric_log(const Call& call) {
-  if (call.count() == 1) return extended<numeric_logarithm<std::log10>, limit_of_ln>(call);
-  if (!call.null(1)) extended<numeric_logarithm<std::log10>, limit_of_logarithm>(call);
+  if (call.count() == 1) return extended<of_one_number<common_logarithm>, limit_of_ln>(call);
+  extended<of_two_numbers<decimal_log>, limit_of_logarithm>(call);
 }
 
 /// pg_numeric(x), with a scale to which it is rounded, and a precision that it has to fit.
@@ -297,21 +272,18 @@ void modulo(const Call& call) {
     return call.give_value(std::fmod(call.real(0), call.real(1)));
   call.give(call.integer(1) == -1 ? 0 : call.integer(0) % call.integer(1));
 }
-void whole_quotient(const Call& call) {
-  if (call.real(1) == 0) return call.fail("division by zero");
-  if (call.type(0) == SQLITE_INTEGER && call.type(1) == SQLITE_INTEGER && call.integer(1) != -1)
-    return call.give(std::to_string(call.integer(0) / call.integer(1)));
-  const auto a = decimal(call, 0);
-  const auto b = a ? decimal(call, 1) : std::nullopt;
-  if (b) give(call, a->minus(a->remainder(*b)).divided_by(*b).cut(0));
-}
-void common_divisor(const Call& call) { call.give(std::gcd(call.integer(0), call.integer(1))); }
-void common_multiple(const Call& call) {
-  const int64_t divisor = std::gcd(call.integer(0), call.integer(1));
+Decimal whole_quotient(const Decimal& a, const Decimal& b) { return a.minus(a.remainder(b)).divided_by(b, 0); }
+
+template <bool multiple>
+void integer_common(const Call& call) {
+  const auto size = [&](int i) {
+    return call.integer(i) < 0 ? 0 - static_cast<uint64_t>(call.integer(i)) : static_cast<uint64_t>(call.integer(i));
+  };
+  const uint64_t divisor = std::gcd(size(0), size(1));
   int64_t out = 0;
-  if (divisor != 0 && __builtin_mul_overflow(call.integer(0) / divisor, call.integer(1), &out))
+  if (divisor != 0 && __builtin_mul_overflow(multiple ? size(0) / divisor : divisor, multiple ? size(1) : 1, &out))
     return call.fail("bigint out of range");
-  call.give(out < 0 ? -out : out);
+  call.give(out);
 }
 
 /// The same of numerics: of what they are counted in, which is the finest of both.
@@ -330,20 +302,12 @@ void numeric_common(const Call& call) {
 }
 
 /// bit_and(), bit_or() and bit_xor()
-struct Bits {
-  int64_t value;
-  bool any;
-};
 template <typename Join>
-void bits_step(sqlite3_context* context, int, sqlite3_value** values) {
-  auto* bits = static_cast<Bits*>(sqlite3_aggregate_context(context, sizeof(Bits)));
-  if (bits == nullptr || sqlite3_value_type(values[0]) == SQLITE_NULL) return;
-  const int64_t value = sqlite3_value_int64(values[0]);
-  bits->value = std::exchange(bits->any, true) ? Join{}(bits->value, value) : value;
+void bits_step(std::optional<int64_t>& bits, const Call& call) {
+  if (!call.null(0)) bits = bits ? Join{}(*bits, call.integer(0)) : call.integer(0);
 }
-void bits_final(sqlite3_context* context) {
-  const auto* bits = static_cast<const Bits*>(sqlite3_aggregate_context(context, 0));
-  if (bits != nullptr && bits->any) sql::set_result(context, bits->value);
+void bits_value(std::optional<int64_t>& bits, const Call& call) {
+  if (bits) call.give(*bits);
 }
 
 void factorial(const Call& call) {
@@ -362,11 +326,10 @@ int needed_scale(const Decimal& number) {
   while (scale > 0 && number.cut(scale - 1) == number) --scale;
   return scale;
 }
+template <bool least>
 void scale(const Call& call) {
-  if (const auto number = decimal(call, 0)) call.give(int64_t{number->scale()});
-}
-void least_scale(const Call& call) {
-  if (const auto number = decimal(call, 0)) call.give(int64_t{needed_scale(*number)});
+  if (is_no_number(call, 0) || infinite_numeric(call, 0)) return;
+  if (const auto number = decimal(call, 0)) call.give(int64_t{least ? needed_scale(*number) : number->scale()});
 }
 void trim_scale(const Call& call) {
   if (const auto number = decimal(call, 0)) give(call, number->rounded(needed_scale(*number)));
@@ -376,6 +339,9 @@ void trim_scale(const Call& call) {
 void width_bucket(const Call& call) {
   const int64_t count = call.integer(3);
   if (count <= 0) return call.fail("count must be greater than zero");
+  if (is_no_number(call, 0) || is_no_number(call, 1) || is_no_number(call, 2) || infinite_numeric(call, 1) ||
+      infinite_numeric(call, 2))
+    return call.fail(refuse("2201G", "the operand cannot be NaN, and the bounds must be finite").error());
   const auto place = [&](const auto& x, const auto& low, const auto& high, auto inside) {
     if (low == high) return call.fail("lower bound cannot equal upper bound");
     const bool up = low < high;
@@ -430,41 +396,43 @@ void to_real(const Call& call) {
   if (!value) return call.fail(value.error().error.message);
   call.give_value(codec::to_view(*value));
 }
-/// round(x) of a double: to the even one of two that are as near.
+
 /// stddev() and variance(), of a sample or of all there is, of doubles where one is among them.
 struct Spread {
   Decimal sum;
   Decimal squares;
   int64_t count = 0;
+  int64_t not_finite = 0;
   bool real = false;
 };
-void spread_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto** held = static_cast<Spread**>(sqlite3_aggregate_context(context, sizeof(Spread*)));
-  const Call call{context, count, values};
-  if (held == nullptr || call.null(0)) return;
-  if (*held == nullptr) *held = new Spread;
-  Spread& spread = **held;
-  const auto number = decimal(call, 0);
-  if (!number) return;
-  ++spread.count;
-  spread.sum = spread.sum.plus(*number);
-  spread.squares = spread.squares.plus(number->times(*number));
+template <int sign>
+void spread_step(Spread& spread, const Call& call) {
+  if (call.null(0)) return;
+  spread.count += sign;
   spread.real = spread.real || call.type(0) == SQLITE_FLOAT;
+  if (infinite_numeric(call, 0) || is_no_number(call, 0)) {
+    spread.not_finite += sign;
+  } else if (const auto number = decimal(call, 0)) {
+    const Decimal change = sign < 0 ? number->negated() : *number;
+    spread.sum = spread.sum.plus(change);
+    spread.squares = spread.squares.plus(number->times(change));
+  }
 }
 template <bool sample, bool root>
-void spread_final(sqlite3_context* context) {
-  auto** held = static_cast<Spread**>(sqlite3_aggregate_context(context, 0));
-  if (held == nullptr || *held == nullptr) return;
-  const std::unique_ptr<Spread> spread{std::exchange(*held, nullptr)};
-  const int64_t count = spread->count;
+void spread_value(Spread& spread, const Call& call) {
+  const int64_t count = spread.count;
   if (count == 0 || (sample && count == 1)) return;
+  if (spread.not_finite > 0) return call.give(no_number);
   const Decimal all{count};
-  const Decimal above = all.times(spread->squares).minus(spread->sum.times(spread->sum));
-  if (above.is_zero() || above.is_negative()) return sql::set_result(context, std::string_view{"0"});
+  const Decimal above = all.times(spread.squares).minus(spread.sum.times(spread.sum));
+  if (above.is_zero() || above.is_negative()) return call.give("0");
   const Decimal variance = above.divided_by(all.times(Decimal{sample ? count - 1 : count}));
   const std::string text = (root ? variance.square_root().rounded(variance.scale()) : variance).text();
-  if (spread->real) sql::set_result(context, std::strtod(text.c_str(), nullptr));
-  else sql::set_result(context, std::string_view{text});
+  spread.real ? call.give_value(std::strtod(text.c_str(), nullptr)) : call.give(text);
+}
+template <bool sample, bool root>
+constexpr Aggregate spread(const char* name) {
+  return AggregateOf<Spread>::make<spread_step<1>, spread_value<sample, root>, spread_step<-1>>(name);
 }
 
 constexpr int packed_scale_bits = 5;
@@ -521,14 +489,11 @@ struct Total {
 };
 /// With a second argument, an integer is a result of pg_numeric_packed().
 template <bool away>
-void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto** held = static_cast<Total**>(sqlite3_aggregate_context(context, sizeof(Total*)));
-  const Call call{context, count, values};
-  if (held == nullptr || call.null(0)) return;
-  if (*held == nullptr) *held = new Total;
-  Total& total = **held;
+void total_step(Total& total, const Call& call) {
+  if (call.null(0)) return;
   total.count += away ? -1 : 1;
-  const auto small = count > 1 && call.type(0) == SQLITE_INTEGER ? unpacked_numeric(call.integer(0)) : small_decimal(call, 0);
+  const auto small =
+      call.count() > 1 && call.type(0) == SQLITE_INTEGER ? unpacked_numeric(call.integer(0)) : small_decimal(call, 0);
   if (const auto sum = !small ? std::nullopt : away ? total.small.minus(*small) : total.small.plus(*small)) {
     total.count_scale(small->scale, away ? -1 : 1);
     total.small = *sum;
@@ -543,23 +508,48 @@ void total_step(sqlite3_context* context, int count, sqlite3_value** values) {
   }
 }
 template <bool average>
-void total_value(sqlite3_context* context) {
-  auto** held = static_cast<Total**>(sqlite3_aggregate_context(context, 0));
-  if (held == nullptr || *held == nullptr || (*held)->count == 0) return;
-  const Total& total = **held;
+void total_value(Total& total, const Call& call) {
+  if (total.count == 0) return;
   const Decimal sum = total.sum().rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0));
-  if (total.not_numbers > 0 || (total.infinities > 0 && total.minus_infinities > 0)) return sql::set_result(context, no_number);
-  if (total.infinities + total.minus_infinities > 0)
-    return sql::set_result(context, infinity_text(total.infinities > 0 ? 1 : -1));
-  const std::string text = (average ? sum.divided_by(Decimal{total.count}) : sum).text();
-  sql::set_result(context, std::string_view{text});
+  if (total.not_numbers > 0 || (total.infinities > 0 && total.minus_infinities > 0)) return call.give(no_number);
+  if (total.infinities + total.minus_infinities > 0) return call.give(infinity_text(total.infinities > 0 ? 1 : -1));
+  give(call, average ? sum.divided_by(Decimal{total.count}) : sum);
 }
-template <bool average>
-void total_final(sqlite3_context* context) {
-  total_value<average>(context);
-  auto** held = static_cast<Total**>(sqlite3_aggregate_context(context, 0));
-  if (held != nullptr) delete std::exchange(*held, nullptr);
+
+/// sum(bigint). Clients of SQLite's dialect may have stored other values, which count as they do in its sum().
+struct IntegerTotal {
+  __extension__ __int128 whole = 0;
+  double others = 0;
+  int64_t count = 0;
+};
+template <int sign>
+void integer_step(IntegerTotal& total, const Call& call) {
+  if (call.null(0)) return;
+  total.count += sign;
+  if (call.type(0) == SQLITE_INTEGER) total.whole += decltype(total.whole){sign} * call.integer(0);
+  else total.others += sign * call.real(0);
 }
+void integer_total(IntegerTotal& total, const Call& call) {
+  if (total.count == 0) return;
+  if (total.others == 0) return call.give(fmt::format("{}", total.whole));
+  const auto sum = Decimal::of(static_cast<double>(total.whole) + total.others);
+  sum ? give(call, *sum) : call.give(infinity_text(total.others));
+}
+
+constexpr std::array of_totals{
+    spread<true, true>("stddev"),
+    spread<true, true>("stddev_samp"),
+    spread<false, true>("stddev_pop"),
+    spread<true, false>("variance"),
+    spread<true, false>("var_samp"),
+    spread<false, false>("var_pop"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_and<>>, bits_value>("bit_and"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_or<>>, bits_value>("bit_or"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_xor<>>, bits_value>("bit_xor"),
+    AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum"),
+    AggregateOf<Total>::make<total_step<false>, total_value<false>, total_step<true>>("pg_numeric_sum", -1),
+    AggregateOf<Total>::make<total_step<false>, total_value<true>, total_step<true>>("pg_numeric_avg", -1),
+};
 
 /// Of two in binary form: the network `b` has `a` within it, or is it, where that counts.
 bool lies_within(const Bytes& a, const Bytes& b, bool or_same) {
@@ -608,22 +598,22 @@ constexpr std::array of_numbers{
     Function{"pg_numeric_abs", entry<extended<to_places<size>, limit_of_size>>},
     Function{"pg_numeric_sign", entry<extended<to_places<sign>, limit_of_sign>>},
     Function{"pg_numeric_sqrt", entry<extended<square_root, limit_of_root>>},
-    Function{"pg_numeric_power", entry<extended<numeric_power, limit_of_power>>},
-    Function{"pg_numeric_exp", entry<extended<numeric_exp, limit_of_exp>>},
-    Function{"pg_numeric_ln", entry<extended<numeric_logarithm<std::log>, limit_of_ln>>},
-    Function{"pg_numeric_log", entry<numeric_log>},
+    Function{"pg_numeric_power", strict<numeric_power>},
+    Function{"pg_numeric_exp", strict<extended<of_one_number<decimal_exp>, limit_of_exp>>},
+    Function{"pg_numeric_ln", strict<extended<of_one_number<decimal_ln>, limit_of_ln>>},
+    Function{"pg_numeric_log", strict<numeric_log>},
     Function{"pg_divide", entry<quotient>},
-    Function{"div", strict<extended<whole_quotient, limit_of_quotient>>},
-    Function{"gcd", strict<common_divisor>},
-    Function{"lcm", strict<common_multiple>},
+    Function{"div", strict<extended<by_divisor<whole_quotient>, limit_of_quotient>>},
+    Function{"gcd", strict<integer_common<false>>},
+    Function{"lcm", strict<integer_common<true>>},
     Function{"pg_xor", entry<exclusive_or>},
     Function{"pg_numeric_gcd", entry<extended<numeric_common<false>, limit_of_divisors>>},
     Function{"pg_numeric_lcm", entry<extended<numeric_common<true>, limit_of_divisors>>},
     Function{"pg_shift_left", 3, strict<shift<true>>},
     Function{"pg_shift_right", 3, strict<shift<false>>},
     Function{"factorial", strict<factorial>},
-    Function{"scale", strict<scale>},
-    Function{"min_scale", strict<least_scale>},
+    Function{"scale", strict<scale<false>>},
+    Function{"min_scale", strict<scale<true>>},
     Function{"trim_scale", strict<extended<trim_scale, limit_of_rounding>>},
     Function{"width_bucket", 4, strict<width_bucket>},
     Function{"pg_modulo", entry<modulo>},
@@ -667,35 +657,11 @@ int compare_addresses(void*, int size_a, const void* a, int size_b, const void* 
 }  // namespace
 
 std::span<const Function> numeric_functions() { return of_numbers; }
+std::span<const Aggregate> numeric_aggregates() { return of_totals; }
 
-int add_numeric_aggregates(sqlite3* db) {
-  struct Named {
-    const char* name;
-    void (*final)(sqlite3_context*);
-  };
-  for (const auto& [name, final] : {Named{"stddev", spread_final<true, true>}, Named{"stddev_samp", spread_final<true, true>},
-                                    Named{"stddev_pop", spread_final<false, true>}, Named{"variance", spread_final<true, false>},
-                                    Named{"var_samp", spread_final<true, false>}, Named{"var_pop", spread_final<false, false>}}) {
-    if (const int failed = sqlite3_create_function_v2(db, name, 1, SQLITE_UTF8, nullptr, nullptr, spread_step, final, nullptr);
-        failed != SQLITE_OK)
-      return failed;
-  }
-  using Step = void (*)(sqlite3_context*, int, sqlite3_value**);
-  for (const auto& [name, step] : std::initializer_list<std::pair<const char*, Step>>{{"bit_and", bits_step<std::bit_and<>>},
-                                                                                      {"bit_or", bits_step<std::bit_or<>>},
-                                                                                      {"bit_xor", bits_step<std::bit_xor<>>}}) {
-    const int failed = sqlite3_create_function_v2(db, name, 1, SQLITE_UTF8, nullptr, nullptr, step, bits_final, nullptr);
-    if (failed != SQLITE_OK) return failed;
-  }
-  int rc = sqlite3_create_collation_v2(db, "pg_numeric", SQLITE_UTF8, nullptr, compare_numerics, nullptr);
-  if (rc == SQLITE_OK) rc = sqlite3_create_collation_v2(db, "pg_networks", SQLITE_UTF8, nullptr, compare_addresses, nullptr);
-  if (rc == SQLITE_OK) {
-    rc = sqlite3_create_window_function(db, "pg_numeric_sum", -1, SQLITE_UTF8, nullptr, total_step<false>, total_final<false>,
-                                        total_value<false>, total_step<true>, nullptr);
-  }
-  if (rc != SQLITE_OK) return rc;
-  return sqlite3_create_window_function(db, "pg_numeric_avg", -1, SQLITE_UTF8, nullptr, total_step<false>, total_final<true>,
-                                        total_value<true>, total_step<true>, nullptr);
+int add_numeric_collations(sqlite3* db) {
+  return sqlite3_create_collation_v2(db, "pg_numeric", SQLITE_UTF8, nullptr, compare_numerics, nullptr) |
+         sqlite3_create_collation_v2(db, "pg_networks", SQLITE_UTF8, nullptr, compare_addresses, nullptr);
 }
 
 }  // namespace ddb::pg

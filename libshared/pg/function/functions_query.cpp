@@ -7,7 +7,7 @@
 #include <map>
 
 #include "codec/json.hpp"
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
@@ -42,6 +42,17 @@ void amount(const Call& call) {
   call.give(call.null(0) ? -1 : call.integer(0));
 }
 
+/// pg_sole(x): the value of a query that stands for one, which may find no row, and not several.
+using SoleValue = std::unique_ptr<sqlite3_value, decltype([](sqlite3_value* value) { sqlite3_value_free(value); })>;
+void keep_sole(SoleValue& kept, const Call& call) {
+  if (kept) return call.fail("more than one row returned by a subquery used as an expression");
+  kept.reset(sqlite3_value_dup(call.value(0)));
+}
+void give_sole(SoleValue& kept, const Call& call) {
+  if (kept) sqlite3_result_value(call.context(), kept.get());
+}
+constexpr std::array of_subqueries{AggregateOf<SoleValue>::make<keep_sole, give_sole>("pg_sole")};
+
 // RETURNING of a source other than the changed table.
 
 /// By the key of the changed row and a number. It lasts until the statement is reset.
@@ -60,13 +71,13 @@ void keep(const Call& call) {
   call.give_value(call.view(0));
 }
 
-/// pg_kept(key, number)
+/// pg_kept(key, number[, the result if nothing is kept])
 void kept_value(const Call& call) {
   const auto* const kept = static_cast<const KeptValues*>(sqlite3_get_auxdata(call.context(), of_statement));
   const auto found = kept == nullptr ? KeptValues::const_iterator{} : kept->find({call.text(0), call.integer(1)});
-  if (kept == nullptr || found == kept->end())
-    return fail_with(call, "0A000", "RETURNING of another table's column is not supported for this change");
-  call.give_value(codec::to_view(found->second));
+  if (kept != nullptr && found != kept->end()) call.give_value(codec::to_view(found->second));
+  else if (call.count() > 2) call.give_value(call.view(2));
+  else fail_with(call, "0A000", "RETURNING of another table's column is not supported for this change");
 }
 
 // Arrays. Those of catalogs that are written without braces count from 0.
@@ -249,7 +260,7 @@ void address_text(const Call& call) {
 
 /// make_interval(years, months, weeks, days, hours, mins, secs)
 void interval_of_parts(const Call& call) {
-  const double seconds = call.real(6);
+  const double seconds = call.real_or_nan(6);
   if (!(std::abs(seconds) < 9e12)) return call.fail("interval out of range");
   const auto sum = plus({call.integer(0) * 12 + call.integer(1), call.integer(2) * 7 + call.integer(3),
                          (call.integer(4) * 60 + call.integer(5)) * 60'000'000},
@@ -261,7 +272,7 @@ constexpr std::array of_queries{
     Function{"pg_quantified", 3, entry<quantified>},
     Function{"pg_amount", 2, entry<amount>},
     Function{"pg_keep", -1, entry<keep>}.needing(Needs::session),
-    Function{"pg_kept", 2, entry<kept_value>}.needing(Needs::session),
+    Function{"pg_kept", -1, entry<kept_value>}.needing(Needs::session),
     Function{"pg_array_set", 4, entry<array_set>},
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},
@@ -281,5 +292,6 @@ constexpr std::array of_queries{
 }  // namespace
 
 std::span<const Function> query_functions() { return of_queries; }
+std::span<const Aggregate> query_aggregates() { return of_subqueries; }
 
 }  // namespace ddb::pg

@@ -5,34 +5,23 @@
 #include <limits>
 #include <numbers>
 
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-constexpr std::string_view not_a_number = "NaN";
-
-double operand(const Call& call, int i) {
-  return call.type(i) == SQLITE_TEXT && call.text(i) == not_a_number ? std::numeric_limits<double>::quiet_NaN() : call.real(i);
-}
-
-void give(sqlite3_context* context, double value) {
-  if (std::isnan(value)) sql::set_result(context, not_a_number);
-  else sql::set_result(context, value);
-}
-
 /// What has no end comes of such operands alone.
 template <class Operator>
 void of_reals(const Call& call) {
   if (call.null(0) || call.null(1)) return;
-  const double left = operand(call, 0);
-  const double right = operand(call, 1);
+  const double left = call.real_or_nan(0);
+  const double right = call.real_or_nan(1);
   const double value = Operator{}(left, right);
   if (std::isinf(value) && !std::isinf(left) && !std::isinf(right)) return call.fail("value out of range: overflow");
   constexpr bool scales = !std::is_same_v<Operator, std::plus<double>> && !std::is_same_v<Operator, std::minus<double>>;
   if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right)) return call.fail("value out of range: underflow");
-  give(call.context(), value);
+  call.give_real(value);
 }
 
 struct Quotient {
@@ -40,32 +29,32 @@ struct Quotient {
 };
 
 void divide(const Call& call) {
-  if (!call.null(0) && !call.null(1) && operand(call, 1) == 0 && !std::isnan(operand(call, 0)))
+  if (!call.null(0) && !call.null(1) && call.real_or_nan(1) == 0 && !std::isnan(call.real_or_nan(0)))
     return call.fail("division by zero");
   of_reals<Quotient>(call);
 }
 
 void cotangent(const Call& call) {
-  if (!call.null(0)) give(call.context(), 1 / std::tan(operand(call, 0)));
+  if (!call.null(0)) call.give_real(1 / std::tan(call.real_or_nan(0)));
 }
 
 void cube_root(const Call& call) {
-  if (!call.null(0)) give(call.context(), std::cbrt(operand(call, 0)));
+  if (!call.null(0)) call.give_real(std::cbrt(call.real_or_nan(0)));
 }
 
 void negate(const Call& call) {
-  if (!call.null(0)) give(call.context(), -operand(call, 0));
+  if (!call.null(0)) call.give_real(-call.real_or_nan(0));
 }
 
 /// NaN stays what it is, but from nothing else does it come.
 template <double (*function)(double), bool endless = true>
 void of_one(const Call& call) {
   if (call.null(0)) return;
-  const double value = operand(call, 0);
+  const double value = call.real_or_nan(0);
   const double out = function(value);
   if (std::isnan(out) && !std::isnan(value)) return call.fail("input is out of range");
   if (!endless && std::isinf(out) && !std::isinf(value)) return call.fail("value out of range: overflow");
-  give(call.context(), out);
+  call.give_real(out);
 }
 
 constexpr double degree = std::numbers::pi / 180;
@@ -74,11 +63,11 @@ double to_radians(double angle) { return angle * degree; }
 double sign(double value) { return std::isnan(value) ? 0 : (value > 0) - (value < 0); }
 
 void arc_of_two(const Call& call) {
-  if (!call.null(0) && !call.null(1)) give(call.context(), std::atan2(operand(call, 0), operand(call, 1)));
+  if (!call.null(0) && !call.null(1)) call.give_real(std::atan2(call.real_or_nan(0), call.real_or_nan(1)));
 }
 
 void real_root(const Call& call) {
-  if (!call.null(0) && operand(call, 0) < 0) return call.fail("cannot take square root of a negative number");
+  if (!call.null(0) && call.real_or_nan(0) < 0) return call.fail("cannot take square root of a negative number");
   of_one<std::sqrt>(call);
 }
 
@@ -86,16 +75,16 @@ void real_root(const Call& call) {
 template <double (*function)(double)>
 void logarithm(const Call& call) {
   if (call.null(0) || (call.count() > 1 && call.null(1))) return;
-  const double value = operand(call, 0);
+  const double value = call.real_or_nan(0);
   if (value == 0) return call.fail("cannot take logarithm of zero");
   if (value < 0) return call.fail("cannot take logarithm of a negative number");
-  give(call.context(), call.count() > 1 ? std::log(operand(call, 1)) / std::log(value) : function(value));
+  call.give_real(call.count() > 1 ? std::log(call.real_or_nan(1)) / std::log(value) : function(value));
 }
 
 void power(const Call& call) {
   if (call.null(0) || call.null(1)) return;
-  const double base = operand(call, 0);
-  const double exponent = operand(call, 1);
+  const double base = call.real_or_nan(0);
+  const double exponent = call.real_or_nan(1);
   if (base == 0 && exponent < 0) return call.fail("zero raised to a negative power is undefined");
   if (base < 0 && exponent != std::trunc(exponent) && !std::isnan(exponent))
     return call.fail("a negative number raised to a non-integer power yields a complex result");
@@ -103,7 +92,7 @@ void power(const Call& call) {
   const bool ends = std::isfinite(base) && std::isfinite(exponent);
   if (std::isinf(out) && ends) return call.fail("value out of range: overflow");
   if (out == 0 && base != 0 && ends) return call.fail("value out of range: underflow");
-  give(call.context(), out);
+  call.give_real(out);
 }
 
 /// Windows take values away, which works on what has an end alone: the others are counted.
@@ -116,28 +105,30 @@ struct RealTotal {
 };
 
 template <bool away>
-void real_total_step(sqlite3_context* context, int count, sqlite3_value** values) {
-  auto* const total = static_cast<RealTotal*>(sqlite3_aggregate_context(context, sizeof(RealTotal)));  // zeros at first
-  const Call call{context, count, values};
-  if (total == nullptr || call.null(0)) return;
+void real_total_step(RealTotal& total, const Call& call) {
+  if (call.null(0)) return;
   const int64_t step = away ? -1 : 1;
-  const double value = operand(call, 0);
-  total->count += step;
-  if (std::isnan(value)) total->not_numbers += step;
-  else if (std::isinf(value)) (value > 0 ? total->above : total->below) += step;
-  else total->sum += away ? -value : value;
+  const double value = call.real_or_nan(0);
+  total.count += step;
+  if (std::isnan(value)) total.not_numbers += step;
+  else if (std::isinf(value)) (value > 0 ? total.above : total.below) += step;
+  else total.sum += away ? -value : value;
 }
 
 template <bool average>
-void real_total_value(sqlite3_context* context) {
-  const auto* const total = static_cast<const RealTotal*>(sqlite3_aggregate_context(context, 0));
-  if (total == nullptr || total->count == 0) return;
-  if (total->not_numbers > 0 || (total->above > 0 && total->below > 0)) return sql::set_result(context, not_a_number);
+void real_total_value(RealTotal& total, const Call& call) {
+  if (total.count == 0) return;
+  if (total.not_numbers > 0 || (total.above > 0 && total.below > 0)) return call.give_real(NAN);
   constexpr double endless = std::numeric_limits<double>::infinity();
-  if (total->above > 0 || total->below > 0) return sql::set_result(context, total->above > 0 ? endless : -endless);
-  if (std::isinf(total->sum)) return sqlite3_result_error(context, "value out of range: overflow", -1);
-  sql::set_result(context, average ? total->sum / static_cast<double>(total->count) : total->sum);
+  if (total.above > 0 || total.below > 0) return call.give_value(total.above > 0 ? endless : -endless);
+  if (std::isinf(total.sum)) return call.fail("value out of range: overflow");
+  call.give_value(average ? total.sum / static_cast<double>(total.count) : total.sum);
 }
+
+constexpr std::array real_totals{
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum"),
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg"),
+};
 
 constexpr std::array of_real{
     Function{"pg_real_add", entry<of_reals<std::plus<double>>>},
@@ -180,13 +171,6 @@ constexpr std::array of_real{
 }  // namespace
 
 std::span<const Function> real_functions() { return of_real; }
-
-int add_real_aggregates(sqlite3* db) {
-  const int rc = sqlite3_create_window_function(db, "pg_real_sum", 1, SQLITE_UTF8, nullptr, real_total_step<false>,
-                                                real_total_value<false>, real_total_value<false>, real_total_step<true>, nullptr);
-  if (rc != SQLITE_OK) return rc;
-  return sqlite3_create_window_function(db, "pg_real_avg", 1, SQLITE_UTF8, nullptr, real_total_step<false>,
-                                        real_total_value<true>, real_total_value<true>, real_total_step<true>, nullptr);
-}
+std::span<const Aggregate> real_aggregates() { return real_totals; }
 
 }  // namespace ddb::pg

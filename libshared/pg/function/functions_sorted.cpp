@@ -17,7 +17,7 @@
 
 #include "codec/json.hpp"
 #include "codec/key.hpp"
-#include "pg/function/call.hpp"
+#include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
 #include "sql/row/query.hpp"
 
@@ -44,7 +44,8 @@ struct Sorted {
     std::vector<Key> keys;
   };
 
-  explicit Sorted(std::string_view how) {
+  void begin(std::string_view how) {
+    begun = true;
     flags = how.substr(0, std::min(how.find_first_of("+-<>|"), how.size()));
     how.remove_prefix(flags.size());
     orders = how.substr(0, how.find('|'));
@@ -82,6 +83,7 @@ struct Sorted {
     return 0;
   }
 
+  bool begun = false;
   std::string flags;
   std::string orders;
   std::vector<std::string> collations;
@@ -90,35 +92,29 @@ struct Sorted {
   std::set<std::optional<std::string>> known;  // of d
 };
 
-Sorted*& sorted_of(sqlite3_context* context) {
-  auto** const held = static_cast<Sorted**>(sqlite3_aggregate_context(context, sizeof(Sorted*)));
-  if (held == nullptr) throw std::bad_alloc{};
-  return *held;
-}
-
 template <SortedKind shape>
-void sorted_step(const Call& call) {
-  Sorted*& sorted = sorted_of(call.context());
-  if (sorted == nullptr) sorted = new Sorted{call.text(0)};
+void sorted_step(Sorted& sorted, const Call& call) {
+  if (!sorted.begun) sorted.begin(call.text(0));
   if (call.null(1) && shape == SortedKind::members) return call.fail("field name must not be null");
   if (call.null(1) && shape == SortedKind::arrays) return call.fail("array cannot be null: it is accumulated");
   if (call.null(1) && skips_nulls(shape)) return;
   Sorted::Element element{call.null(1) ? std::nullopt : std::optional{call.text(1)}, takes_second(shape) ? call.text(2) : "", {}};
   const int first_key = takes_second(shape) ? 3 : 2;
-  for (int i = first_key; i < call.count(); ++i) element.keys.push_back(sorted->key_of(call, i, element.keys.size()));
-  const bool by_text = sorted->flags.contains('d');
-  if (by_text && element.keys.empty()) element.keys.push_back(sorted->key_of(call, 1, 0));
-  if (!by_text || sorted->known.insert(element.text).second) sorted->elements.push_back(std::move(element));
+  for (int i = first_key; i < call.count(); ++i) element.keys.push_back(sorted.key_of(call, i, element.keys.size()));
+  const bool by_text = sorted.flags.contains('d');
+  if (by_text && element.keys.empty()) element.keys.push_back(sorted.key_of(call, 1, 0));
+  if (!by_text || sorted.known.insert(element.text).second) sorted.elements.push_back(std::move(element));
 }
 
 /// A window has no keys, and its oldest row leaves first.
 template <SortedKind shape>
-void sorted_inverse(const Call& call) {
-  if (!call.null(1) || !skips_nulls(shape)) sorted_of(call.context())->elements.pop_front();
+void sorted_inverse(Sorted& sorted, const Call& call) {
+  if (!call.null(1) || !skips_nulls(shape)) sorted.elements.pop_front();
 }
 
 void give_picked(const Call& call, const std::deque<Sorted::Element>& elements) {
   const std::string& wanted = elements.front().second;
+  if (holds_arrays(wanted)) return call.fail("fractions in several dimensions are not supported");
   Array out = wanted.starts_with('{') ? array_of(wanted) : Array{wanted.empty() ? std::nullopt : std::optional{wanted}};
   for (auto& one : out) {
     const double fraction = one ? std::strtod(one->c_str(), nullptr) : 0;
@@ -158,49 +154,46 @@ std::string joined_text(SortedKind shape, const Sorted& sorted) {
 }
 
 template <SortedKind shape>
-void sorted_value(const Call& call) {
-  Sorted* const sorted = sorted_of(call.context());
-  if (sorted == nullptr || sorted->elements.empty()) return;
-  auto& elements = sorted->elements;
+void sorted_value(Sorted& sorted, const Call& call) {
+  if (sorted.elements.empty()) return;
+  auto& elements = sorted.elements;
   sqlite3* const db = sqlite3_context_db_handle(call.context());
   if (!elements.front().keys.empty())
-    std::ranges::stable_sort(elements, [&](const auto& a, const auto& b) { return sorted->compare(db, a, b) < 0; });
-  if (sorted->flags.contains('D'))
+    std::ranges::stable_sort(elements, [&](const auto& a, const auto& b) { return sorted.compare(db, a, b) < 0; });
+  if (sorted.flags.contains('D'))
     elements.erase(
-        std::ranges::unique(elements, [&](const auto& a, const auto& b) { return sorted->compare(db, a, b) == 0; }).begin(),
+        std::ranges::unique(elements, [&](const auto& a, const auto& b) { return sorted.compare(db, a, b) == 0; }).begin(),
         elements.end());
   if (shape == SortedKind::pick) return give_picked(call, elements);
-  if (shape == SortedKind::mode) return give_most_frequent(call, *sorted);
-  if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, *sorted)});
+  if (shape == SortedKind::mode) return give_most_frequent(call, sorted);
+  if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, sorted)});
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
   if (shape == SortedKind::arrays &&
       std::ranges::any_of(elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
     return call.fail("mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
-  if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, *sorted));
+  if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, sorted));
   Array texts;
   for (const auto& element : elements) texts.push_back(element.text);
   call.give(shape == SortedKind::array ? array_text(texts) : array_json(texts));
 }
 
 template <SortedKind shape>
-int add_sorted(sqlite3* db, const char* name) {
-  const auto value = [](sqlite3_context* context) { entry<sorted_value<shape>>(context, 0, nullptr); };
-  const auto final = [](sqlite3_context* context) {
-    entry<sorted_value<shape>>(context, 0, nullptr);
-    if (auto** const held = static_cast<Sorted**>(sqlite3_aggregate_context(context, 0))) delete std::exchange(*held, nullptr);
-  };
-  return sqlite3_create_window_function(db, name, -1, SQLITE_UTF8, nullptr, entry<sorted_step<shape>>, final, value,
-                                        entry<sorted_inverse<shape>>, nullptr);
+constexpr Aggregate sorting(const char* name) {
+  return AggregateOf<Sorted>::make<sorted_step<shape>, sorted_value<shape>, sorted_inverse<shape>>(name, -1);
 }
+
+constexpr std::array of_sorted{sorting<SortedKind::array>("pg_array_agg"),
+                               sorting<SortedKind::arrays>("pg_arrays_agg"),
+                               sorting<SortedKind::json>("pg_json_agg"),
+                               sorting<SortedKind::made>("pg_json_made_agg"),
+                               sorting<SortedKind::members>("pg_json_members_agg"),
+                               sorting<SortedKind::text>("pg_string_agg"),
+                               sorting<SortedKind::bytes>("pg_bytes_agg"),
+                               sorting<SortedKind::pick>("pg_pick_agg"),
+                               sorting<SortedKind::mode>("pg_mode_agg")};
 
 }  // namespace
 
-int add_sorted_aggregates(sqlite3* db) {
-  return add_sorted<SortedKind::array>(db, "pg_array_agg") | add_sorted<SortedKind::arrays>(db, "pg_arrays_agg") |
-         add_sorted<SortedKind::json>(db, "pg_json_agg") | add_sorted<SortedKind::made>(db, "pg_json_made_agg") |
-         add_sorted<SortedKind::members>(db, "pg_json_members_agg") | add_sorted<SortedKind::text>(db, "pg_string_agg") |
-         add_sorted<SortedKind::bytes>(db, "pg_bytes_agg") | add_sorted<SortedKind::pick>(db, "pg_pick_agg") |
-         add_sorted<SortedKind::mode>(db, "pg_mode_agg");
-}
+std::span<const Aggregate> sorted_aggregates() { return of_sorted; }
 
 }  // namespace ddb::pg

@@ -46,10 +46,7 @@ struct Parts {
   CalendarDay date;
 };
 
-std::string lower(const Call& call, int i) {
-  const std::string text = call.text(i);
-  return sql::to_lower(text);
-}
+bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }
 
 std::optional<double> part(std::string_view field, int64_t moment) {
   const Parts parts{moment};
@@ -85,6 +82,7 @@ std::optional<int64_t> whole_part(std::string_view field, const Interval& interv
   if (field == "quarter") return interval.months % 12 / 3 + 1;
   if (field == "decade") return interval.months / 120;
   if (field == "century") return interval.months / 1200;
+  if (field == "millennium") return interval.months / 12'000;
   return std::nullopt;
 }
 
@@ -92,7 +90,7 @@ std::optional<double> part(std::string_view field, const Interval& interval) {
   if (const auto whole = whole_part(field, interval)) return static_cast<double>(*whole);
   const auto seconds = static_cast<double>(interval.microseconds % 60'000'000) / 1e6;
   if (field == "second") return seconds;
-  if (field == "milliseconds") return seconds * 1e3;
+  if (field == "milliseconds") return static_cast<double>(interval.microseconds % 60'000'000) / 1e3;
   if (field == "epoch") {  // a year is 365.25 days there
     const auto years = interval.months / 12;
     const auto days = static_cast<double>(years) * 365.25 + static_cast<double>(interval.months % 12 * 30 + interval.days);
@@ -105,8 +103,13 @@ std::optional<double> part(std::string_view field, const Interval& interval) {
 template <bool exact>
 void date_part(const Call& call) {
   if (call.null(0) || call.null(1)) return;
-  const std::string field = lower(call, 0);
+  const std::string field = field_named(call.text(0));
   const std::string text = call.text(1);
+  if (is_infinite(text)) {  // only what grows with time has a value
+    if (std::string_view{" epoch julian year isoyear decade century millennium "}.contains(" " + field + " "))
+      call.give_value(text.starts_with('-') ? -HUGE_VAL : HUGE_VAL);
+    return;
+  }
   const bool absolute = field == "epoch" || field.starts_with("timezone");
   const auto moment = absolute ? timestamp_number(text) : wall_time(call, text);
   const auto interval = moment ? std::nullopt : interval_of(text);
@@ -167,8 +170,6 @@ std::optional<Interval> truncated(std::string_view field, const Interval& interv
   return std::nullopt;
 }
 
-bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }
-
 void give_moment(const Call& call, std::optional<int64_t> moment, bool zone) {
   const auto text = moment ? timestamp_text(*moment, zone) : std::nullopt;
   if (!text) return call.fail("timestamp out of range");
@@ -180,7 +181,7 @@ void date_trunc(const Call& call) {
   const std::string text = call.text(1);
   if (is_infinite(text)) return call.give(text);
   if (const auto time = time_number(text)) {
-    const auto cut = truncated(lower(call, 0), *time);
+    const auto cut = truncated(field_named(call.text(0)), *time);
     return cut ? call.give(time_text(*cut)) : call.fail("unit \"" + call.text(0) + "\" not recognized for type time");
   }
   const auto there = call.count() > 2 ? Zone::find(call.text(2)) : std::nullopt;
@@ -188,12 +189,12 @@ void date_trunc(const Call& call) {
   const Zone& zone = there ? *there : call.environment().settings->zone();
   const auto moment = timestamp_number(text);
   if (const auto interval = moment ? std::nullopt : interval_of(text)) {
-    const auto cut = truncated(lower(call, 0), *interval);
+    const auto cut = truncated(field_named(call.text(0)), *interval);
     return cut ? call.give(interval_text(*cut)) : call.fail("unit \"" + call.text(0) + "\" not recognized for type interval");
   }
   if (!moment) return call.fail("invalid input syntax for type timestamp: \"" + text + "\"");
   const bool zoned = has_zone(text);
-  const auto found = truncated(lower(call, 0), zoned ? zone.to_wall(*moment) : *moment);
+  const auto found = truncated(field_named(call.text(0)), zoned ? zone.to_wall(*moment) : *moment);
   if (!found) return call.fail("unit \"" + call.text(0) + "\" not recognized for type timestamp");
   give_moment(call, zoned ? zone.to_moment(*found) : *found, zoned);
 }
@@ -262,6 +263,7 @@ void to_char(const Call& call) {
 void moment_of_seconds(const Call& call) {
   if (call.null(0)) return;
   if (call.text(0) == "NaN") return call.fail("timestamp cannot be NaN");
+  if (std::isinf(call.real(0))) return call.give(call.real(0) < 0 ? "-infinity" : "infinity");
   const double seconds = call.real(0) - 946'684'800;
   const bool fits = std::abs(seconds) < 9.223372e12;
   give_moment(call, fits ? std::optional{static_cast<int64_t>(std::round(seconds * 1e6))} : std::nullopt, true);
@@ -412,8 +414,8 @@ void make_date(const Call& call) {
 }
 void make_time(const Call& call) {
   const double seconds = call.real(2);
-  if (call.integer(0) < 0 || call.integer(0) > 24 || call.integer(1) < 0 || call.integer(1) > 59 ||
-      !(seconds >= 0 && seconds <= 60))
+  if (call.integer(0) < 0 || call.integer(0) > (call.integer(1) == 0 && seconds == 0 ? 24 : 23) || call.integer(1) < 0 ||
+      call.integer(1) > 59 || !(seconds >= 0 && seconds <= 60))
     return call.fail("time field value out of range");
   call.give(time_text((call.integer(0) * 60 + call.integer(1)) * 60'000'000 + static_cast<int64_t>(std::round(seconds * 1e6))));
 }

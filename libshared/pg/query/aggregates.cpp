@@ -56,6 +56,8 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   const bool distinct = bool{node["agg_distinct"]}, within = bool{node["agg_within_group"]};
   std::vector<Value> given = arguments(node, scope);
   std::vector<SortKey> keys = sort_keys(node["agg_order"], scope, nullptr);
+  if (within && (name.ends_with("rank") || name == "cume_dist"))
+    unsupported(fmt::format("{}() WITHIN GROUP", name), node.offset(), "count the rows that come before the value");
   if (within != (name.starts_with("percentile_") || name == "mode"))
     stop("42809", fmt::format("WITHIN GROUP does not go with {}", name), node.offset());
   if (within) given.push_back(keys.front().value);
@@ -77,7 +79,8 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
     const Kind kind = conversions_.unify(both);
     arguments[0] = both[0], arguments[0].kind = kind, arguments[2] = both[1];
   }
-  if (function == "pg_string_agg" && keys.empty() && context_.view) function = "group_concat";  // which other clients have
+  if (function == "pg_string_agg" && keys.empty() && context_.view) function = "group_concat";    // which other clients have
+  if (function == "pg_integer_sum" && (context_.view || context_.is_stored())) function = "sum";  // they expect a number
   if (function.ends_with("_agg")) {
     // SQLite cannot sort for an aggregate: see function/functions_sorted.cpp.
     const bool structured = name == "json_agg" && (is_record(first.type) || is_array(first.type));
@@ -173,6 +176,7 @@ std::string Writer::range_offset(const Value& offset, const Kind& key) {
   const Value given = conversions_.convert(offset, is_time(key.type)      ? oid::interval
                                                    : is_integer(key.type) ? oid::int8
                                                                           : key.type);
+  if (given.sql == "9e999") unsupported("an infinite offset of a RANGE", offset.offset, "write UNBOUNDED");
   if (is_integer(key.type) || is_real(key.type) || key.type == dynamic) return operand(checked(given));
   // SQLite takes only operators and parameters there.
   if (key.type == oid::numeric && given.form != Form::constant &&

@@ -8,6 +8,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -29,6 +30,8 @@ Value Writer::call(const Node& node, Scope& scope) {
   const auto known = signatures_of(name).empty() ? sqlite_signatures_of(name) : signatures_of(name);
   const bool of_several = (name == "min" || name == "max") && node["args"].size() > 1;  // SQLite's least() and greatest()
   const Role role = known.empty() || of_several ? Role::scalar : known.front().role;
+  if (node["func_variadic"] && !node["args"].back().is("A_ArrayExpr"))
+    unsupported("VARIADIC before anything but ARRAY[...]", node.offset(), "list the arguments");
   if (role == Role::aggregate || role == Role::window) return aggregate(node, scope);
   if (role == Role::rows) return row_function(node, scope);
   std::vector<Value> given = arguments(node, scope);
@@ -163,7 +166,7 @@ Value Writer::labels(std::string_view name, const Value& value) {
 
 /// The field tells the scale.
 Value Writer::extract(std::string_view name, std::vector<Value> given, size_t offset) {
-  const std::string field = sql::to_lower(given[0].said);
+  const std::string field = field_named(given[0].said);
   const uint32_t type = given[1].type();
   const bool of_day = field == "hour" || field == "minute" || field.contains("second");
   if ((field.starts_with("timezone") && (type == oid::date || type == oid::timestamp)) ||

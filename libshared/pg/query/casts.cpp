@@ -172,7 +172,7 @@ Value Conversions::first_use(Value value, uint32_t type) {
 }
 
 Kind Conversions::named(const Node& type) const {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 17> others{{{"regclass", regclass},
+  static constexpr std::array<std::pair<std::string_view, uint32_t>, 18> others{{{"regclass", regclass},
                                                                                  {"regnamespace", regnamespace},
                                                                                  {"regproc", regproc},
                                                                                  {"jsonpath", jsonpath},
@@ -180,6 +180,7 @@ Kind Conversions::named(const Node& type) const {
                                                                                  {"bit", oid::bit},
                                                                                  {"varbit", oid::varbit},
                                                                                  {"regprocedure", oid::text},
+                                                                                 {"regoperator", oid::text},
                                                                                  {"regrole", regrole},
                                                                                  // SQLite's
                                                                                  {"blob", oid::bytea},
@@ -216,6 +217,8 @@ Kind Conversions::named(const Node& type) const {
 Value Conversions::literal(Value value, uint32_t type) const {
   const size_t offset = value.offset;
   const auto placed = [offset](Value made) { return made.offset = offset, made; };
+  if (type == oid::character && value.said.size() == 4 && value.said.starts_with('\\'))
+    unsupported("an escape in a \"char\"", offset);
   if (is_string(type)) return placed(text_constant(std::move(value.said), type));
   if (is_enumeration(type)) {
     const auto labels = Enumeration::find(context_.schema, type);
@@ -264,6 +267,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
 
 Value Conversions::to_string(Value value, uint32_t type) const {
   const uint32_t from = value.type();
+  if (type == oid::character && is_string(from) && value.form == Form::constant) value = literal(std::move(value), type);
   if (type == oid::character && is_string(from)) return called("substr", value, type, ", 1, 1");
   // Its column has a collation, which an expression loses.
   if (from == oid::citext)

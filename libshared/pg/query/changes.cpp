@@ -4,10 +4,12 @@
 #include <algorithm>
 
 #include "pg/query/marks.hpp"
+#include "pg/query/null_keys.hpp"
 #include "pg/query/updatable_view.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -102,6 +104,8 @@ std::string key_after(const sql::Table& table, const auto& assignments) {
   return out;
 }
 
+bool names_xmax(const Node& node) { return node.text() == "xmax" || std::ranges::any_of(node, names_xmax); }
+
 size_t reads_of(const auto& commons) {
   size_t out = 0;
   for (const auto& common : commons) out += common.reads;
@@ -123,7 +127,13 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
     const std::string name = table.name.substr(0, table.name.rfind('.') + 1) + std::string{constraint.text()};
     const auto index = std::ranges::find_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(one.name, name); });
     if (index != table.indexes.end()) return of_index(*index);
-    if (sql::same_name(table.name + "_pkey", name) || sql::same_name(table.primary_key_index_name, name))
+    const sql::ParsedStatement create = sql::parse_statement(table.sql);
+    const auto is_key = [&](std::string_view called) {
+      const sql::TokenSpan text = sql::key_constraint(create, table, called);
+      return sql::find_word(create, text, "PRIMARY") < text.last;
+    };
+    if (sql::same_name(table.name + "_pkey", name) || sql::same_name(table.primary_key_index_name, name) || is_key(name) ||
+        is_key(constraint.text()))
       return fmt::format("({})", key_columns(table, table.declared_key()));
     stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", constraint.text(), table.name),
          target.offset());
@@ -138,9 +148,17 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
     const auto is_like = [&](const sql::KeyColumn& stored, const Node& part) {
       return is_named(part) ? stored.column == named_column(table, part).id : stored.column == sql::expression_column;
     };
-    return index.unique && index.where.empty() != partial && std::ranges::equal(index.columns, parts, is_like);
+    return index.unique && index.where.empty() != partial && std::ranges::equal(declared_keys(table, index), parts, is_like);
   };
   const auto count = std::ranges::count_if(table.indexes, could_be);
+  for (const sql::Index& index : table.indexes) {
+    if (!by_names || !has_equal_nulls(index) || (!partial && !index.where.empty())) continue;
+    const auto is_named_key = [&](const sql::KeyColumn& key) {
+      return std::ranges::any_of(parts, [&](const Node& part) { return named_column(table, part).id == key.column; });
+    };
+    if (index.columns.size() == parts.size() && std::ranges::all_of(declared_keys(table, index), is_named_key))
+      return target.skip(), of_index(index);
+  }
   if (!by_names || (partial && count > 0)) {
     if (count != 1) stop("42P10", "there is no single unique index that matches the ON CONFLICT specification", target.offset());
     return target.skip(), of_index(*std::ranges::find_if(table.indexes, could_be));
@@ -234,8 +252,11 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   const Node& given = node["selectStmt"];
   std::vector<const sql::Column*> columns;
   for (const Node& target : node["cols"]) columns.push_back(&named_column(table, target, scope));
-  if (std::set(columns.begin(), columns.end()).size() < columns.size())
+  if (std::set(columns.begin(), columns.end()).size() < columns.size()) {
+    if (std::ranges::any_of(node["cols"], [](const Node& one) { return bool{one["indirection"]}; }))
+      unsupported("INSERT into several parts of a column", node["cols"].at(0).offset(), "give the whole value");
     stop("42701", "a column is specified more than once", node["cols"].at(0).offset());
+  }
   const bool is_list =
       given["valuesLists"] && !given["withClause"] && !given["sortClause"] && !given["limitCount"] && !given["limitOffset"];
   Select select = given && !is_list ? query(given, scope.outer) : Select{};
@@ -275,7 +296,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
                      names.empty() ? "DEFAULT VALUES"
                      : grows       ? rows
                                    : fmt::format("({}) {}", names, rows),
-                     on_conflict(node["onConflictClause"], table, scope));
+                     on_conflict(node, table, scope));
 }
 
 /// Columns that get their DEFAULT in every row are taken out.
@@ -314,7 +335,8 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
   return out;
 }
 
-std::string Writer::on_conflict(const Node& clause, const sql::Table& table, Scope& scope) {
+std::string Writer::on_conflict(const Node& insert, const sql::Table& table, Scope& scope) {
+  const Node& clause = insert["onConflictClause"];
   if (!clause) return {};
   if (scope.sources.front().is_view && (clause["infer"] || clause["targetList"]))
     unsupported("this ON CONFLICT of a view", clause.offset(), "insert into its table");
@@ -323,10 +345,12 @@ std::string Writer::on_conflict(const Node& clause, const sql::Table& table, Sco
   scope.sources.push_back(source_of(table, "excluded"));
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
   scope.sources.back().name = "excluded", scope.sources.back().joined = true;
-  const std::string changes = set_list(assignments(clause["targetList"], table, scope));
-  const std::string where = clause["whereClause"] ? " WHERE " + condition(clause["whereClause"], scope).sql : "";
+  const Assignments changes = assignments(clause["targetList"], table, scope);
+  std::string where = clause["whereClause"] ? condition(clause["whereClause"], scope).sql : "";
+  if (names_xmax(insert["returningList"]))  // see Returning::was_updated()
+    where = fmt::format("iif({}, pg_keep(1, pg_record({}), -1, 1), 0)", where.empty() ? "1" : where, key_after(table, changes));
   scope.sources.pop_back();
-  return fmt::format("{}UPDATE SET {}{}", head, changes, where);
+  return fmt::format("{}UPDATE SET {}{}{}", head, set_list(changes), where.empty() ? "" : " WHERE ", where);
 }
 
 Writer::Assignments Writer::assignments(const Node& list, const sql::Table& table, Scope& scope) {
@@ -383,12 +407,14 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
 /// SET whole[subscript] = element
 Value Writer::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
   const Node& subscript = subscripts.at(0);
-  if (whole.type() == oid::jsonb && subscripts.size() == 1 && subscript["uidx"] && !subscript["is_slice"]) {
-    const Value key = conversions_.resolved(expression(subscript["uidx"], scope));
-    if (is_string(key.type()))  // an array would have to be filled up
-      return {.sql = fmt::format("jsonb_set(coalesce({}, '{{}}'), pg_array({}), coalesce({}, 'null'))", whole.sql, key.sql,
-                                 conversions_.convert(std::move(element), oid::jsonb).sql),
-              .kind = whole.kind};
+  if (whole.type() == oid::jsonb &&
+      std::ranges::all_of(subscripts, [](const Node& one) { return one["uidx"] && !one["is_slice"]; })) {
+    std::vector<Value> keys;
+    for (const Node& one : subscripts) keys.push_back(conversions_.resolved(expression(one["uidx"], scope)));
+    return {.sql = fmt::format("pg_json_assign(coalesce({}, '{}'), pg_array({}), coalesce({}, 'null'))", whole.sql,
+                               is_integer(keys.front().type()) ? "[]" : "{}", listed(keys),
+                               conversions_.convert(std::move(element), oid::jsonb).sql),
+            .kind = whole.kind};
   }
   if (whole.type() == oid::hstore && subscripts.size() == 1 && !subscript["is_slice"])
     return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql,

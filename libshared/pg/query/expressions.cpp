@@ -174,6 +174,11 @@ Value Writer::column(const Node& node, Scope& scope) {
   if (!found && !names.back().is("A_Star")) found = sqlite_column(table, name, scope);
   if (!found && !table.empty() && scope.source(table).second == nullptr)
     stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), node.offset());
+  if (!found && !scope.sources.empty() && (name == "xmin" || name == "xmax" || name == "cmin" || name == "cmax")) {
+    if (name == "xmax" && returning_ != nullptr && returning_->statement.is("InsertStmt")) return returning_->was_updated();
+    unsupported(fmt::format("the system column {}", name), node.offset(),
+                "only RETURNING of an INSERT has xmax; keep a version in a column");
+  }
   if (!found)
     stop("42703",
          table.empty() ? fmt::format("column \"{}\" does not exist", name)
@@ -234,13 +239,23 @@ Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
   return wanted == nullptr ? out : conversions_.convert(std::move(out), wanted->type);
 }
 
-Value Writer::row(const Node& node, Scope& scope) {
-  Value out{.sql = "", .kind = {.type = oid::record, .nullable = false}, .form = Form::row};
-  for (const Node& item : node["args"]) {
+/// A t.* among them stands for its columns.
+std::vector<Value> Writer::expanded_items(const Node& list, Scope& scope) {
+  std::vector<Value> out;
+  for (const Node& item : list) {
     Value value = expression(item, scope);
-    if (value.is_row() && item["fields"].back().is("A_Star")) std::ranges::move(value.parts, std::back_inserter(out.parts));
-    else out.parts.push_back(std::move(value));
+    const auto fields = item["fields"].back().is("A_Star") && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
+    for (size_t i = 0; fields && i < fields->size(); ++i) out.push_back(conversions_.field(value, i));
+    if (!fields) out.push_back(std::move(value));
   }
+  return out;
+}
+
+Value Writer::row(const Node& node, Scope& scope) {
+  Value out{.sql = "",
+            .kind = {.type = oid::record, .nullable = false},
+            .form = Form::row,
+            .parts = expanded_items(node["args"], scope)};
   std::vector<NamedKind> fields;
   for (const Value& part : out.parts) {
     fields.push_back({fmt::format("f{}", fields.size() + 1), part.kind});

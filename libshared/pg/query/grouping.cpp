@@ -90,7 +90,15 @@ KeySets Writer::grouping_sets(const Node& item, const Node& select, Groups& grou
   }
   if (!item.is("GroupingSet")) {
     const auto [node, value] = group_key(item, select, scope);
-    const size_t place = static_cast<size_t>(std::ranges::find(groups.columns, value.sql, &Value::sql) - groups.columns.begin());
+    // Two results are two keys, even if they compute the same.
+    const auto is_result = [&](const Node* key) {
+      return std::ranges::any_of(select["targetList"], [&](const Node& one) { return &one["val"] == key; });
+    };
+    const auto is_other = [&](size_t at) {
+      return groups.columns[at].sql != value.sql || (groups.keys[at] != node && is_result(node) && is_result(groups.keys[at]));
+    };
+    size_t place = 0;
+    while (place < groups.columns.size() && is_other(place)) ++place;
     if (place == groups.columns.size()) groups.keys.push_back(node), groups.columns.push_back(value);
     return {{place}};
   }
@@ -136,9 +144,9 @@ std::string Writer::groups_source(Scope& scope, const std::string& rows) {
 /// Columns find their keys by Scope::seen().
 std::optional<size_t> Writer::key_of(const Node& node, Scope& scope) {
   const auto& keys = scope.groups->keys;
+  if (const auto itself = std::ranges::find(keys, &node); itself != keys.end()) return itself - keys.begin();
   for (size_t place = 0; place < keys.size(); ++place)
-    if (keys[place] == &node || (keys[place] != nullptr && !node.is("A_Const") && is_same(node, *keys[place], scope)))
-      return place;
+    if (keys[place] != nullptr && !node.is("A_Const") && is_same(node, *keys[place], scope)) return place;
   return std::nullopt;
 }
 

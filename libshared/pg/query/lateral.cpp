@@ -15,12 +15,6 @@ namespace {
 
 constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
 
-std::string own_columns(size_t columns) {
-  std::string out;
-  for (size_t i = 0; i < columns; ++i) out += (i == 0 ? "pg_column" : ", pg_column") + std::to_string(i);
-  return out;
-}
-
 // pg_rows(): rows one behind the other, each after its length.
 
 void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -106,12 +100,6 @@ std::string lateral_function(const std::vector<std::string>& columns) {
   for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
   return sql::quote_name(name + "pg_rows HIDDEN)");
 }
-
-std::string lateral_open(const std::vector<std::string>& columns) {
-  return lateral_function(columns) + "((WITH pg_lateral_rows(" + own_columns(columns.size()) + ") AS ";
-}
-
-std::string lateral_close(size_t columns) { return " SELECT pg_rows(" + own_columns(columns) + ") FROM pg_lateral_rows))"; }
 
 const sqlite3_module& lateral_module() { return sql::table_module<LateralTable, LateralCursor>; }
 

@@ -16,9 +16,6 @@ constexpr std::string_view lateral_prefix = "\"pg_lateral_";
 
 /// The table function that has these columns. Its argument is what pg_rows() gives.
 std::string lateral_function(const std::vector<std::string>& columns);
-/// What stands before the query's first parenthesis, and behind its last one.
-std::string lateral_open(const std::vector<std::string>& columns);
-std::string lateral_close(size_t columns);
 
 const sqlite3_module& lateral_module();
 /// pg_rows(), an aggregate: all rows of a query in one value. SQLite's code.

@@ -323,8 +323,9 @@ Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
   Scope scope{.outer = outer};
   Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
-  // The ranges can only sort and cut by a constant or a parameter.
-  if (value.form == Form::constant || value.form == Form::parameter) return value;
+  // The ranges can only sort and cut by these two forms.
+  if (value.form == Form::constant) return value;
+  if (value.form == Form::parameter) return called("ifnull", value, oid::int8, ", -1");
   return called("pg_amount", value, oid::int8, fmt::format(", '{}'", clause));
 }
 

@@ -147,6 +147,8 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
       step = query(node["rarg"], outer);
       const bool recurs = commons_.back().reads > 0 && step.targets.size() == start.targets.size();
       commons_.pop_back();
+      if (recurs && (step.shape != Select::Shape::plain || !step.with.empty()))
+        unsupported("a recursive term with a WITH or a set operation of its own", part.offset());
       for (size_t i = 0; recurs && i < start.targets.size(); ++i) {
         const uint32_t type = conversions_.common(std::array{start.targets[i].value, step.targets[i].value}).type;
         if (type == start.targets[i].value.type()) continue;
@@ -168,10 +170,13 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
 Select Writer::values(const Node& node, Scope* outer) {
   Scope scope{.outer = outer};
   const Node& lists = node["valuesLists"];
-  std::vector<std::vector<Value>> columns(lists.at(0).size());
+  std::vector<std::vector<Value>> columns;
   for (const Node& list : lists) {
-    if (list.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
-    for (size_t i = 0; i < columns.size(); ++i) columns[i].push_back(expression(list.at(i), scope));
+    std::vector<Value> items = expanded_items(list, scope);
+    if (items.empty()) unsupported("VALUES without columns", list.at(0).offset());
+    if (columns.empty()) columns.resize(items.size());
+    if (items.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
+    for (size_t i = 0; i < columns.size(); ++i) columns[i].push_back(std::move(items[i]));
   }
   Select out{.shape = Select::Shape::values, .single = lists.size() == 1};
   for (std::vector<Value>& column : columns) {

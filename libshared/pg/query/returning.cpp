@@ -84,6 +84,11 @@ std::string Writer::Returning::read(size_t number) const {
   return fmt::format("pg_kept(pg_record({}), {})", key_of_row(table, sql_name(table.name)), number);
 }
 
+Value Writer::Returning::was_updated() const {
+  return {.sql = fmt::format("pg_kept(pg_record({}), -1, 0)", key_of_row(table, sql_name(table.name))),
+          .kind = {.type = oid::oid}};
+}
+
 std::string Writer::Returning::keep(std::string sql) {
   kept.push_back(std::move(sql));
   return read(kept.size() - 1);

@@ -336,7 +336,8 @@ Value Resolved::value() const {
   const auto level = infix_level(signature.sql);
   if (!level) {
     // The least integer has no positive counterpart.
-    const bool negates = signature.name == "-" || signature.name == "@" || signature.name == "abs" ||
+    const bool negates = signature.name == "-" || signature.name == "@" || signature.name == "abs" || signature.name == "gcd" ||
+                         signature.name == "lcm" ||
                          (signature.name == "/" && (arguments[1].form != Form::constant || arguments[1].said == "-1"));
     Value out = result(filled(signature.sql));
     out.unchecked = negates && is_integer(out.type()) && is_integer(arguments[0].type());

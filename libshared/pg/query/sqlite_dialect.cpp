@@ -20,6 +20,9 @@ std::optional<Value> hidden_column(const Source& source, std::string_view name) 
   if (source.alias.empty()) return std::nullopt;
   Value out{.sql = fmt::format("{}.{}", source.alias, name == "ctid" ? "rowid" : sql_name(name)),
             .kind = {.type = oid::int8, .nullable = source.optional}};
+  // A catalog's row always looks as if this transaction had written it, so tools read it again.
+  if (source.table == system_table && name == "xmin")
+    return Value{.sql = "(txid_current() % 2147483648)", .kind = {.type = oid::oid}};
   if (source.table == system_table) return out.kind.type = oid::oid, name == "tableoid" ? std::optional{out} : std::nullopt;
   if (std::ranges::count(rowids, name) > 0) return out;
   if (source.table != 0 && name == "tableoid")

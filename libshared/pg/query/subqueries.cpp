@@ -94,6 +94,7 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
     if (!is_array(type)) return each(std::move(items));
   }
   Value array = movable(right, scope, true);
+  if (left.is_row()) left = checked(std::move(left));                                    // it is compared with whole elements
   const bool without_case = left.type() == oid::citext && array.type() == oid::unknown;  // it has no arrays of its own
   if (array.type() == oid::unknown) {
     if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), oid::text);

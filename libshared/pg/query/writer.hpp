@@ -75,6 +75,8 @@ class Writer {
     /// Both return how RETURNING reads it.
     std::string keep(std::string sql);
     std::string read(size_t number) const;
+    /// xmax: zero unless ON CONFLICT DO UPDATE has changed the row.
+    Value was_updated() const;
   };
   struct SortKey {
     Value value;
@@ -110,6 +112,7 @@ class Writer {
   Value column(const Node& node, Scope& scope);
   Value cast(const Node& node, Scope& scope);
   Value array(const Node& node, Scope& scope, const Kind* wanted);
+  std::vector<Value> expanded_items(const Node& list, Scope& scope);
   Value row(const Node& node, Scope& scope);
   Value indirection(const Node& node, Scope& scope);
   Value subscript(Value value, const Node& indices, Scope& scope, bool last);
@@ -258,7 +261,7 @@ class Writer {
   std::string insert(const Node& node, const sql::Table& table, Scope& scope);
   std::string inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns,
                               Scope* outer);
-  std::string on_conflict(const Node& clause, const sql::Table& table, Scope& scope);
+  std::string on_conflict(const Node& insert, const sql::Table& table, Scope& scope);
   Assignments assignments(const Node& list, const sql::Table& table, Scope& scope);
   Value with_element(const Node& subscripts, Value whole, Value element, Scope& scope);
 

@@ -212,9 +212,12 @@ Decimal Decimal::square_root() const {
   Decimal root{false, "1" + std::string(static_cast<size_t>(std::max(whole_digits(), 0) / 2 + 1), '0'), 0};
   for (;;) {
     const Decimal next = root.plus(divided_by(root, exact)).divided_by(Decimal{2}, exact);
-    if (next >= root) return root.rounded(scale);
+    if (next >= root) break;
     root = next;
   }
+  // Its last digits are rounded already, so a half there may be a little less.
+  const Decimal rounded = root.rounded(scale), half = rounded.minus({false, "5", scale + 1});
+  return half.times(half) > *this ? rounded.minus({false, "1", scale}) : rounded;
 }
 
 std::strong_ordering Decimal::operator<=>(const Decimal& other) const {

@@ -24,69 +24,28 @@ constexpr double amount_max = 1e9;  // of any unit: hours, the longest that coun
 struct Unit {
   std::string_view name;
   Interval length;
+  std::string_view spellings;  // PostgreSQL's, of which ten letters count
 };
-/// PostgreSQL's, of which ten letters count.
 constexpr std::array units{
-    Unit{"us", {0, 0, 1}},
-    Unit{"usec", {0, 0, 1}},
-    Unit{"usecond", {0, 0, 1}},
-    Unit{"useconds", {0, 0, 1}},
-    Unit{"usecs", {0, 0, 1}},
-    Unit{"microsecon", {0, 0, 1}},
-    Unit{"ms", {0, 0, 1000}},
-    Unit{"msec", {0, 0, 1000}},
-    Unit{"msecond", {0, 0, 1000}},
-    Unit{"mseconds", {0, 0, 1000}},
-    Unit{"msecs", {0, 0, 1000}},
-    Unit{"millisecon", {0, 0, 1000}},
-    Unit{"s", {0, 0, 1'000'000}},
-    Unit{"sec", {0, 0, 1'000'000}},
-    Unit{"secs", {0, 0, 1'000'000}},
-    Unit{"second", {0, 0, 1'000'000}},
-    Unit{"seconds", {0, 0, 1'000'000}},
-    Unit{"m", {0, 0, 60'000'000}},
-    Unit{"min", {0, 0, 60'000'000}},
-    Unit{"mins", {0, 0, 60'000'000}},
-    Unit{"minute", {0, 0, 60'000'000}},
-    Unit{"minutes", {0, 0, 60'000'000}},
-    Unit{"h", {0, 0, 3'600'000'000}},
-    Unit{"hr", {0, 0, 3'600'000'000}},
-    Unit{"hrs", {0, 0, 3'600'000'000}},
-    Unit{"hour", {0, 0, 3'600'000'000}},
-    Unit{"hours", {0, 0, 3'600'000'000}},
-    Unit{"d", {0, 1, 0}},
-    Unit{"day", {0, 1, 0}},
-    Unit{"days", {0, 1, 0}},
-    Unit{"w", {0, 7, 0}},
-    Unit{"week", {0, 7, 0}},
-    Unit{"weeks", {0, 7, 0}},
-    Unit{"mon", {1, 0, 0}},
-    Unit{"mons", {1, 0, 0}},
-    Unit{"month", {1, 0, 0}},
-    Unit{"months", {1, 0, 0}},
-    Unit{"y", {12, 0, 0}},
-    Unit{"yr", {12, 0, 0}},
-    Unit{"yrs", {12, 0, 0}},
-    Unit{"year", {12, 0, 0}},
-    Unit{"years", {12, 0, 0}},
-    Unit{"dec", {120, 0, 0}},
-    Unit{"decs", {120, 0, 0}},
-    Unit{"decade", {120, 0, 0}},
-    Unit{"decades", {120, 0, 0}},
-    Unit{"c", {1200, 0, 0}},
-    Unit{"cent", {1200, 0, 0}},
-    Unit{"century", {1200, 0, 0}},
-    Unit{"centuries", {1200, 0, 0}},
-    Unit{"mil", {12'000, 0, 0}},
-    Unit{"mils", {12'000, 0, 0}},
-    Unit{"millennium", {12'000, 0, 0}},
-    Unit{"millennia", {12'000, 0, 0}},
+    Unit{"microseconds", {0, 0, 1}, " us usec usecond useconds usecs microsecon "},
+    Unit{"milliseconds", {0, 0, 1000}, " ms msec msecond mseconds msecs millisecon "},
+    Unit{"second", {0, 0, 1'000'000}, " s sec secs second seconds "},
+    Unit{"minute", {0, 0, 60'000'000}, " m min mins minute minutes "},
+    Unit{"hour", {0, 0, 3'600'000'000}, " h hr hrs hour hours "},
+    Unit{"day", {0, 1, 0}, " d day days "},
+    Unit{"week", {0, 7, 0}, " w week weeks "},
+    Unit{"month", {1, 0, 0}, " mon mons month months "},
+    Unit{"year", {12, 0, 0}, " y yr yrs year years "},
+    Unit{"decade", {120, 0, 0}, " dec decs decade decades "},
+    Unit{"century", {1200, 0, 0}, " c cent century centuries "},
+    Unit{"millennium", {12'000, 0, 0}, " mil mils millennium millennia "},
 };
 
 const Unit* unit_of(std::string_view word) {
   constexpr size_t letters = 10;
-  const auto found = std::ranges::find(units, word.substr(0, letters), &Unit::name);
-  return found == units.end() ? nullptr : &*found;
+  const std::string wanted = " " + std::string{word.substr(0, letters)} + " ";
+  const auto found = std::ranges::find_if(units, [&](const Unit& unit) { return unit.spellings.contains(wanted); });
+  return found == units.end() || word.contains(' ') ? nullptr : &*found;
 }
 
 constexpr int32_t month_bit = 1 << 1, year_bit = 1 << 2, day_bit = 1 << 3, hour_bit = 1 << 10, minute_bit = 1 << 11,
@@ -127,7 +86,7 @@ std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
   const size_t colon = word.find(':');
   if (colon == word.npos) return std::nullopt;
   const auto [end, failed] = std::from_chars(word.data(), word.data() + colon, hours);
-  if (failed != std::errc{} || end != word.data() + colon || hours > static_cast<int64_t>(amount_max)) return std::nullopt;
+  if (failed != std::errc{} || end != word.data() + colon || hours >= INT64_MAX / 3'600'000'000) return std::nullopt;
   std::string behind{word.substr(colon)};
   const bool minutes = behind.find(':', 1) == behind.npos && (of_minutes || behind.contains('.'));  // 05:06.7
   if (minutes && hours > 59) return std::nullopt;
@@ -223,6 +182,12 @@ std::optional<Interval> iso_interval_of(std::string_view text) {
 }
 
 }  // namespace
+
+std::string field_named(std::string_view word) {
+  const std::string lower = sql::to_lower(word);
+  const Unit* const unit = unit_of(lower);
+  return unit == nullptr ? lower : std::string{unit->name};
+}
 
 int32_t interval_modifier(int64_t fields, int64_t places) {
   if (std::ranges::count(field_ranges, fields, &FieldRange::bits) == 0) fields = all_fields;

@@ -47,4 +47,7 @@ std::optional<Interval> divided(const Interval& interval, double divisor);
 /// Microseconds since 2000-01-01, as datetime.hpp has them; the 31st of a shorter month is its last day. nullopt: out of range.
 std::optional<int64_t> moved(int64_t moment, const Interval& by);
 
+/// Of EXTRACT and date_trunc(): "day" for DAYS or d, "milliseconds" for ms. Another word is only put in lower case.
+std::string field_named(std::string_view word);
+
 }  // namespace ddb::pg

@@ -168,15 +168,24 @@ bool is_broken_array(std::string_view text) {
   return depth != 0 || quoted;
 }
 
-/// With each element as a value of its type is written. Arrays within arrays stay.
+/// With each element as a value of its type is written.
 SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zone& zone) {
   const std::string_view bare = without_bounds(text);
   if (is_broken_array(bare) || !fits_bounds(text)) return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
-  if (bare.starts_with("{{") && sizes_of(bare).size() == dimensions_read_max)
+  if (holds_arrays(bare) && sizes_of(bare).size() == dimensions_read_max)
     return refuse("54000", "number of array dimensions exceeds the maximum allowed");
   if (bare.size() < text.size()) {
     const auto array = array_of_type(bare, element, zone);
     return array ? Value{placed_as(text, std::get<std::string>(*array))} : array;
+  }
+  if (holds_arrays(text) && element != oid::box) {
+    std::string out;
+    for (const auto& inner : array_of(text)) {
+      const auto part = array_of_type(inner.value_or("NULL"), element, zone);
+      if (!part) return part;
+      out += (out.empty() ? "{" : ",") + std::get<std::string>(*part);
+    }
+    return out + "}";
   }
   const std::string plain = element == oid::box ? plain_array(boxes_with_commas(text)) : plain_array(text);
   const bool as_written = element == oid::text || element == oid::varchar || element == oid::name || element == oid::bpchar;
@@ -569,9 +578,8 @@ SqlResult<Bytes> bytea_of(std::string_view text) {
   Bytes out;
   if (text.starts_with("\\x")) {
     const std::string_view digits = text.substr(2);
-    if (digits.size() % 2 != 0) return invalid(oid::bytea, text);
-    for (size_t i = 0; i < digits.size(); i += 2) {
-      if (hex(digits[i]) < 0 || hex(digits[i + 1]) < 0) return invalid(oid::bytea, text);
+    for (size_t i = 0; (i = digits.find_first_not_of(" \t\n\r", i)) != digits.npos; i += 2) {
+      if (i + 1 == digits.size() || hex(digits[i]) < 0 || hex(digits[i + 1]) < 0) return invalid(oid::bytea, text);
       out.push_back(static_cast<char>(hex(digits[i]) * 16 + hex(digits[i + 1])));
     }
     return out;

@@ -112,7 +112,8 @@ Result<std::string> with_constraint_renamed(const ParsedStatement& s, const Alte
   };
   const TokenSpan there = find(wanted.name);
   if (there.empty()) return fail(Code::failed, "no such constraint: " + wanted.name);
-  if (!find(wanted.text).empty()) return fail(Code::failed, "such a constraint already exists: " + wanted.text);
+  if (wanted.text != wanted.name && !find(wanted.text).empty())
+    return fail(Code::failed, "such a constraint already exists: " + wanted.text);
   Edits edits{table.sql};
   const std::string name = quote_name(wanted.text);
   if (!s.is(there.first, "CONSTRAINT")) edits.insert(s.tokens[there.first].offset, "CONSTRAINT " + name + " ");

@@ -238,16 +238,25 @@ class Taker {
       first.order.push_back(*term);
     } while (s_.symbol(at, ","));
     const size_t last = clauses_.rest.last;
-    const bool skips = at + 4 == last && s_.is(at + 2, "OFFSET") && is_amount(at + 3);
-    if (!s_.is(at, "LIMIT") || (!skips && at + 2 != last) || !is_amount(at + 1)) return std::nullopt;
+    const size_t behind = behind_amount(at + 1);
+    const bool skips = s_.is(behind, "OFFSET") && behind_amount(behind + 1) == last;
+    if (!s_.is(at, "LIMIT") || (!skips && behind != last)) return std::nullopt;
     number_parameters(s_, edits_);
     for (const TokenSpan& constant : condition.constants) first.constants += text_of(constant) + ", ";
-    first.constants += text_of({at + 1, at + 2}) + ", " + (skips ? text_of({at + 3, last}) : "0");
+    first.constants += text_of({at + 1, behind}) + ", " + (skips ? text_of({behind + 1, last}) : "0");
     return first;
   }
 
  private:
-  bool is_amount(size_t at) const { return s_.tokens[at].kind == TokenKind::integer || s_.tokens[at].kind == TokenKind::parameter; }
+  /// Of a number, a parameter, or ifnull(?1, -1), as PostgreSQL's clients have one; zero: it is another expression.
+  size_t behind_amount(size_t at) const {
+    const auto is = [&](size_t i, TokenKind kind) { return i < s_.tokens.size() && s_.tokens[i].kind == kind; };
+    if (is(at, TokenKind::integer) || is(at, TokenKind::parameter)) return at + 1;
+    return s_.is(at, "ifnull") && is(at + 2, TokenKind::parameter) && is(at + 5, TokenKind::integer) && s_.symbol(at + 4, "-") &&
+                   s_.symbol(at + 6, ")")
+               ? at + 7
+               : 0;
+  }
 
   /// Columns and nothing else, so one row gives one row. None has another's name, which ORDER BY would prefer.
   bool lists_columns(const Names& names) const {
@@ -281,9 +290,12 @@ class Taker {
   bool find_clauses() {
     const size_t last = s_.tokens.size();
     if (last < 4 || !s_.is(0, "SELECT")) return false;
+    const auto follows_sum = [&](size_t i) {
+      return s_.symbol(i - 1, ")") && (s_.is(i - 4, "pg_integer_sum") || s_.is(i - 6, "pg_integer_sum"));
+    };
     for (size_t i = 1; i < last; ++i)
-      if (s_.is(i, "SELECT") || s_.is(i, "OVER") || s_.is(i, "FILTER") || s_.is(i, "COLLATE") || s_.is(i, "UNION") ||
-          s_.is(i, "EXCEPT") || s_.is(i, "INTERSECT") || s_.is(i, "WINDOW"))
+      if (s_.is(i, "SELECT") || s_.is(i, "OVER") || s_.is(i, "FILTER") || (s_.is(i, "COLLATE") && !follows_sum(i)) ||
+          s_.is(i, "UNION") || s_.is(i, "EXCEPT") || s_.is(i, "INTERSECT") || s_.is(i, "WINDOW"))
         return false;
     const size_t from = find_word(s_, {1, last}, "FROM");
     if (from + 1 >= last || !s_.is_name(from + 1)) return false;
@@ -403,11 +415,12 @@ class Taker {
     if (counts) return replace(first, at, "coalesce(sum(" + total(SelectTotal::count, *column) + "), 0)");
     if (function == "min") return replace(first, at, "min(" + total(SelectTotal::min, *column) + ")");
     if (function == "max") return replace(first, at, "max(" + total(SelectTotal::max, *column) + ")");
-    if (function != "sum" && function != "total" && function != "avg") return std::nullopt;
+    const bool sums = function == "sum" || function == "pg_integer_sum";  // PostgreSQL's, which does not overflow
+    if (!sums && function != "total" && function != "avg") return std::nullopt;
     const std::string count = total(SelectTotal::sum, *column);
     const std::string sum = answer(answers_ - 2);
-    totals_.magnitudes_max.back() = function == "sum" ? uint64_t{INT64_MAX} : exact_real_max;
-    if (function == "sum") return replace(first, at, "sum(CASE WHEN " + count + " THEN " + sum + " END)");
+    totals_.magnitudes_max.back() = sums ? uint64_t{INT64_MAX} : exact_real_max;
+    if (sums) return replace(first, at, function + "(CASE WHEN " + count + " THEN " + sum + " END)");
     if (function == "total") return replace(first, at, "total(" + sum + ")");
     return replace(first, at, "(total(" + sum + ") / nullif(sum(" + count + "), 0))");
   }

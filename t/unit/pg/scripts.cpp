@@ -57,6 +57,10 @@ TEST_CASE("script: stored expressions compute what queries do, USING reads the o
 TEST_CASE("script: bounds and equal elements of arrays, signs of zones, and functions that call each other") {
   run_script("arrays");
 }
+TEST_CASE("script: NULLS NOT DISTINCT, xmax, default partitions, names of constraints, domains and refusals") {
+  run_script("keys");
+}
+TEST_CASE("script: values at the edges of aggregates, LIMIT, numerics, times, arrays and JSON") { run_script("edges"); }
 TEST_CASE("script: infinite numerics") { run_script("infinity"); }
 TEST_CASE("script: records without named columns") { run_script("records"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
@@ -75,3 +79,11 @@ TEST_CASE("script: prepared statements follow definitions") { run_script("prepar
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
+
+TEST_CASE("ranges add up bigints, and cut by a LIMIT that may be NULL") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (k int PRIMARY KEY, g int NOT NULL, v bigint)"));
+  CHECK(talk.sql("EXPLAIN ROUTE SELECT g, sum(v) FROM t GROUP BY g HAVING sum(v) > 1 ORDER BY 2").contains("totals"));
+  const std::string sorted = parse("", "EXPLAIN ROUTE SELECT k FROM t ORDER BY g LIMIT $1 OFFSET $2");
+  CHECK(talk.ask(sorted + bound("", "", {"2", "1"}) + execute("") + sync_point()).contains("; limit"));
+}

@@ -1,0 +1,64 @@
+// How PostgreSQL's aggregates are written as window functions of SQLite.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "pg/function/call.hpp"
+
+namespace ddb::pg {
+
+/// An aggregate under the name by which SQL calls it. Its calls have no environment.
+struct Aggregate {
+  const char* name;
+  int arguments;  // -1: any number
+  Function::Entry step, inverse;
+  void (*value)(sqlite3_context*);
+  void (*final)(sqlite3_context*);
+};
+
+/// The aggregates of one State, which each group makes when it first needs it.
+template <class State>
+class AggregateOf {
+ public:
+  using Part = void (*)(State&, const Call&);
+
+  /// `step` adds a row, `value` gives the result so far, and `inverse` removes the oldest row of a window's frame.
+  template <Part step, Part value, Part inverse = nullptr>
+  static constexpr Aggregate make(const char* name, int arguments = 1) {
+    const auto so_far = [](sqlite3_context* context) { entry<with_state<value>>(context, 0, nullptr); };
+    const auto final = [](sqlite3_context* context) {
+      entry<with_state<value>>(context, 0, nullptr);
+      if (State** const held = place(context)) delete std::exchange(*held, nullptr);
+    };
+    if constexpr (inverse == nullptr) return {name, arguments, entry<with_state<step>>, entry<keeps_all_rows>, so_far, final};
+    else return {name, arguments, entry<with_state<step>>, entry<with_state<inverse>>, so_far, final};
+  }
+
+ private:
+  static State** place(sqlite3_context* context) {
+    return static_cast<State**>(sqlite3_aggregate_context(context, sizeof(State*)));
+  }
+  template <Part part>
+  static void with_state(const Call& call) {
+    State** const held = place(call.context());
+    if (held == nullptr) return sqlite3_result_error_nomem(call.context());
+    if (*held == nullptr) *held = new State{};
+    part(**held, call);
+  }
+  static void keeps_all_rows(const Call& call) {
+    call.fail("this aggregate is not supported in a frame whose start moves: begin it with UNBOUNDED PRECEDING");
+  }
+};
+
+/// By the file that has them.
+std::span<const Aggregate> sorted_aggregates();
+std::span<const Aggregate> json_aggregates();
+std::span<const Aggregate> numeric_aggregates();
+std::span<const Aggregate> real_aggregates();
+std::span<const Aggregate> statistics_aggregates();
+std::span<const Aggregate> money_aggregates();
+std::span<const Aggregate> query_aggregates();
+
+}  // namespace ddb::pg

@@ -1,0 +1,28 @@
+// UNIQUE NULLS NOT DISTINCT. To SQLite no two NULLs are equal, so the index holds a stand-in that no value of the key's type can be:
+//
+//   CREATE UNIQUE INDEX i ON t (a, ifnull(b, x'') /* nulls not distinct */)
+//
+// A NOT NULL column stays as it is, so that queries can use the index. It must therefore stay NOT NULL.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "pg/query/value.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg::queries {
+
+constexpr std::string_view equal_nulls_mark = " /* nulls not distinct */";
+
+inline bool has_equal_nulls(const sql::Index& index) { return index.sql.contains(equal_nulls_mark); }
+
+/// The key of such an index for an expression, or for a column.
+Value with_equal_nulls(Value key);
+Value with_equal_nulls(const sql::Column& column);
+
+/// The keys of any index as they were declared, without stand-ins.
+std::vector<sql::KeyColumn> declared_keys(const sql::Table& table, const sql::Index& index);
+
+}  // namespace ddb::pg::queries
