@@ -16,12 +16,16 @@ struct Idle {
 };
 constexpr std::array idle_settings{
     Idle{"array_nulls", "on"},
+    Idle{"autovacuum_naptime", "1min"},
+    Idle{"autovacuum_vacuum_scale_factor", "0.2"},
+    Idle{"autovacuum_vacuum_threshold", "50"},
     Idle{"commit_siblings", "5"},
     Idle{"constraint_exclusion", "partition"},
     Idle{"cpu_index_tuple_cost", "0.005"},
     Idle{"cpu_operator_cost", "0.0025"},
     Idle{"cpu_tuple_cost", "0.01"},
     Idle{"cursor_tuple_fraction", "0.1"},
+    Idle{"deadlock_timeout", "1s"},
     Idle{"debug_pretty_print", "on"},
     Idle{"debug_print_parse", "off"},
     Idle{"debug_print_plan", "off"},

@@ -307,7 +307,8 @@ const Settings::Parsed& Settings::parse() const {
     zone_name_ = value("timezone");
     parsed_.zone = Zone::find(zone_name_).value_or(Zone{});
   }
-  parsed_.zone.set_day_first(value("datestyle").ends_with("DMY"));
+  const std::string_view style = value("datestyle");
+  parsed_.zone.set_first(style.ends_with("DMY") ? Zone::First::day : style.ends_with("YMD") ? Zone::First::year : Zone::First::month);
   const std::string_view level = value("transaction_isolation");
   parsed_.isolation = level == "serializable"      ? env::Isolation::serializable
                       : level == "repeatable read" ? env::Isolation::snapshot
@@ -387,7 +388,7 @@ void Settings::end(bool committed) {
 
 void Settings::follow_defaults() {
   if (at_begin_) return;
-  for (const std::string name : {"transaction_isolation", "transaction_read_only"}) {
+  for (const std::string name : {"transaction_isolation", "transaction_read_only", "transaction_deferrable"}) {
     state_->values.at(name).value = state_->values.at("default_" + name).value;
   }
 }

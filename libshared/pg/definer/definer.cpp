@@ -1,6 +1,9 @@
 #include "pg/definer/definer.hpp"
 
+#include <algorithm>
+
 #include "pg/catalog/catalog.hpp"
+#include "pg/definer/names.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -66,7 +69,10 @@ SqlResult<void> Definer::switch_triggers(const std::string& table, const Disable
 
 SqlResult<void> Definer::move_rows(const std::string& sql) {
   connection_->note_effect();
-  if (auto told = switches_.tell_session({.of_keys = false, .of_triggers = true}); !told) return told;
+  // Within a function the triggers cannot be turned off, which matters only if these tables have some.
+  const auto fires = [&](const auto& entry) { return speaks_of(sql, entry.second.table); };
+  auto told = switches_.tell_session({.of_keys = false, .of_triggers = true});
+  if (!told && std::ranges::any_of(with_temporaries()->triggers, fires)) return told;
   auto done = execute_own(sql);
   (void)switches_.tell_session({});
   return done;

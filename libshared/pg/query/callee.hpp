@@ -51,6 +51,8 @@ struct Declared {
   std::string domain = {};  // whose constraints it has, as stored; empty: none
 };
 
+/// Whether translated SQL may have effects, or another value each time.
+bool draws(std::string_view sql);
 bool is_polymorphic(std::string_view type);
 /// Without what is true only of a table's column or of one value.
 Kind variable_kind(Kind kind);

@@ -36,13 +36,6 @@ auto placed_at_call(size_t offset, const Write& write) {
   }
 }
 
-/// It has effects, or another value each time.
-bool draws(std::string_view sql) {
-  static constexpr std::array<std::string_view, 6> calls{"pg_call(", "random",        "nextval(",
-                                                         "setval(",  "uuid_generate", "clock_timestamp("};
-  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
-}
-
 /// Values that are SQL already: the arguments of an inlined function, or the VALUE of a domain.
 class GivenValues final : public Variables {
  public:
@@ -109,6 +102,12 @@ std::string Callee::stored_name() const {
   std::string types;
   for (const Column& argument : arguments) append(types, argument.type);
   return fmt::format("{}({})", name, types);
+}
+
+bool draws(std::string_view sql) {
+  static constexpr std::array<std::string_view, 6> calls{"pg_call(", "random",        "nextval(",
+                                                         "setval(",  "uuid_generate", "clock_timestamp("};
+  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
 }
 
 bool is_polymorphic(std::string_view type) {

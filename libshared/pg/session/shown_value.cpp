@@ -1,6 +1,10 @@
 #include "pg/session/shown_value.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 
 #include "pg/type/array.hpp"
 #include "pg/type/interval.hpp"
@@ -47,9 +51,20 @@ std::string in_iso_style(std::string_view text) {
   return array_text(all);
 }
 
+/// Up to extra_float_digits = 0, a float has a fixed number of digits. False: it has its shortest exact form.
+bool put_rounded(Bytes& out, uint32_t type, double value, const Settings& settings) {
+  if ((type != oid::float4 && type != oid::float8) || !std::isfinite(value)) return false;
+  const std::string setting = settings.get("extra_float_digits").value_or("");
+  int extra = 1;
+  std::from_chars(setting.data(), setting.data() + setting.size(), extra);
+  if (extra <= 0) out += fmt::format("{:.{}g}", value, std::max(1, (type == oid::float4 ? 6 : 15) + extra));
+  return extra <= 0;
+}
+
 void put_shown(Bytes& out, uint32_t type, const sql::ValueView& value, const Settings& settings) {
   const auto* const blob = std::get_if<codec::BlobView>(&value);
   if (blob != nullptr && settings.get("bytea_output") == "escape") return put_escaped(out, blob->bytes);
+  if (const auto* const real = std::get_if<double>(&value); real != nullptr && put_rounded(out, type, *real, settings)) return;
   const auto* const text = type == oid::interval || type == oid::interval_array ? std::get_if<std::string_view>(&value) : nullptr;
   text != nullptr&& settings.get("IntervalStyle") == "iso_8601" ? void(out += in_iso_style(*text))
                                                                 : put_text(out, type, value, settings.zone());

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "pg/query/callee.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -20,6 +21,11 @@ bool reads(std::string_view sql, std::string_view table) {
     if (!target && s.is_name(i) && !s.symbol(i + 1, ".") && sql::same_name(s.name(i), table)) return true;
   }
   return false;
+}
+
+bool returns(std::string_view change) {
+  const sql::ParsedStatement s = sql::parse_statement(change);
+  return sql::find_word(s, {0, s.tokens.size()}, "RETURNING") < s.tokens.size();
 }
 
 std::string literal_of(const codec::Value& value) {
@@ -95,23 +101,33 @@ bool ModifyingCte::outlives_its_rows(size_t query) const {
   return changed && (passed_on || reads(main_, name));
 }
 
+/// The query gives other values each time, and more than one of the statements that run may read it.
+bool ModifyingCte::draws_for_several(size_t query) const {
+  const std::string name = sql::parse_statement(parts_[query].name).name(0);
+  const auto later = std::span{parts_}.subspan(query + 1);
+  return queries::draws(parts_[query].body) &&
+         std::ranges::any_of(later, [&](const Part& part) { return reads(part.body, name); });
+}
+
 SqlResult<std::string> ModifyingCte::rest(const std::function<SqlResult<ChangedRows>(const std::string&)>& run) const {
   std::string with = recursive_ ? "WITH RECURSIVE " : "WITH ";
   for (size_t i = 0; i < parts_.size(); ++i) {
     const auto& [name, body, changed] = parts_[i];
     std::string query = body;
     std::string columns;
-    if (!changed.empty() || outlives_its_rows(i)) {
-      for (size_t later = i + 1; !changed.empty() && later <= parts_.size(); ++later) {
-        if (!reads(later < parts_.size() ? parts_[later].body : main_, changed)) continue;
-        return refuse("0A000", "reading " + changed + " beside a part of WITH that changes it is not supported",
-                      "read it in a part before that one");
-      }
+    if (!changed.empty() || outlives_its_rows(i) || draws_for_several(i)) {
+      const auto reads_it = [&](const Part& later) { return reads(later.body, changed); };
+      const bool read_later =
+          !changed.empty() && (reads(main_, changed) || std::ranges::any_of(std::span{parts_}.subspan(i + 1), reads_it));
+      if (read_later && !returns(body)) query += " RETURNING 1";  // to tell whether it changes anything
       auto rows = run(changed.empty() ? fmt::format("{}{}{} AS ({}) SELECT * FROM {}", with, i == 0 ? "" : ", ", name, body,
                                                     sql::quote_name(sql::parse_statement(name).name(0)))
-                      : i == 0        ? body
-                                      : fmt::format("{} {}", with, body));
+                      : i == 0        ? query
+                                      : fmt::format("{} {}", with, query));
       if (!rows) return std::unexpected(rows.error());
+      if (read_later && !rows->rows.empty())
+        return refuse("0A000", "reading " + changed + " beside a part of WITH that changes it is not supported",
+                      "read it in a part before that one");
       query = written(*rows);
       if (!name.ends_with(')')) columns = columns_of(*rows);
     }

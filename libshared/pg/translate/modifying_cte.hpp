@@ -24,7 +24,7 @@ class ModifyingCte {
   static std::optional<ModifyingCte> of(std::string_view sql);
 
   /// Passes each data-modifying CTE to `run`, in order, and returns the remaining statement with their results as literals.
-  /// Errors: 0A000 if a later part reads a modified table, which PostgreSQL would show unchanged.
+  /// Errors: 0A000 if a later part reads a table in which rows were changed, which PostgreSQL would show unchanged.
   SqlResult<std::string> rest(const std::function<SqlResult<ChangedRows>(const std::string&)>& run) const;
 
  private:
@@ -34,6 +34,7 @@ class ModifyingCte {
     std::string changed;  // the modified table; empty for a query
   };
   bool outlives_its_rows(size_t query) const;
+  bool draws_for_several(size_t query) const;
 
   std::vector<Part> parts_;
   std::string main_;

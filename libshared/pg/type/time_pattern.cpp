@@ -367,6 +367,7 @@ struct Said {
   int hour = 0, minute = 0, second = 0, second_of_day = 0, millisecond = 0, microsecond = 0;
   int year = 0, year_digits = 0, century = 0, month = 0, day = 0, day_of_year = 0, weekday = 0, week = 0, week_of_month = 0;
   int julian = 0;
+  int precision = 6;  // digits of a second that are kept
   int afternoon = 0, before_christ = 0;
   int zone_sign = 0, zone_hour = 0, zone_minute = 0;
   bool twelve_hours = false;
@@ -521,7 +522,10 @@ void Reader::field(size_t i) {
     case Word::second_of_day: take(said_.second_of_day, i); break;
     case Word::millisecond: fraction(i, 3, said_.millisecond); break;
     case Word::microsecond: fraction(i, 6, said_.microsecond); break;
-    case Word::fraction: fraction(i, static_cast<size_t>(node.text.back() - '0'), said_.microsecond); break;
+    case Word::fraction:
+      said_.precision = node.text.back() - '0';
+      fraction(i, static_cast<size_t>(said_.precision), said_.microsecond);
+      break;
     case Word::zone:
     case Word::offset: fail("formatting field \"" + node.text + "\" is only supported in to_char", "0A000"); break;
     case Word::zone_hour:
@@ -637,7 +641,9 @@ std::optional<int64_t> time_said(const Said& said) {
   const int64_t fraction = int64_t{said.millisecond} * 1000 + said.microsecond;
   if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || fraction < 0 || fraction >= 1'000'000)
     return std::nullopt;
-  return ((hour * 60 + minute) * 60 + second) * 1'000'000 + fraction;
+  int64_t unit = 1;
+  for (int digits = said.precision; digits < 6; ++digits) unit *= 10;
+  return ((hour * 60 + minute) * 60 + second) * 1'000'000 + (fraction + unit / 2) / unit * unit;
 }
 
 }  // namespace

@@ -263,10 +263,11 @@ Wrong Decoder::one_number(std::string_view text, uint16_t assumed) {
     day_of_year_ = *value;
     return add(day_numbers | months | days_of_month);
   }
+  const bool is_year = size >= 3 || session_.first() == Zone::First::year;
   switch (seen) {
-    case none: return size >= 3 ? set(year_, years) : session_.day_first() ? set(day_, days_of_month) : set(month_, months);
+    case none: return is_year ? set(year_, years) : session_.day_first() ? set(day_, days_of_month) : set(month_, months);
     case years: return set(month_, months);
-    case months: return month_in_letters_ && size >= 3 ? set(year_, years) : set(day_, days_of_month);
+    case months: return month_in_letters_ && is_year ? set(year_, years) : set(day_, days_of_month);
     case years | months:
       if (!month_in_letters_ || size < 3 || !two_digits_) return set(day_, days_of_month);
       day_ = std::exchange(year_, *value);  // the first number was no year

@@ -26,15 +26,17 @@ class Zone {
   /// Seconds ahead of UTC when the zone had this abbreviation last, else when it will have it; if never, at the moment.
   int32_t offset_of(std::string_view abbreviation, int64_t moment) const;
 
-  /// DateStyle's DMY, which every reader of a session's moments needs as well: of 1/5/2024 the day comes first.
-  bool day_first() const { return day_first_; }
-  void set_day_first(bool day_first) { day_first_ = day_first; }
+  /// The part of 01/02/03 that comes first, by DateStyle. Every reader of a session's moments needs it as well.
+  enum class First : uint8_t { month, day, year };
+  First first() const { return first_; }
+  void set_first(First first) { first_ = first; }
+  bool day_first() const { return first_ == First::day; }
 
  private:
   explicit Zone(absl::TimeZone zone) : zone_{zone} {}
   absl::TimeZone::CivilInfo at(int64_t moment) const;
   absl::TimeZone zone_;
-  bool day_first_ = false;
+  First first_ = First::month;
 };
 
 }  // namespace ddb::pg
