@@ -32,7 +32,7 @@ SqlResult<StatementResult> Executor::change_shadow_table(std::string_view sql, s
     done = step_to_end(plan.main, nullptr);
   }
   stages_.set_pass(pass);
-  const StatementResult result{plan.kind, plan.tag, 0, sqlite3_changes64(db_.get()), stages_.last_insert_rowid()};
+  StatementResult result{plan.kind, plan.tag, 0, sqlite3_changes64(db_.get()), stages_.last_insert_rowid()};
   sqlite3_set_last_insert_rowid(db_.get(), inserted);
   if (!done) return std::unexpected(done.error());
   return result;

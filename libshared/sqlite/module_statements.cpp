@@ -106,9 +106,10 @@ Ran rename_table(Connection& connection, const sql::Schema& schema, const sql::M
   for (const std::string& column : own_columns)
     if (!sql::same_name(column, table.name) && !sql::same_name(column, "docid")) columns += ", " + sql::quote_name(column);
   const std::string after = sql::quote_name(name);
+  const std::string steps[] = {"DROP VIEW " + before, "CREATE TABLE " + before + "(" + columns + ")",
+                               "ALTER TABLE " + before + " RENAME TO " + after, "DROP TABLE main." + after, stand_in};
   Ran ran;
-  for (const std::string& step : {"DROP VIEW " + before, "CREATE TABLE " + before + "(" + columns + ")",
-                                  "ALTER TABLE " + before + " RENAME TO " + after, "DROP TABLE main." + after, stand_in})
+  for (const std::string& step : steps)
     if (ran) ran = run_in_session(connection, step);
   return ran;
 }

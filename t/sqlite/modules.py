@@ -135,7 +135,11 @@ class Modules(unittest.TestCase):
                 [
                     (many + "INSERT INTO doc SELECT ?1 + i, ?2 + i, ?3, i FROM n", key, x, text),
                     (many + "INSERT OR IGNORE INTO doc SELECT ?1 + i, ?2 / 2, ?3, NULL FROM n", key, x, text),
-                    ("UPDATE doc SET body = ?, x = x / 2 WHERE id IN (SELECT id FROM doc_boxes WHERE low > ?)", text, 700 + x // 4),
+                    (
+                        "UPDATE doc SET body = ?, x = x / 2 WHERE id IN (SELECT id FROM doc_boxes WHERE low > ?)",
+                        text,
+                        700 + x // 4,
+                    ),
                     ("DELETE FROM doc WHERE id BETWEEN ?1 AND ?1 + 5", key),
                     ("REPLACE INTO shelf VALUES (?)", key % 10),
                     ("SELECT * FROM placed WHERE low BETWEEN ?1 AND ?1 + 99 ORDER BY id", x),
@@ -157,7 +161,9 @@ class Modules(unittest.TestCase):
             SELECT * FROM placed"""
         self.same_as_in_memory(
             "CREATE TABLE doc (id INTEGER PRIMARY KEY, x, body, shelf REFERENCES shelf ON DELETE CASCADE)",
-            [(sql,) for sql in definitions.splitlines() + triggers] + self.seeded(120, choose) + [(sql,) for sql in last.splitlines()],
+            [(sql,) for sql in definitions.splitlines() + triggers]
+            + self.seeded(120, choose)
+            + [(sql,) for sql in last.splitlines()],
         )
 
     def test_definitions_are_parts_of_transactions(self):

@@ -245,7 +245,8 @@ class Schema(unittest.TestCase):
     def test_a_result_that_is_larger_than_a_block(self):
         count = 30_000
         rows = self.db.execute(
-            "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < ?) SELECT i, printf('%400d', i), i / 2.0, NULL FROM n",
+            "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < ?) "
+            "SELECT i, printf('%400d', i), i / 2.0, NULL FROM n",
             (count,),
         )
         first = rows.fetchmany(count // 2)

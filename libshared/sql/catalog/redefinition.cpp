@@ -1,5 +1,7 @@
 #include "sql/catalog/redefinition.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -91,7 +93,8 @@ std::vector<std::string> new_constraints(const Table& before, const Table& after
       // Its own name lets the check after the commit find it again, unless an older one has that name.
       const auto taken = named_constraints(was, before, {});
       const bool is_taken = std::ranges::any_of(taken, [&](const auto& one) { return same_name(one.name, check.name); });
-      steps.push_back(alter + " ADD CONSTRAINT " + quote_name(check.name + (is_taken ? " (new)" : "")) + " CHECK " + text);
+      steps.push_back(
+          fmt::format("{} ADD CONSTRAINT {} CHECK {}", alter, quote_name(check.name + (is_taken ? " (new)" : "")), text));
     }
   }
   return steps;
