@@ -39,7 +39,7 @@ Result<ReadResult> send_read(env::KvTxn& txn, const ReadRequest& request) {
   return as_read_result(txn.read_batch(std::get<env::BatchRequest>(request)));
 }
 
-/// nullopt: it cannot run beside others, because the transaction keeps state between the pages of such a scan.
+/// nullopt: it cannot run beside others, because the transaction keeps state between its scans of a table group.
 std::optional<size_t> bytes_of(const ReadRequest& request) {
   size_t bytes = 0;
   bool is_plain = true;
@@ -50,10 +50,7 @@ std::optional<size_t> bytes_of(const ReadRequest& request) {
   if (const auto* get = std::get_if<GetRequest>(&request)) std::ranges::for_each(get->keys, add);
   if (const auto* batch = std::get_if<env::BatchRequest>(&request))
     std::ranges::for_each(batch->spans, add, &env::KeySpan::start);
-  if (const auto* scan = std::get_if<env::ScanRequest>(&request)) {
-    add(scan->span.start);
-    is_plain = is_plain && scan->ahead == 0;
-  }
+  if (const auto* scan = std::get_if<env::ScanRequest>(&request)) add(scan->span.start);
   return is_plain ? std::optional{bytes} : std::nullopt;
 }
 
@@ -93,6 +90,10 @@ Result<ReadResult> Prefetch::read(env::KvTxn& txn, ReadRequest request) {
   result_bytes_ += result ? bytes_of(*result) : 0;
   is_small_ = result && bytes && reads_.size() < prefetched_reads_max && request_bytes_ <= prefetched_request_bytes_max &&
               result_bytes_ <= prefetched_result_bytes_max;
+  if (auto* const scan = std::get_if<env::ScanRequest>(&request)) {
+    const bool reads_ahead = std::exchange(scan->ahead, 0) > 0;  // a guess is to read no more than its page
+    is_small_ = is_small_ && !(reads_ahead && std::get<env::ScanPage>(*result).rest);
+  }
   reads_.push_back(std::move(request));
   return result;
 }

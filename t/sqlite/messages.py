@@ -76,6 +76,7 @@ class Messages(unittest.TestCase):
             "SELECT count(*) FROM item",
             "SELECT id FROM item WHERE name = 'lamp'",
             JOIN,
+            "SELECT (SELECT max(floor + 1) FROM room), * FROM item, shelf ORDER BY name || room",
             "PRAGMA user_version",
         ):
             with self.subTest(sql):
