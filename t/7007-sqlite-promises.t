@@ -38,7 +38,7 @@ test_expect_success 'writers take turns' '
 
 test_expect_success 'a database that an earlier release has adopted has concurrent writers, which lose nothing' '
 	sqlite3 early.db VACUUM && ddb-sqlite adopt early.db &&
-	ddb-oracle del "$(ddb-oracle get --prefix database/ | grep -o "^[^[:space:]]*/sqlite_writers" | tail -n 1)" &&
+	ddb-oracle del --yes "$(ddb-oracle get --prefix database/ | grep -o "^[^[:space:]]*/sqlite_writers" | tail -n 1)" &&
 	ddb-sqlite status early.db | grep concurrent && ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" early.db &&
 	test_expect_code 64 ddb-sqlite adopt --writers two early.db 2>err && grep "turns, single or concurrent" err &&
 	ddb-sqlite adopt --writers single early.db && ddb-sqlite adopt early.db && ddb-sqlite status early.db | grep single

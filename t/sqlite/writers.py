@@ -165,9 +165,7 @@ class Turns(Case):
         self.assertEqual(self.column("SELECT seq FROM sqlite_sequence"), self.column("SELECT max(id) FROM event"))
 
     def test_the_rest_of_a_block_is_dropped_when_another_program_has_drawn(self) -> None:
-        self.one.execute(
-            "WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < 300) INSERT INTO event (who) SELECT i FROM c"
-        )
+        self.one.execute("INSERT INTO event (who) VALUES " + ", ".join(f"({who})" for who in range(1, 301)))
         self.assert_program("INSERT INTO event (who) VALUES (301)", True)
         self.one.execute("INSERT INTO event (who) VALUES (302)")
         self.assertEqual(self.column("SELECT who FROM event"), list(range(1, 303)))
