@@ -9,10 +9,12 @@
 #include "shell/same_rows.hpp"
 #include "shell/text_dump.hpp"
 #include "sql/parse/group_request.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/write/routines.hpp"
 
 namespace ddb::shell {
 
@@ -27,6 +29,9 @@ class Dump {
 
   Result<void> run() {
     if (auto found = find_all(); !found) return found;
+    const std::map<uint64_t, std::string> first = needed_by_rows();
+    for (const auto& [id, sql] : first)
+      if (auto told = sink_.statement(sql); !told) return told;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
       const sql::Table& dumped = as_dumped(table);
@@ -36,7 +41,7 @@ class Dump {
     for (const char* name : {"user_version", "application_id"})
       if (auto told = setting(name); !told) return told;
     for (const auto& [id, sql] : others())
-      if (auto told = sink_.statement(sql); !told) return told;
+      if (auto told = first.contains(id) ? Result<void>{} : sink_.statement(sql); !told) return told;
     if (auto told = groups(); !told) return told;
     return module_tables();
   }
@@ -92,6 +97,19 @@ class Dump {
         return fail(Code::not_found, "there is no table or view " + name, "SELECT name FROM sqlite_schema lists them");
     }
     return {};
+  }
+
+  /// A CHECK may call a user's function. Functions, and the types and schemas that they use, are views that read nothing.
+  std::map<uint64_t, std::string> needed_by_rows() const {
+    std::map<uint64_t, std::string> found;
+    if (std::ranges::none_of(schema_->tables, [](const auto& entry) { return sql::calls_routine(entry.second.sql); })) return found;
+    for (const auto& [id, view] : schema_->views) {
+      const sql::ParsedStatement s = sql::parse_statement(view.sql);
+      bool reads = false;
+      for (size_t i = 0; i < s.tokens.size(); ++i) reads = reads || s.is(i, "FROM") || s.is(i, "IN");
+      if (!reads && !sql::module_table(view) && wanted(view.name)) found[id] = view.sql;
+    }
+    return found;
   }
 
   /// An index that is still being built may turn out not to be possible.
