@@ -154,7 +154,8 @@ Tag Transaction::end(const EndCommand& command) {
     if (!is_implicit()) return commit ? "COMMIT" : "ROLLBACK";
   }
   const bool chains = command.chain && in_block();
-  const auto same = chains ? TransactionModes{state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation")}
+  const auto same = chains ? TransactionModes{state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation"),
+                                              state_.settings.is_on("transaction_deferrable")}
                            : TransactionModes{};
   auto committed = commit ? commit_session() : sql::SqlResult<sql::StatementResult>{};
   if (!commit || !committed) connection_->rollback();  // a deferred constraint that fails ends the transaction
