@@ -11,7 +11,7 @@ constexpr int misses_to_act = 4;
 constexpr int misses_to_lift = 10;  // the first ones still wait behind the work from before the limit
 constexpr double first_limit = 2;
 constexpr double limit_step = 0.5;
-constexpr int slack_parts = 3;  // running beside others may use one such part of the time that a statement has to spare
+constexpr int slack_parts = 2;  // running beside others may use one such part of the time that a statement has to spare
 constexpr Duration giving_up_min = std::chrono::milliseconds{100};  // a client that leaves sooner has other reasons
 constexpr Duration retry_after_max = std::chrono::minutes{1};
 // In timeouts of the lane:
@@ -23,7 +23,7 @@ constexpr int calm_timeouts = 10;
 
 Instant Admission::Lane::latest_start(const Statement& statement) const {
   const Duration time = statement.timeout > Duration{} ? statement.timeout : timeout;
-  return statement.arrived + std::clamp(time - usual * 5 / 2, time / 8, time * 2 / 3);
+  return statement.arrived + std::clamp(time - usual * 3 / 2, time / 8, time * 2 / 3);
 }
 
 /// OV1.
@@ -62,7 +62,7 @@ void Admission::arrive(const Statement& statement, Instant now) {
     return decisions_.push_back({statement.id});
   Lane& lane = found->second;
   // With a margin, because a refusal now is better than one after the wait.
-  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size()) * 2;
+  const Instant start = now + lane.interval() * static_cast<Duration::rep>(lane.waiting.size()) * 3 / 2;
   if (lane.is_full && start > lane.latest_start(statement)) turn_down(lane, statement, now);
   else lane.waiting.push_back(statement);
   advance(lane, now);

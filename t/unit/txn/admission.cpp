@@ -49,7 +49,7 @@ struct Load {
       const auto computes = [&](const Client& one) { return one.phase == Phase::running && now >= one.next; };
       const auto sharing = std::ranges::count_if(clients, computes);
       for (Client& one : clients)
-        if (computes(one) && !is_stalled) one.left -= step / sharing;
+        if (computes(one) && !is_stalled && now.time_since_epoch() % batch == 0s) one.left -= batch / sharing;
     }
   }
 
@@ -86,6 +86,7 @@ struct Load {
   Instant now{1h};
   bool controls = true;
   bool is_stalled = false;
+  Duration batch = step;  // the server does the work of so much time at once
 };
 
 TEST_CASE_FIXTURE(Load, "without admission, five times the capacity gets no answer") {
@@ -112,6 +113,14 @@ TEST_CASE("OV2: at five times the capacity, most of it is answered in time") {
       if (cost < 100ms) CHECK(group.refused_at_once >= group.refused / 2);
     }
   }
+}
+
+TEST_CASE_FIXTURE(Load, "OV2: a server that answers in batches, as a log does, is kept busy") {
+  Group writes{250, 20ms};
+  batch = 300ms;
+  add(writes);
+  run(20s);
+  CHECK(writes.answered >= 690);
 }
 
 TEST_CASE_FIXTURE(Load, "OV1: a slow server that meets the deadlines delays nobody") {
