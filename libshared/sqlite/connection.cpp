@@ -44,7 +44,7 @@ bool is_same_temporary_key(sqlite3* inner, const std::string& message) {
   while (query && query->step() == SQLITE_ROW)
     if (query->integer(5) > 0) key[query->integer(5)] = query->text(1);
   std::string columns;
-  for (const auto& [position, column] : key) columns += (columns.empty() ? "" : ", ") + table + "." + column;
+  for (const auto& [position, column] : key) columns.append(columns.empty() ? "" : ", ").append(table).append(".").append(column);
   return message.substr(prefix.size()) == columns;
 }
 

@@ -41,10 +41,11 @@ Result<ReadResult> send_read(env::KvTxn& txn, const ReadRequest& request) {
 
 /// nullopt: it cannot run beside others, because the transaction keeps state between its scans of a table group.
 std::optional<size_t> bytes_of(const ReadRequest& request) {
+  constexpr size_t key_overhead = 32;  // bytes
   size_t bytes = 0;
   bool is_plain = true;
   const auto add = [&](const Bytes& key) {
-    bytes += sizeof key + key.size();
+    bytes += key_overhead + key.size();
     is_plain = is_plain && !codec::is_logical(key);
   };
   if (const auto* get = std::get_if<GetRequest>(&request)) std::ranges::for_each(get->keys, add);

@@ -25,9 +25,10 @@ uint64_t requests_of(Talk& talk, const std::string& statement) {
 TEST_CASE("interpreter: a trigger that sets updated_at adds no round trip") {
   Talk talk;
   REQUIRE(does(talk, touching));
-  for (const std::string table : {"plain", "touched"})
-    REQUIRE(does(talk, "CREATE TABLE " + table + " (id int PRIMARY KEY, n int, updated_at timestamptz); INSERT INTO " + table +
-                           " SELECT g, 0 FROM generate_series(1, 50) g"));
+  for (const std::string table : {"plain", "touched"}) {
+    REQUIRE(does(talk, "CREATE TABLE " + table + " (id int PRIMARY KEY, n int, updated_at timestamptz)"));
+    REQUIRE(does(talk, "INSERT INTO " + table + " SELECT g, 0 FROM generate_series(1, 50) g"));
+  }
   REQUIRE(does(talk, "CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON touched FOR EACH ROW EXECUTE FUNCTION touch()"));
   for (const bool in_block : {false, true}) {
     for (const std::string_view form :
