@@ -29,9 +29,9 @@ class ByKey::Parser : TokenCursor {
     if (!read_results(results) || !read_key({where.first, limit})) return false;
     if (limit == where.last) return true;
     // PostgreSQL's clients have ifnull(?1, -1). A NULL is left to SQLite anyway.
-    const bool may_be_null =
+    const bool is_nullable =
         s_.is(limit + 1, "ifnull") && s_.symbol(limit + 4, ",") && skip_parentheses(s_, limit + 2, where.last) == where.last;
-    enter(may_be_null ? TokenSpan{limit + 3, limit + 4} : TokenSpan{limit + 1, where.last});
+    enter(is_nullable ? TokenSpan{limit + 3, limit + 4} : TokenSpan{limit + 1, where.last});
     plan_.limit_ = operand();
     return plan_.limit_ && !more();
   }

@@ -23,7 +23,7 @@ class Load:
     rate_factor: int = 1  # its transactions are so many times smaller than those of TPC-C
     parts_max: int = 1000  # of its data that can be in different ranges
     by_default: bool = True
-    adds_clients: bool = False  # each gateway of a larger cluster gets as many as one of three; else there is one for each warehouse
+    adds_clients: bool = False  # in proportion to the nodes; else there is one for each warehouse
 
 
 def gateways(cluster: Cluster) -> list[str]:

@@ -125,7 +125,7 @@ TEST_CASE("triggers move to the stage, bodies page in what they change") {
   CHECK(trigger.writes == std::vector<uint64_t>{3, 2});
   CHECK(trigger.claims == std::vector<uint64_t>{3});
   const auto on_delete = rewrite_trigger("CREATE TRIGGER r BEFORE DELETE ON t BEGIN DELETE FROM t WHERE a = 1; END", example());
-  CHECK(on_delete.text.find("$live") == std::string::npos);
+  CHECK(on_delete.text.contains("$live"));  // a stage is emptied by DELETE where temporary tables keep their changes
 }
 
 TEST_CASE("literals are lifted, expressions are not") {
