@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/parse/scan.hpp"
@@ -39,18 +40,34 @@ std::vector<TriggerCommand> triggers_calling(const sql::Schema& schema, std::str
   return out;
 }
 
-/// A view, or a table by a DEFAULT or a CHECK, that calls the function with this stored name; empty: there is none.
-std::string caller_of(const sql::Schema& schema, const std::string& function) {
+/// What calls a function.
+struct FunctionCallers {
+  std::vector<std::string> views;  // those that CASCADE can drop
+  std::string obstacle;            // a table, by a DEFAULT or a CHECK, or a view that has to stay; empty: there is none
+};
+
+/// `function`: its stored name. A view that another one may read is not dropped.
+FunctionCallers callers_of(const sql::Schema& schema, const std::string& function, bool cascades) {
   const std::string name = sql::quote_text(function);
   const auto calls = [&](const std::string& sql) {
     return sql.contains(fmt::format("{}({}", sql::call_function, name)) ||
            sql.contains(fmt::format("{}({}", sql::stable_call_function, name));
   };
+  const auto may_be_read = [&](const sql::View& view) {
+    return std::ranges::any_of(schema.views, [&](const auto& other) {
+      return other.second.id != view.id && !other.second.name.contains('(') &&
+             sql::to_lower(other.second.sql).contains(sql::to_lower(view.name));
+    });
+  };
+  FunctionCallers callers;
   for (const auto& [id, table] : schema.tables)
-    if (calls(table.sql)) return "table " + table.name;
-  for (const auto& [id, view] : schema.views)
-    if (calls(view.sql)) return "view " + view.name;
-  return {};
+    if (calls(table.sql)) return {{}, "table " + table.name};
+  for (const auto& [id, view] : schema.views) {
+    if (!calls(view.sql)) continue;
+    if (!cascades || !is_relation(view) || may_be_read(view)) return {{}, "view " + view.name};
+    callers.views.push_back(view.name);
+  }
+  return callers;
 }
 
 std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
@@ -234,10 +251,15 @@ Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alon
       notice(Severity::notice, "00000", "function " + name + "(" + types.value_or("") + ") does not exist, skipping");
       continue;
     }
-    if (const std::string user = caller_of(*schema, found[0]); !user.empty())
+    const FunctionCallers callers = callers_of(*schema, found[0], command.cascades);
+    if (!callers.obstacle.empty())
       return refuse(command.cascades ? "0A000" : "2BP01",
                     "cannot drop function " + found[0] + " because other objects depend on it",
-                    user + " does: change or drop that first");
+                    callers.obstacle + " does: change or drop that first");
+    for (const std::string& view : callers.views) {
+      notice(Severity::notice, "00000", "drop cascades to view " + view);
+      statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(view));
+    }
     const auto triggers = found[0].ends_with("()") ? triggers_calling(*schema, name) : std::vector<TriggerCommand>{};
     if (!triggers.empty() && !command.cascades)
       return refuse(
