@@ -59,10 +59,9 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return {};
   }
 
-  uint64_t add(RangeId range, Bytes body, Waiting waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {}) {
+  uint64_t add(RangeId range, Bytes&& body, Waiting&& waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {}) {
     const uint64_t id = ++last_id;
     proto::ClientRequest request{.id = id, .range = range, .body = std::move(body), .errand = errand, .queueing = queueing};
-    waiting.since = net::Loop::now();
     if (link->up()) {
       link->send(std::move(request));
     } else {
@@ -209,13 +208,15 @@ void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> d
   }
   Impl::Waiting waiting;
   waiting.done = std::move(done);
-  waiting.deadline = net::Loop::now() + timeout;
+  waiting.since = net::Loop::now();
+  waiting.deadline = waiting.since + timeout;
   impl_->add(range, std::move(body), std::move(waiting), errand, queueing);
 }
 
 uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
   Impl::Waiting waiting;
   waiting.reply = std::move(stream);
+  waiting.since = net::Loop::now();
   return impl_->add(range, std::move(body), std::move(waiting));
 }
 

@@ -141,15 +141,16 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (options.figures != nullptr) ++(options.figures->*figure);
   }
 
-  Done<RangeReply> counted(Done<RangeReply> done) {
-    return [self = weak_from_this(), done = std::move(done)](Result<RangeReply> reply) mutable {
-      if (const auto impl = self.lock()) --impl->under_way;
-      done(std::move(reply));
-    };
+  void finish(Request& request, Result<RangeReply>&& reply) {
+    --under_way;
+    request.done(std::move(reply));
   }
 
   void fail_later(Request request, Error error) {
-    loop.post([request = std::move(request), error = std::move(error)]() mutable { request.done(std::unexpected(std::move(error))); });
+    loop.post([self = weak_from_this(), request = std::move(request), error = std::move(error)]() mutable {
+      if (const auto impl = self.lock()) --impl->under_way;
+      request.done(std::unexpected(std::move(error)));
+    });
   }
 
   /// The map lacks the way: read it, then try once more.
@@ -158,7 +159,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     cache.load([self = weak_from_this(), request = std::move(request)](Result<void> loaded) mutable {
       const auto impl = self.lock();
       if (!impl) return;
-      if (!loaded) return request.done(std::unexpected(loaded.error()));
+      if (!loaded) return impl->finish(request, std::unexpected(loaded.error()));
       impl->dispatch(std::move(request), false);
     });
   }
@@ -260,7 +261,8 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
                             [this, range = route.descriptor.id, to = target, sent = now,
                              request = std::move(request)](Result<Bytes> body) mutable {
                               if (body) note_round_trip(*to.channel, sent, request.near);
-                              auto reply = learn(range, to.replica, std::move(body));
+                              auto reply = body ? codec::decode<RangeReply>(*body) : std::unexpected(std::move(body.error()));
+                              learn(range, to.replica, body.has_value(), reply);
                               if (reply) learn_ahead(range, request.near, *reply);
                               answered(std::move(request), std::move(reply), to);
                             }, errand, queueing);
@@ -292,16 +294,16 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (request.near && reply) count(&Figures::near_reads);
     answerer = by.channel;
     reason = request.near ? "nearest" : request.reason;
-    request.done(std::move(reply));
+    finish(request, std::move(reply));
   }
 
   /// U11. Who is not to ask again hears of that after the same time: most callers would try again at once.
   void turned_away(Request request, Result<RangeReply> reply, Duration told) {
     count(&Figures::requests_refused);
     const Duration pause = proto::Repeats::pause(told, random.next());
-    if (net::Loop::now() + pause >= request.deadline) return request.done(std::move(reply));
+    if (net::Loop::now() + pause >= request.deadline) return finish(request, std::move(reply));
     later.after(pause, [this, again = repeats.take(), request = std::move(request), reply = std::move(reply)]() mutable {
-      again ? dispatch(std::move(request), true) : request.done(std::move(reply));
+      again ? dispatch(std::move(request), true) : finish(request, std::move(reply));
     });
   }
 
@@ -312,13 +314,13 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (ahead != near && (read != nullptr || std::holds_alternative<proto::Behind>(reply))) cache.map().learn_ahead(range, ahead);
   }
 
-  Result<RangeReply> learn(RangeId range, ReplicaId replica, Result<Bytes> body) {
-    if (!body) {
-      const bool own_fault = body.error().code == Code::try_again || body.error().code == Code::too_long;
+  /// The reply stays where it is, because moving one is as costly as decoding it.
+  void learn(RangeId range, ReplicaId replica, bool has_answered, Result<RangeReply>& reply) {
+    if (!has_answered) {
+      const bool own_fault = reply.error().code == Code::try_again || reply.error().code == Code::too_long;
       if (!own_fault) cache.map().suspect(range, replica);
-      return std::unexpected(std::move(body.error()));
+      return;
     }
-    auto reply = codec::decode<RangeReply>(*body);
     if (reply && is_misrouted(*reply)) count(&Figures::requests_misrouted);
     const auto* redirect = reply ? std::get_if<proto::Redirect>(&*reply) : nullptr;
     if (redirect != nullptr) {
@@ -326,7 +328,6 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
       cache.map().learn(*redirect, range);
     }
     if (!reply) reply = std::unexpected(Error{Code::unknown_outcome, "a node's answer cannot be read", {}, {}});
-    return reply;
   }
 
   RangeCache& cache;
@@ -355,7 +356,7 @@ void Router::send(const Bytes& key, std::shared_ptr<const RangeRequestBody> body
   ++impl_->under_way;
   const bool near = is_for_anybody(*body);
   Impl::Request request{
-      .key = key, .body = std::move(body), .deadline = deadline, .done = impl_->counted(std::move(done)), .near = near, .errand = errand,
+      .key = key, .body = std::move(body), .deadline = deadline, .done = std::move(done), .near = near, .errand = errand,
       .expires = expires};
   const Duration pause = pause_before(repeats);
   if (pause == Duration::zero()) return impl_->dispatch(std::move(request), true);

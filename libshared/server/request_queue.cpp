@@ -39,6 +39,7 @@ void RequestQueue::begin_slice(Instant now) {
 }
 
 void RequestQueue::go_on() {
+  if (flows_.empty()) return begun_.reset();
   const Instant begun = net::Loop::now();
   Instant oldest = begun;
   for (const auto& [flow, waiting] : flows_)
