@@ -18,6 +18,8 @@ namespace ddb::split {
 
 namespace {
 
+using status::HeatPoint;
+
 constexpr size_t bands_max = 200, columns_max = 400;
 constexpr const char* remedy = "write one with ddb-split hot --all --every 10s >FILE";
 

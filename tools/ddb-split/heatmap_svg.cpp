@@ -10,6 +10,8 @@
 
 namespace ddb::split {
 
+using status::HeatGrid;
+
 namespace {
 
 constexpr double chart_left = 230, chart_top = 84, chart_width = 780, room_right = 120, room_below = 50;

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "cli/text.hpp"
-#include "hot_ranges.hpp"
+#include "nodes.hpp"
 
 namespace ddb::split {
 
@@ -15,10 +15,10 @@ uint64_t wall_millis() {
 }
 
 /// False: nobody reads it.
-bool print(Session& session, const MeasuredRange& range, const std::string& time) {
+bool print(Session& session, const status::MeasuredRange& range, const std::string& time) {
   const env::KeySpan& span = range.figures.descriptor.span;
   const auto start = session.schemas.name_of(span.start);
-  const Rates rates = rates_of(range);
+  const status::Rates rates = status::rates_of(range);
   const auto leader = range.leader ? std::optional{range.leader} : std::nullopt;
   const auto row = [&](const auto&... before) {
     return session.context.out().row(before..., range.figures.descriptor.id, start.table, start.literals,
@@ -38,10 +38,10 @@ void name_columns(Session& session, bool with_time) {
 
 /// `all`: by key, and also those that do little.
 Result<void> look(Session& session, bool all, const std::string& time,
-                  const std::function<bool(const MeasuredRange&)>& is_wanted) {
+                  const std::function<bool(const status::MeasuredRange&)>& is_wanted) {
   const auto limits = read_limits(session);
   if (!limits) return std::unexpected(limits.error());
-  auto measured = measure(session, *limits, all);
+  auto measured = status::measure(session.hands, *limits, all);
   if (!measured) return std::unexpected(measured.error());
   if (!all) sort_by_heat(measured->ranges);
   for (const auto& range : measured->ranges) {
@@ -58,7 +58,7 @@ Result<void> look(Session& session, bool all, const std::string& time,
 Result<void> hot(Session& session, const HotOptions& options) {
   const bool repeats = options.every > Duration::zero();
   name_columns(session, repeats);
-  const auto is_wanted = [&](const MeasuredRange& range) { return options.all || !range.excess.by.empty(); };
+  const auto is_wanted = [&](const status::MeasuredRange& range) { return options.all || !range.excess.by.empty(); };
   if (!repeats) return look(session, options.all, {}, is_wanted);
   for (Instant next = net::Loop::now(); !session.context.out().failed(); session.pause(next - net::Loop::now())) {
     session.schemas.forget();
@@ -72,7 +72,7 @@ Result<void> hot(Session& session, const HotOptions& options) {
 
 Result<void> hottest(Session& session) {
   name_columns(session, false);
-  return look(session, false, {}, [](const MeasuredRange&) { return true; });
+  return look(session, false, {}, [](const status::MeasuredRange&) { return true; });
 }
 
 }  // namespace ddb::split

@@ -83,7 +83,7 @@ Result<void> list(Session& session) {
   if (!views) return std::unexpected(views.error());
   const auto nodes = keeper::read_nodes(session.hands);
   if (!nodes) return std::unexpected(nodes.error());
-  const auto retired = read_retired_nodes(session);
+  const auto retired = status::read_retired_nodes(session.hands.meta());
   if (!retired) return std::unexpected(retired.error());
   const bool complete = ask_all(session, *nodes, *retired, *views);
 

@@ -1,16 +1,8 @@
 #include "nodes.hpp"
 
-#include <algorithm>
-
 #include "keeper/write_off.hpp"
-#include "policy/retired.hpp"
 
 namespace ddb::split {
-
-NodeId node_of(const proto::RangeDescriptor& range, ReplicaId replica) {
-  const auto found = std::ranges::find(range.replicas, replica, &proto::ReplicaInfo::id);
-  return found == range.replicas.end() ? NodeId{} : found->node;
-}
 
 std::string nodes_of(const proto::RangeDescriptor& range, const std::vector<ReplicaId>& replicas) {
   std::string text;
@@ -33,14 +25,11 @@ std::string state_of(const proto::RangeDescriptor& range, const proto::Health& h
   return state;
 }
 
-Result<std::set<NodeId>> read_retired_nodes(Session& session) {
-  client::MetaClient meta{session.cluster.oracle(), session.scheduler};
-  const auto marks = meta.range(policy::drained_prefix, prefix_end(policy::drained_prefix));
-  if (!marks) return std::unexpected(marks.error());
-  if (marks->entries.empty()) return std::set<NodeId>{};
-  const auto ranges = meta.range(proto::range_prefix, prefix_end(proto::range_prefix));
-  if (!ranges) return std::unexpected(ranges.error());
-  return policy::retired_nodes(*marks, *ranges);
+Result<policy::Thresholds> read_limits(Session& session) {
+  std::vector<std::string> complaints;
+  auto limits = status::read_limits(session.hands.meta(), complaints);
+  for (const auto& line : complaints) session.context.note(line);
+  return limits;
 }
 
 Result<void> write_off(Session& session, const proto::NodeInfo& node) {

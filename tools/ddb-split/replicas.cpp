@@ -178,7 +178,7 @@ Result<void> drain(Session& session, const ReplicasOptions& options) {
   if (!options.partly) {
     if (auto checked = check_places(survey, *node, ranges, *places); !checked) return checked;
   }
-  if (auto marked = mark(session, options.node, "1"); !marked) return marked;
+  if (auto marked = mark(session, options.node, std::to_string(ranges.size())); !marked) return marked;
 
   cli::Progress progress{session.context.tool_name(), "ranges"};
   WaitNotes notes{session, progress};
@@ -220,7 +220,7 @@ Result<void> forget(Session& session, const ReplicasOptions& options) {
   const auto node = survey.info(options.node);
   if (!node) return std::unexpected(node.error());
   const std::string name = fmt::format("node {} at {}", options.node, node->address);
-  const auto retired = read_retired_nodes(session);
+  const auto retired = status::read_retired_nodes(session.hands.meta());
   if (!retired) return std::unexpected(retired.error());
   const bool drained = retired->contains(node->node) && survey.ranges_on(node->node).empty();
   if (survey.answers(options.node))

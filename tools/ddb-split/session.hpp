@@ -6,8 +6,8 @@
 #include "cli/tool.hpp"
 #include "client/admin_client.hpp"
 #include "client/kv_client.hpp"
-#include "schemas.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "status/schemas.hpp"
 
 namespace ddb::split {
 
@@ -36,7 +36,7 @@ class Session {
   client::ClusterClient& cluster;
   client::Scheduler& scheduler;
   client::AdminClient hands;
-  Schemas schemas{hands.meta()};
+  status::Schemas schemas{hands.meta()};
 };
 
 }  // namespace ddb::split

@@ -9,8 +9,8 @@
 #include "cli/short_number.hpp"
 #include "cli/text.hpp"
 #include "hot.hpp"
-#include "hot_ranges.hpp"
 #include "list.hpp"
+#include "nodes.hpp"
 #include "sql/row/key_literal.hpp"
 #include "top_screen.hpp"
 
@@ -43,7 +43,7 @@ class Table {
   std::string text_;
 };
 
-std::string nodes_table(const Measured& measured) {
+std::string nodes_table(const status::Measured& measured) {
   Table table{{"node", "address", "ranges", "leads", "requests/s", "cpu", "in/s", "out/s", "disk used"},
               {-1, 1, -1, -1, -1, -1, -1, -1, -1}};
   for (const auto& node : measured.nodes) {
@@ -51,7 +51,7 @@ std::string nodes_table(const Measured& measured) {
       table.row(node.info.node, node.info.address, "no answer", "", "", "", "", "", "");
       continue;
     }
-    const Rates rates = node.said->steps.empty() ? Rates{} : rates_of(node.said->steps.front());
+    const status::Rates rates = node.said->steps.empty() ? status::Rates{} : status::rates_of(node.said->steps.front());
     const double free = static_cast<double>(node.said->disk_free),
                  size = static_cast<double>(std::max<uint64_t>(node.said->disk_size, 1));
     table.row(node.info.node, node.info.address, node.said->replicas, node.said->leaders, fmt::format("{:.0f}", rates.requests),
@@ -61,7 +61,7 @@ std::string nodes_table(const Measured& measured) {
   return table.take();
 }
 
-std::string ranges_table(const Measured& measured, Session& session, size_t most) {
+std::string ranges_table(const status::Measured& measured, Session& session, size_t most) {
   Table table{{"range", "table", "from", "to", "leader", "requests/s", "cpu", "in/s", "out/s", "size", "above"},
               {-1, 1, 1, 1, -1, -1, -1, -1, -1, -1, 1}};
   for (const auto& range : measured.ranges) {
@@ -69,7 +69,7 @@ std::string ranges_table(const Measured& measured, Session& session, size_t most
     if (most-- == 0) break;
     const env::KeySpan& span = range.figures.descriptor.span;
     const auto start = session.schemas.name_of(span.start);
-    const Rates rates = rates_of(range);
+    const status::Rates rates = status::rates_of(range);
     const std::string above = range.excess.by.empty()     ? ""
                               : range.excess.seconds == 0 ? range.excess.by
                                                           : fmt::format("{} for {} s", range.excess.by, range.excess.seconds);
@@ -86,7 +86,7 @@ Result<std::string> page(Session& session, size_t lines) {
   session.schemas.forget();
   const auto limits = read_limits(session);
   if (!limits) return std::unexpected(limits.error());
-  auto measured = measure(session, *limits, false);
+  auto measured = status::measure(session.hands, *limits, false);
   if (!measured) return std::unexpected(measured.error());
   sort_by_heat(measured->ranges);
   std::string text = nodes_table(*measured);

@@ -3,8 +3,8 @@
 
 #include <fstream>
 
-#include "look.hpp"
 #include "report.hpp"
+#include "status/look.hpp"
 #include "tables.hpp"
 
 namespace {

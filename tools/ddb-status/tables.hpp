@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/tool.hpp"
-#include "look.hpp"
+#include "status/look.hpp"
 
 namespace ddb::status {
 

@@ -8,7 +8,7 @@
 
 #include "base/bytes.hpp"
 
-namespace ddb::split {
+namespace ddb::status {
 
 /// A range at one moment.
 struct HeatPoint {
@@ -38,4 +38,4 @@ struct HeatGrid {
 /// laid together.
 HeatGrid lay_out(std::vector<HeatPoint> points, size_t bands_max, size_t columns_max);
 
-}  // namespace ddb::split
+}  // namespace ddb::status

@@ -1,11 +1,11 @@
-#include "heatmap_grid.hpp"
+#include "status/heatmap_grid.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <set>
 #include <tuple>
 
-namespace ddb::split {
+namespace ddb::status {
 
 namespace {
 
@@ -70,4 +70,4 @@ HeatGrid lay_out(std::vector<HeatPoint> points, size_t bands_max, size_t columns
   return grid;
 }
 
-}  // namespace ddb::split
+}  // namespace ddb::status

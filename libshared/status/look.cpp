@@ -1,4 +1,4 @@
-#include "look.hpp"
+#include "status/look.hpp"
 
 #include <algorithm>
 #include <ctime>
@@ -6,7 +6,6 @@
 #include <map>
 #include <thread>
 
-#include "certificate_expiry.hpp"
 #include "client/admin_client.hpp"
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
@@ -19,6 +18,8 @@
 #include "proto/version.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
+#include "status/certificate_expiry.hpp"
+#include "status/hot_ranges.hpp"
 
 namespace ddb::status {
 
@@ -26,7 +27,6 @@ namespace {
 
 constexpr Duration metadata_patience = std::chrono::seconds{5};
 constexpr Duration election_patience = std::chrono::seconds{3};
-constexpr uint64_t step_seconds = 10;  // of a proto::LoadStep
 constexpr const char* last_backup_key = "backup/last";
 
 /// No more than a timestamp can hold, so that differences fit into a Duration.
@@ -221,7 +221,7 @@ class Looker {
         node.disk_size = as_df ? figures->disk_used + figures->disk_available : figures->disk_size;
         node.disk_free = as_df ? figures->disk_available : figures->disk_free;
         if (as_df) node.disk_reusable = figures->disk_reusable;
-        if (!figures->steps.empty()) node.requests = figures->steps.front().requests / step_seconds;
+        if (!figures->steps.empty()) node.requests = static_cast<uint64_t>(rates_of(figures->steps.front()).requests);
       }
     }
     if (!has_all_rights()) return;  // SE3: oracles tell of their stores to members alone

@@ -9,7 +9,7 @@
 #include "env/meta.hpp"
 #include "sql/row/key_literal.hpp"
 
-namespace ddb::split {
+namespace ddb::status {
 
 /// Loads each schema when it is first needed. Errors: of env::Meta.
 class Schemas {
@@ -42,4 +42,4 @@ class Schemas {
   std::optional<std::map<uint64_t, std::string>> names_;
 };
 
-}  // namespace ddb::split
+}  // namespace ddb::status

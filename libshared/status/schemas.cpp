@@ -1,4 +1,4 @@
-#include "schemas.hpp"
+#include "status/schemas.hpp"
 
 #include "codec/database_keys.hpp"
 #include "env/span.hpp"
@@ -6,7 +6,7 @@
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
 
-namespace ddb::split {
+namespace ddb::status {
 
 Result<void> Schemas::select(const std::string& name) {
   if (name.empty()) return {};
@@ -63,4 +63,4 @@ std::string Schemas::database_name(uint64_t database) {
   return (*names_)[database];
 }
 
-}  // namespace ddb::split
+}  // namespace ddb::status

@@ -1,4 +1,4 @@
-#include "certificate_expiry.hpp"
+#include "status/certificate_expiry.hpp"
 
 #include <netdb.h>
 #include <openssl/ssl.h>

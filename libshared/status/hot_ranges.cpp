@@ -1,13 +1,15 @@
-#include "hot_ranges.hpp"
+#include "status/hot_ranges.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <map>
 
+#include "keeper/nodes.hpp"
 #include "policy/load.hpp"
+#include "policy/retired.hpp"
 #include "proto/neighbours.hpp"
 
-namespace ddb::split {
+namespace ddb::status {
 
 namespace {
 
@@ -59,14 +61,14 @@ std::vector<MeasuredRange> put_together(std::vector<proto::RangeFigures> all, co
 
 }  // namespace
 
-Result<Measured> measure(Session& session, const policy::Thresholds& limits, bool all) {
-  const auto nodes = keeper::read_nodes(session.hands);
+Result<Measured> measure(keeper::Cluster& cluster, const policy::Thresholds& limits, bool all) {
+  const auto nodes = keeper::read_nodes(cluster);
   if (!nodes) return std::unexpected(nodes.error());
-  const auto retired = read_retired_nodes(session);
+  const auto retired = read_retired_nodes(cluster.meta());
   if (!retired) return std::unexpected(retired.error());
   const proto::LoadLimits measured_by{limits.split_bytes, limits.split_requests, limits.split_cpu * 10'000, limits.split_network};
   auto answers =
-      session.hands.ask(*nodes, proto::FiguresRequest{.ranges = {}, .all = all, .limits = measured_by}, keeper::answer_patience);
+      cluster.ask(*nodes, proto::FiguresRequest{.ranges = {}, .all = all, .limits = measured_by}, keeper::answer_patience);
   Measured out;
   std::vector<proto::RangeFigures> figures;
   for (size_t i = 0; i < nodes->size(); ++i) {
@@ -78,7 +80,7 @@ Result<Measured> measure(Session& session, const policy::Thresholds& limits, boo
       continue;
     }
     const auto status = !answers[i] && keeper::is_too_old(answers[i].error())
-                            ? keeper::ask_status(session.hands, {node}).front()
+                            ? keeper::ask_status(cluster, {node}).front()
                             : Result<proto::NodeStatusReply>{std::unexpected(answers[i].error())};
     if (status) {
       std::ranges::move(keeper::figures_of(*status).ranges, std::back_inserter(figures));
@@ -93,14 +95,24 @@ Result<Measured> measure(Session& session, const policy::Thresholds& limits, boo
   return out;
 }
 
-Result<policy::Thresholds> read_limits(Session& session) {
-  client::MetaClient meta{session.cluster.oracle(), session.scheduler};
+Result<policy::Thresholds> read_limits(env::Meta& meta, std::vector<std::string>& complaints) {
   const auto settings = meta.range(proto::config_prefix, prefix_end(proto::config_prefix));
   if (!settings) return std::unexpected(settings.error());
-  std::vector<std::string> complaints;
-  auto limits = policy::read_thresholds(*settings, complaints);
-  for (const auto& line : complaints) session.context.note(line);
-  return limits;
+  return policy::read_thresholds(*settings, complaints);
+}
+
+Result<std::set<NodeId>> read_retired_nodes(env::Meta& meta) {
+  const auto marks = meta.range(policy::drained_prefix, prefix_end(policy::drained_prefix));
+  if (!marks) return std::unexpected(marks.error());
+  if (marks->entries.empty()) return std::set<NodeId>{};
+  const auto ranges = meta.range(proto::range_prefix, prefix_end(proto::range_prefix));
+  if (!ranges) return std::unexpected(ranges.error());
+  return policy::retired_nodes(*marks, *ranges);
+}
+
+NodeId node_of(const proto::RangeDescriptor& range, ReplicaId replica) {
+  const auto found = std::ranges::find(range.replicas, replica, &proto::ReplicaInfo::id);
+  return found == range.replicas.end() ? NodeId{} : found->node;
 }
 
 void sort_by_heat(std::vector<MeasuredRange>& ranges) {
@@ -118,4 +130,4 @@ Rates rates_of(const MeasuredRange& range) {
   return {.requests = static_cast<double>(range.figures.requests_per_1000s) / 1000};
 }
 
-}  // namespace ddb::split
+}  // namespace ddb::status

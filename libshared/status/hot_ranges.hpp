@@ -1,13 +1,14 @@
 // Collects the load of all ranges from their nodes.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
-#include "nodes.hpp"
+#include "keeper/cluster.hpp"
 #include "policy/thresholds.hpp"
 
-namespace ddb::split {
+namespace ddb::status {
 
 struct MeasuredNode {
   proto::NodeInfo info;
@@ -35,10 +36,15 @@ struct Measured {
 };
 
 /// `all`: also of ranges that do little.
-Result<Measured> measure(Session& session, const policy::Thresholds& limits, bool all);
+Result<Measured> measure(keeper::Cluster& cluster, const policy::Thresholds& limits, bool all);
 
-/// What the settings say, or the defaults. Notes what is wrong with them.
-Result<policy::Thresholds> read_limits(Session& session);
+/// What the settings say, or the defaults. Adds what is wrong with them to `complaints`.
+Result<policy::Thresholds> read_limits(env::Meta& meta, std::vector<std::string>& complaints);
+
+/// As policy::retired_nodes: their silence is no news.
+Result<std::set<NodeId>> read_retired_nodes(env::Meta& meta);
+/// Zero: the replica is none of the range's.
+NodeId node_of(const proto::RangeDescriptor& range, ReplicaId replica);
 
 /// The hottest first.
 void sort_by_heat(std::vector<MeasuredRange>& ranges);
@@ -54,4 +60,4 @@ struct Rates {
 Rates rates_of(const MeasuredRange& range);
 Rates rates_of(const proto::LoadStep& step);
 
-}  // namespace ddb::split
+}  // namespace ddb::status
