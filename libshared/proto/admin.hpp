@@ -105,8 +105,34 @@ struct NodeStatusReply {
   }
 };
 
+/// What has happened to a node or an oracle in the last `age_ms`. EventsReply.
+struct EventsRequest {
+  uint64_t age_ms = 0;
+
+  bool operator==(const EventsRequest&) const = default;
+  static constexpr auto fields() { return FieldList<&EventsRequest::age_ms>{}; }
+};
+
+struct Event {
+  uint64_t millis = 0;  // Unix time by its machine's clock
+  bool trouble = false;
+  std::string line;  // "event=NAME key=value ...", as in the log
+
+  bool operator==(const Event&) const = default;
+  static constexpr auto fields() { return FieldList<&Event::millis, &Event::trouble, &Event::line>{}; }
+};
+
+struct EventsReply {
+  std::vector<Event> events;   // oldest first
+  uint64_t wall_millis = 0;    // now, by the same clock
+  bool lacks_earlier = false;  // there were too many to keep all that are asked for
+
+  bool operator==(const EventsReply&) const = default;
+  static constexpr auto fields() { return FieldList<&EventsReply::events, &EventsReply::wall_millis, &EventsReply::lacks_earlier>{}; }
+};
+
 /// A process that does not know a request, being older, answers bad_data.
-using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest>;
-using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply>;
+using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest>;
+using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply>;
 
 }  // namespace ddb::proto

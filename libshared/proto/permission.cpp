@@ -54,6 +54,11 @@ struct ForNode {
   PeerRole operator()(const auto&) const { return PeerRole::gateway; }
 };
 
+struct ForOracleStore {
+  PeerRole operator()(const EventsRequest&) const { return PeerRole::gateway; }
+  PeerRole operator()(const auto&) const { return PeerRole::member; }
+};
+
 template <class Request, class Judge>
 PeerRole by_content(const Bytes& body, Judge judge) {
   const auto request = codec::decode<Request>(body);
@@ -95,6 +100,7 @@ PeerRole by_alternative(size_t alternative) {
 }  // namespace
 
 PeerRole rank_for(Asked whom, const ClientRequest& request) {
+  if (whom == Asked::oracle && !request.range) return by_content<AdminRequest>(request.body, ForOracleStore{});
   if (whom == Asked::oracle) return by_content<OracleRequest>(request.body, ForOracle{});
   if (!request.range) return by_content<AdminRequest>(request.body, ForNode{});
   const auto alternative = alternative_in(request.body);

@@ -20,6 +20,7 @@
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
 #include "server/cold_reads.hpp"
+#include "server/event_history.hpp"
 #include "server/first_writes.hpp"
 #include "server/incoming.hpp"
 #include "server/known_level.hpp"
@@ -93,6 +94,7 @@ Result<bool> NodeServer::mend(const NodeServerOptions& options, const Events& ev
 
 void NodeServer::stop(std::function<void()> done) {
   stopping_ = true;
+  if (history_) history_->add(false, "event=stopping");
   if (!host_) return loop_.post(std::move(done));
   host_->stop(stop_patience, std::move(done));
 }
@@ -202,6 +204,7 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
                           status.wall_millis = wall_clock_millis();
                           answer(std::move(status));
                         },
+                        [&](const proto::EventsRequest& of) { answer(history_ ? history_->tell(of) : proto::EventsReply{}); },
                         [&](const proto::CheckRequest& check) {
                           answer(proto::CheckReply{
                               host_->feed([&](replica::Store& core, Instant now) { return core.check(check.ranges, now); })});
@@ -326,6 +329,8 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   data.timestamp_slack = timestamp_slack;
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
   lmdb::Engine& engine = *store_;
+  if (events_.story) history_ = std::make_unique<EventHistory>(options_.directory, wall_clock_millis);
+  const Events told = history_ ? history_->recording(events_) : events_;
   auto host = StoreHost::start(
       loop_, std::move(store_), options_.directory, options,
       [data](replica::MachineHost& machine_host) { return std::make_unique<range::DataMachine>(machine_host, data); },
@@ -333,9 +338,9 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
        .oracle = [this](replica::OracleCall call) { ask(std::move(call)); },
        .orphans = [this](std::vector<proto::Locked> orphans) { clear_away(std::move(orphans)); },
-       .warning = events_.warning,
-       .failed = events_.failed,
-       .story = events_.story});
+       .warning = told.warning,
+       .failed = told.failed,
+       .story = told.story});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   cold_reads_ = std::make_unique<ColdReads>(loop_, engine, std::bind_front(&NodeServer::enqueue, this));

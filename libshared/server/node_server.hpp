@@ -33,6 +33,7 @@ struct RequestToken;
 
 namespace ddb::server {
 
+class EventHistory;
 class FirstWrites;
 class Incoming;
 class Peers;
@@ -117,6 +118,7 @@ class NodeServer {
   std::unique_ptr<lmdb::Engine> store_;  // until start()
   std::unique_ptr<Incoming> incoming_;
   std::unique_ptr<Peers> peers_;
+  std::unique_ptr<EventHistory> history_;  // with `host_`, if somebody reads the story
   std::unique_ptr<StoreHost> host_;  // from start() on
   std::unique_ptr<RequestQueue> queue_;
   std::unique_ptr<ColdReads> cold_reads_;      // with `host_`

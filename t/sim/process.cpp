@@ -345,7 +345,8 @@ void Process::administer(ddb::replica::RequestToken from, ddb::BytesView body) {
                                say(ddb::proto::CheckReply{core_->check(check.ranges, local_now())});
                              },
                              [&](const ddb::proto::FiguresRequest& of) { say(tell_figures(of)); },
-                             [&](const ddb::proto::CutsRequest& cuts) { core_->find_cuts(from, cuts, local_now()); }},
+                             [&](const ddb::proto::CutsRequest& cuts) { core_->find_cuts(from, cuts, local_now()); },
+                             [](const ddb::proto::EventsRequest&) {}},
              *request);
   turn();
 }
