@@ -318,9 +318,9 @@ const std::shared_ptr<const Schema>& ReadTables::schema() const { return impl_->
 
 void ReadTables::use_reader(Reader* reader, Timestamp as_of) {
   DDB_ASSERT(impl_->context.cursors.empty());
-  impl_->context.reader = reader;
+  const bool has_read = std::exchange(impl_->context.reader, reader) != nullptr;
   impl_->context.as_of = as_of;
-  impl_->context.forget();
+  if (has_read) impl_->context.forget();
 }
 
 void ReadTables::reads_for_update(uint64_t table, env::LockMode mode) {

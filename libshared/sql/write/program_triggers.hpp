@@ -87,7 +87,9 @@ class ProgramTriggers {
   /// For a statement that runs in parts: a part begins, and ends. After the last one statement() has the rows of all.
   void begin_part() { statement_.begun = parts_.begun; }
   void end_part(bool is_last);
-  void forget_parts() { parts_ = {}; }
+  void forget_parts() {
+    if (!parts_.rows.empty() || !parts_.begun.empty()) parts_ = {};
+  }
   /// RT3.
   SqlResult<void> end_statement(const Defers& defers);
 
