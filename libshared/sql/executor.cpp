@@ -1111,7 +1111,9 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
     if (auto loaded = load_all(plan.table); !loaded) return loaded;
     random_.record();
     const bool checks_now = foreign_keys && !defer_foreign_keys && options_.unique_check != UniqueCheck::at_commit;
-    if (checks_now && read_tables_->mechanisms().has(Mechanism::batch_checks)) stages_.expect_parents(plan.proposed);
+    // A statement that commits by itself may guess: its locks end with it, and it is repeated after a conflict.
+    if (checks_now && read_tables_->mechanisms().has(Mechanism::batch_checks))
+      stages_.expect_parents(one_statement_ ? plan.maybe_proposed : plan.proposed);
     stages_.set_pass(Stages::Pass::dry);
     if (options_.triggers_run) options_.triggers_run(TriggerPass::looks);
     for (size_t run = 0; run < bound.runs; ++run) {

@@ -351,6 +351,10 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
   plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : find_word(s, head.dml.upsert, "UPDATE") == head.dml.upsert.last;
   if (schema_->triggers_of(table.name).empty()) plan.proposed = columns_set_as_proposed(s, head.dml, table);
+  if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
+    for (size_t i = 0; i < table.columns.size(); ++i)
+      if (std::ranges::any_of(*names, [&](const std::string& name) { return same_name(name, table.columns[i].name); }))
+        plan.maybe_proposed.push_back(i);
   plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
   plan.one_row = head.dml.rows.size() == 1;
   plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");

@@ -49,6 +49,7 @@ struct Plan {
   bool claims = false;                  // conflicting rows are looked up first
   bool only_ignores = false;  // it leaves the rows that are in its way as they are
   std::vector<size_t> proposed;         // of an upsert: columns_set_as_proposed()
+  std::vector<size_t> maybe_proposed;   // and all that it assigns, whatever the value
   bool one_row = false;                 // INSERT of one row of VALUES
   bool on_view = false;                 // its triggers do the work
   OnConflict on_conflict = OnConflict::none;

@@ -288,6 +288,14 @@ TEST_CASE_FIXTURE(Authors,
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, -1)" + moves).contains("FOREIGN KEY"));
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, -1)" + moves + " WHERE n < 0") == "");
   CHECK(run(*session, "SELECT a, b FROM prize WHERE name = 'x'") == "11|12\n");
+  const std::string guessed = " ON CONFLICT (name) DO UPDATE SET a = coalesce(excluded.a, a), b = 16 WHERE n > 0";
+  CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('x', 15, 16)" + guessed, "").round_trips() == 2);
+  CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 15, -1)" + guessed) == "");  // a wrong guess does no harm
+  CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, 6) ON CONFLICT (name) DO UPDATE SET b = -1")
+            .contains("FOREIGN KEY"));
+  run(*session, "CREATE TRIGGER counts AFTER UPDATE ON prize BEGIN SELECT 1; END");
+  CHECK(cost("INSERT INTO prize(name, a, b) VALUES ('x', 17, 18)" + moves, "").round_trips() == 2);
+  CHECK(run(*session, "SELECT a, b FROM prize WHERE name = 'x'") == "17|18\n");
   REQUIRE(script(*session, "BEGIN; DELETE FROM book WHERE id = 98;") == "");
   CHECK(run(*session, "INSERT INTO prize(name, a, b) VALUES ('x', 5, 98)" + moves).contains("FOREIGN KEY"));
   run(*session, "ROLLBACK");
