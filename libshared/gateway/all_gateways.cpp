@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "gateway/activity_port.hpp"
 #include "proto/gateways.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/parse/lexer.hpp"
@@ -27,6 +28,7 @@ struct AllGateways::Question {
 namespace {
 
 constexpr std::string_view question_key = "activity/asked";
+constexpr std::string_view ports_prefix = "activity/at/";
 constexpr std::string_view sessions_prefix = "activity/of/";
 constexpr std::string_view totals_prefix = "activity/statements/";
 constexpr Duration answer_wait_max = std::chrono::seconds{1};
@@ -57,7 +59,23 @@ Bytes encode_totals(std::vector<StatementTotals> all) {
   return codec::encode(all);
 }
 
+std::vector<std::string> addresses_of(std::vector<std::string> names) {
+  for (std::string& name : names) name.resize(name.rfind('/'));
+  return names;
+}
+
+template <class Row>
+Answers<Row> decoded(const Answers<Bytes>& encoded) {
+  Answers<Row> answers{{}, encoded.silent, encoded.asked};
+  for (const Bytes& one : encoded.rows)
+    if (auto rows = codec::decode<std::vector<Row>>(one)) std::ranges::move(*rows, std::back_inserter(answers.rows));
+  return answers;
+}
+
 }  // namespace
+
+AllGateways::AllGateways(Room room) : room_{std::move(room)} {}
+AllGateways::~AllGateways() = default;
 
 // --- Answering ---
 
@@ -67,8 +85,28 @@ void AllGateways::serve(Here here) {
   work([this] {
     const auto now = room_.meta.range(question_key, {});
     const Revision from = now ? now->revision.next() : Revision{};
-    if (!stopped_) here_->watch(std::string{question_key}, from, [this](BytesView question) { heard(question); });
+    if (stopped_) return;
+    here_->watch(std::string{question_key}, from, [this](BytesView question) { heard(question); });
+    // The port's address goes with a lease that runs out. The gateway writes this key when it has a new one.
+    here_->watch(proto::gateway_level_prefix + here_->name, from, [this](BytesView) {
+      port_unpublished_ = true;
+      if (!working_ && !stopped_) work([] {});
+    });
   });
+}
+
+Result<void> AllGateways::open_port(const net::Address& listen, bool insecure) {
+  auto port = ActivityPort::open(room_.loop, {listen, insecure, here_->name, [this](Topic topic) { return answer_to(topic); }});
+  if (!port) return std::unexpected(port.error());
+  port_ = *std::move(port);
+  traffic_.emplace(room_.loop, here_->statements);
+  port_unpublished_ = true;
+  return {};
+}
+
+Bytes AllGateways::answer_to(Topic topic) const {
+  if (topic == Topic::traffic) return codec::encode(traffic_->steps());
+  return topic == Topic::sessions ? encode_sessions(here_->sessions.list()) : encode_totals(here_->statements.totals());
 }
 
 void AllGateways::stop(std::function<void()> done) {
@@ -85,6 +123,7 @@ void AllGateways::heard(BytesView question) {
     return void(here_->sessions.signal(asked->process, asked->connected_at, asked->kind == end));
   if (asked->kind == reset) here_->statements.reset();
   (asked->kind == sessions ? sessions_asked_ : statements_asked_) = true;
+  port_unpublished_ = true;  // in case that has failed, and is why this gateway is asked so
   if (!working_) work([] {});
 }
 
@@ -92,9 +131,10 @@ void AllGateways::work(std::function<void()> first) {
   working_ = true;
   here_->spawn([this, first = std::move(first)] {
     first();
-    while ((sessions_asked_ || statements_asked_) && !stopped_) {
-      if (std::exchange(sessions_asked_, false)) answer(sessions_prefix, encode_sessions(here_->sessions.list()));
-      if (std::exchange(statements_asked_, false)) answer(totals_prefix, encode_totals(here_->statements.totals()));
+    while ((port_unpublished_ || sessions_asked_ || statements_asked_) && !stopped_) {
+      if (std::exchange(port_unpublished_, false) && port_) publish(ports_prefix, net::to_string(port_->address()));
+      if (std::exchange(sessions_asked_, false)) publish(sessions_prefix, answer_to(Topic::sessions));
+      if (std::exchange(statements_asked_, false)) publish(totals_prefix, answer_to(Topic::statements));
     }
     working_ = false;
     if (done_) std::exchange(done_, nullptr)();
@@ -102,7 +142,7 @@ void AllGateways::work(std::function<void()> first) {
 }
 
 /// If it fails, whoever has asked names this gateway as silent.
-void AllGateways::answer(std::string_view prefix, Bytes value) {
+void AllGateways::publish(std::string_view prefix, Bytes value) {
   const auto known = room_.meta.range(proto::gateway_prefix + here_->name, {});
   if (!known || known->entries.empty()) return;
   const LeaseId lease = known->entries.front().lease;
@@ -131,53 +171,71 @@ Result<Revision> AllGateways::ask(Question question) {
   return put->revision;
 }
 
-template <class Row>
-Answers<Row> AllGateways::gather(const Question& question, std::string_view prefix) {
-  const auto failed = [](const Error& error) { return Answers<Row>{.rows = {}, .asked = std::unexpected(error)}; };
+/// An encoded answer for each gateway.
+Answers<Bytes> AllGateways::gather(Topic topic) {
   auto names = others();
-  if (!names) return failed(names.error());
+  if (!names) return {.rows = {}, .asked = std::unexpected(names.error())};
   if (names->empty()) return {};
-  const auto asked = ask(question);
-  if (!asked) return failed(asked.error());
-  std::vector<std::string> silent = *names;
-  std::vector<env::MetaEntry> entries;
-  for (Duration nap = std::chrono::milliseconds{2}, waited{}; !silent.empty() && waited < answer_wait_max;
-       waited += nap, nap *= 2) {
-    room_.sleep(nap);
-    auto known = room_.meta.range(prefix, prefix_end(prefix));
-    if (!known) return failed(known.error());
-    entries = std::move(known->entries);
-    for (const env::MetaEntry& one : entries)
-      if (one.mod_revision > *asked) std::erase(silent, one.key.substr(prefix.size()));
+  const auto known = room_.meta.range(ports_prefix, prefix_end(ports_prefix));
+  if (!known) return {.rows = {}, .asked = std::unexpected(known.error())};
+  std::vector<GatewayPort> ports;
+  for (const env::MetaEntry& one : known->entries) {
+    std::string name = one.key.substr(ports_prefix.size());
+    if (std::ranges::count(*names, name) > 0) ports.push_back({std::move(name), one.value});
   }
-  Answers<Row> answers;
-  for (const env::MetaEntry& one : entries) {
-    if (std::ranges::count(*names, one.key.substr(prefix.size())) == 0) continue;
-    if (auto rows = codec::decode<std::vector<Row>>(one.value)) std::ranges::move(*rows, std::back_inserter(answers.rows));
+  Answers<Bytes> answers;
+  auto told = ask_ports(room_.loop, room_.scheduler, ports, topic, answer_wait_max);
+  for (size_t i = 0; i < ports.size(); ++i) {
+    if (!told[i]) continue;
+    answers.rows.push_back(*std::move(told[i]));
+    std::erase(*names, ports[i].gateway);
   }
-  for (const std::string& name : silent) answers.silent.push_back(name.substr(0, name.rfind('/')));
+  if (topic == Topic::traffic || !room_.sleep) answers.silent = addresses_of(*names);
+  else if (topic == Topic::sessions) ask_through_oracle({.kind = Question::Kind::sessions}, sessions_prefix, *names, answers);
+  else ask_through_oracle({.kind = Question::Kind::statements}, totals_prefix, *names, answers);
   return answers;
 }
 
+void AllGateways::ask_through_oracle(const Question& question, std::string_view prefix, std::vector<std::string> names,
+                                     Answers<Bytes>& answers) {
+  if (names.empty()) return;
+  const auto asked = ask(question);
+  if (!asked) return void(answers.asked = std::unexpected(asked.error()));
+  for (Duration nap = std::chrono::milliseconds{2}, waited{}; !names.empty() && waited < answer_wait_max;
+       waited += nap, nap *= 2) {
+    room_.sleep(nap);
+    auto known = room_.meta.range(prefix, prefix_end(prefix));
+    if (!known) return void(answers.asked = std::unexpected(known.error()));
+    for (env::MetaEntry& one : known->entries)
+      if (one.mod_revision > *asked && std::erase(names, one.key.substr(prefix.size())) > 0)
+        answers.rows.push_back(std::move(one.value));
+  }
+  answers.silent = addresses_of(names);
+}
+
 Answers<Activity> AllGateways::sessions() {
-  auto answers = gather<Activity>({.kind = Question::Kind::sessions}, sessions_prefix);
+  auto answers = decoded<Activity>(gather(Topic::sessions));
   const auto own = here_ ? here_->sessions.list() : std::vector<Activity>{};
   answers.rows.insert(answers.rows.begin(), own.begin(), own.end());
   return answers;
 }
 
 Answers<StatementTotals> AllGateways::statements() {
-  auto answers = gather<StatementTotals>({.kind = Question::Kind::statements}, totals_prefix);
+  auto answers = decoded<StatementTotals>(gather(Topic::statements));
   if (here_) std::ranges::move(here_->statements.totals(), std::back_inserter(answers.rows));
   answers.rows = merged(std::move(answers.rows));
   return answers;
 }
 
+Answers<TrafficStep> AllGateways::traffic() { return decoded<TrafficStep>(gather(Topic::traffic)); }
+
 Answers<StatementTotals> AllGateways::reset_statements() {
   if (here_) here_->statements.reset();
-  auto answers = gather<StatementTotals>({.kind = Question::Kind::reset}, totals_prefix);
-  answers.rows.clear();
-  return answers;
+  const auto names = others();
+  if (!names) return {.rows = {}, .asked = std::unexpected(names.error())};
+  Answers<Bytes> answers;
+  ask_through_oracle({.kind = Question::Kind::reset}, totals_prefix, *names, answers);
+  return {{}, answers.silent, answers.asked};
 }
 
 Result<void> AllGateways::signal(const Activity& session, bool ends) {

@@ -154,6 +154,21 @@ std::vector<StatementTotals> Statements::totals() const {
   return all;
 }
 
+net::Histogram Statements::times() const {
+  net::Histogram all;
+  for (const net::Histogram& one : times_) {
+    std::ranges::transform(all.counts, one.counts, all.counts.begin(), std::plus{});
+    all.sum += one.sum;
+  }
+  return all;
+}
+
+uint64_t Statements::errors() const {
+  uint64_t all = 0;
+  for (const auto& [name, count] : errors_) all += count;
+  return all;
+}
+
 void Statements::add_to(net::Exposition& out) const {
   using enum net::Exposition::Type;
   out.family(histogram, "ddb_statement_duration_seconds", "Time that statements took in the gateway.");

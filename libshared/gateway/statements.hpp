@@ -86,6 +86,9 @@ class Statements {
   std::vector<StatementTotals> totals() const;
   /// Forgets the totals. Metrics keep rising.
   void reset() { entries_.clear(); }
+  /// Of all verbs, and of all classes, since the start.
+  net::Histogram times() const;
+  uint64_t errors() const;
   void add_to(net::Exposition& out) const;
 
  private:

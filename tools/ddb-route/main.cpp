@@ -124,6 +124,7 @@ int main(int argc, char** argv) {
       .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
       .option("--audit", serve.audit, "for servers: file that records logins, definitions, grants, and the use of audited tables")
       .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
+      .option("--activity-port", serve.activity_port, "for servers: port at which the cluster's tools ask for sessions and statements, one for each thread; default: any").between(0, 65000)
       .option("--slow", serve.slow, "for servers: log statements that take at least this long, such as 200ms; default: none")
       .option("--drain", serve.drain, "for servers: how long open transactions may go on after SIGTERM")
       .option("--spin", serve.spin, "for servers: while requests follow each other closely, poll this long before sleeping; 0: never")

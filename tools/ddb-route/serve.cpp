@@ -292,6 +292,7 @@ class Daemon {
     serves_ = true;
     sessions_.rename(shown_address(pg_ ? pg_->address() : rpc_ ? rpc_->address() : http_->address()));
     gateways_.serve({gateway_.catalog().gateway_name(), sessions_, statements_, spawn, watch_in(gateway_.main())});
+    if (auto opened = open_activity_port(); !opened) tell_trouble(opened.error());
     if (is_first()) {
       start_threads();
       if (pg_) tell_serving("serves PostgreSQL clients on", pg_->address());
@@ -306,6 +307,18 @@ class Daemon {
     gateways_.stop([this] { answering_ = false; });
     loop_.run_until([this] { return !answering_; });
     return {};
+  }
+
+  /// On the network by which the gateway reaches the oracle, whatever its clients use. A database in a directory gets none: the
+  /// directory's permissions protect it, and would not protect a port.
+  Result<void> open_activity_port() {
+    if (std::ranges::all_of(cluster_.oracles, &net::Address::is_local)) return {};
+    const auto port = static_cast<uint16_t>(options_.activity_port == 0 ? 0 : options_.activity_port + number_ - 1);
+    const bool v6 = std::ranges::any_of(cluster_.oracles, [](const net::Address& oracle) { return oracle.host.contains(':'); });
+    const auto address = net::advertised_address({v6 ? "::" : "0.0.0.0", port}, {}, cluster_.oracles);
+    const auto opened = address ? gateways_.open_port(*address, options_.insecure) : std::unexpected(address.error());
+    if (opened) return {};
+    return fail(opened.error().code, "ddb-console cannot ask this gateway: " + opened.error().message, "see --activity-port in ddb-gateway(7)");
   }
 
   static std::function<void(std::string, Revision, std::function<void(BytesView)>)> watch_in(gateway::OpenDatabase& database) {
@@ -460,7 +473,7 @@ class Daemon {
   gateway::Sessions sessions_{secret()};
   gateway::Statements statements_{loop_, slow_log()};
   gateway::Gate gate_{loop_, gateway_.fibers(), statements_};
-  gateway::AllGateways gateways_{{.meta = gateway_.meta(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
+  gateway::AllGateways gateways_{{.meta = gateway_.meta(), .loop = loop_, .scheduler = gateway_.fibers(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
   std::unique_ptr<pg::Server> pg_;

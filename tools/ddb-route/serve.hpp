@@ -24,6 +24,7 @@ struct ServeOptions {
   std::string auth;   // trust, password or certificate; empty: trust on loopback, else password
   std::string audit;  // file; empty: none
   net::Address metrics;  // without a host: not served
+  uint16_t activity_port = 0;  // of the first thread, and the next ones of the others; zero: any
   Duration slow{};       // statements that take so long are logged; zero: none
   Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
   Duration spin = net::default_spin;

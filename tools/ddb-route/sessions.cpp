@@ -6,24 +6,18 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <map>
 #include <optional>
-#include <tuple>
 #include <vector>
 
 #include "gateway/all_gateways.hpp"
 #include "gateway/gateway.hpp"
-#include "pg/catalog/lock_context.hpp"
-#include "sql/catalog/deadlock_detector.hpp"
-#include "sql/catalog/definition_locks.hpp"
-#include "sql/row/key_literal.hpp"
+#include "status/sessions.hpp"
 
 namespace ddb::route {
 
 namespace {
 
 using gateway::Activity;
-using gateway::Awaits;
 using gateway::StatementTotals;
 
 constexpr Duration end_poll = std::chrono::milliseconds{100};
@@ -32,42 +26,15 @@ constexpr Duration end_poll = std::chrono::milliseconds{100};
 Result<void> with_gateways(server::Cluster& cluster,
                            const std::function<Result<void>(gateway::Gateway&, gateway::AllGateways&)>& body) {
   gateway::Gateway own{cluster.loop(), cluster.options()};
-  gateway::AllGateways all{{.meta = own.meta(), .sleep = [&](Duration time) { own.sleep(time); }}};
+  gateway::AllGateways all{
+      {.meta = own.meta(), .loop = cluster.loop(), .scheduler = own.fibers(), .sleep = [&](Duration time) { own.sleep(time); }}};
   return own.run([&] { return body(own, all); });
 }
 
 Result<void> all_answered(const std::vector<std::string>& silent) {
   if (silent.empty()) return {};
   return fail(Code::unavailable, fmt::format("no answer from the gateway at {}", fmt::join(silent, ", ")),
-              "what it answered last is used; a gateway that is gone is forgotten after 10 seconds");
-}
-
-std::string_view lock_name(Awaits awaits) {
-  return awaits == Awaits::row ? "row" : awaits == Awaits::table ? "table" : awaits == Awaits::advisory ? "advisory" : "";
-}
-
-/// Adds whom sessions wait for at rows, which only the ranges know. Returns what they wait for, as "row of item: 7".
-Result<std::map<uint32_t, std::string>> add_row_waits(gateway::Gateway& own, std::vector<Activity>& all) {
-  std::map<uint32_t, std::string> awaited;
-  if (std::ranges::count(all, Awaits::row, &Activity::awaits) == 0) return awaited;
-  const auto locks = own.row_locks(pg::row_locks_listed_max, true);
-  if (!locks) return std::unexpected(locks.error());
-  if (const auto opened = own.open(); !opened) return std::unexpected(opened.error());
-  const auto schema = own.schema();
-  own.close();
-  for (const proto::RowLock& lock : *locks) {
-    const auto waiter = lock.granted ? all.end() : std::ranges::find(all, lock.session, &Activity::process);
-    if (waiter == all.end()) continue;
-    waiter->awaits = Awaits::row;
-    for (const proto::RowLock* const holder : sql::holders_against(*locks, lock))
-      if (const uint32_t shown = sql::shown_session(holder->session); std::ranges::count(waiter->blocked_by, shown) == 0)
-        waiter->blocked_by.push_back(shown);
-    const sql::KeyName name = sql::name_of_key(*schema, lock.key);
-    if (name.table.empty()) continue;  // of another database
-    awaited[waiter->process] =
-        sql::is_definition_key(lock.key) ? "table " + name.table : "row of " + name.table + ": " + name.literals;
-  }
-  return awaited;
+              "its clients are missing; a gateway that is gone is forgotten after 10 seconds");
 }
 
 std::optional<double> seconds_since(int64_t moment, const Activity& one) {
@@ -75,8 +42,7 @@ std::optional<double> seconds_since(int64_t moment, const Activity& one) {
   return std::round(static_cast<double>(std::max<int64_t>(one.seen_at - moment, 0)) / 1000) / 1000;
 }
 
-void print_session(cli::Output& out, const Activity& one, std::string awaited) {
-  if (awaited.empty()) awaited = std::string{lock_name(one.awaits)} + (one.advisory_lock.empty() ? "" : " ") + one.advisory_lock;
+void print_session(cli::Output& out, const Activity& one, const std::string& awaited) {
   out.row(one.process, one.state, seconds_since(one.statement_at, one), seconds_since(one.transaction_at, one), awaited,
           fmt::format("{}", fmt::join(one.blocked_by, ",")), one.user, one.database, one.application, one.address, one.gateway,
           name_of(one.protocol), one.statement);
@@ -108,19 +74,12 @@ Result<Activity> find_session(gateway::AllGateways& all, const EndOptions& optio
 
 Result<void> sessions(cli::Context& context, server::Cluster& cluster) {
   return with_gateways(cluster, [&](gateway::Gateway& own, gateway::AllGateways& all) {
-    auto heard = all.sessions();
-    if (!heard.asked) return heard.asked;
-    auto awaited = add_row_waits(own, heard.rows);
-    std::ranges::sort(heard.rows, {}, [](const Activity& one) {
-      return std::tuple{one.transaction_at == 0, one.transaction_at == 0 ? 0 : one.transaction_at - one.seen_at, one.process};
-    });
+    const auto list = status::list_sessions(all, own.meta(), [&](uint32_t most) { return own.row_locks(most, true); });
+    if (!list) return Result<void>{std::unexpected(list.error())};
     context.out().columns({"id", "state", "seconds", "transaction_seconds", "waits_for", "blocked_by", "user", "database",
                            "application", "client", "gateway", "protocol", "statement"});
-    for (const Activity& one : heard.rows) print_session(context.out(), one, awaited ? (*awaited)[one.process] : "");
-    if (!awaited)
-      return Result<void>{
-          fail(awaited.error().code, "cannot tell who has locked rows: " + awaited.error().message, awaited.error().hint)};
-    return all_answered(heard.silent);
+    for (const status::Session& one : list->sessions) print_session(context.out(), one.activity, one.waits_for);
+    return list->row_locks ? all_answered(list->silent) : list->row_locks;
   });
 }
 

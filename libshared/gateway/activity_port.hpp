@@ -1,0 +1,54 @@
+// The port at which a gateway tells other programs of its cluster what its clients do. It speaks net::Link, as nodes do.
+#pragma once
+
+#include <functional>
+#include <list>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "client/scheduler.hpp"
+#include "net/link.hpp"
+
+namespace ddb::gateway {
+
+/// On the wire: append only.
+enum class Topic : uint8_t { sessions, statements, traffic };
+
+/// Used on its loop's thread.
+class ActivityPort {
+ public:
+  struct Options {
+    net::Address listen;
+    bool insecure = false;               // as in net::ListenOptions
+    std::string gateway;                 // its name: a question for another one is refused
+    std::function<Bytes(Topic)> answer;  // must not wait
+  };
+
+  /// With keys it answers only peers with a certificate above a user's (SE3), also on its own machine: the users there may have no
+  /// other way into the cluster. Errors: as net::Listener::open.
+  static Result<std::unique_ptr<ActivityPort>> open(net::Loop& loop, Options options);
+  const net::Address& address() const { return listener_->address(); }
+
+ private:
+  ActivityPort(net::Loop& loop, Options options) : loop_{loop}, options_{std::move(options)} {}
+  void accept(net::ConnectionPtr connection);
+  Result<Bytes> answer(BytesView question) const;
+
+  net::Loop& loop_;
+  const Options options_;
+  net::Identity identity_;
+  std::list<std::unique_ptr<net::Link>> links_;
+  std::unique_ptr<net::Listener> listener_;
+};
+
+struct GatewayPort {
+  std::string gateway;  // its name
+  std::string address;
+};
+
+/// Asks all at the same time, and returns an answer for each, in their order. Errors: as of client::Channel; refused.
+std::vector<Result<Bytes>> ask_ports(net::Loop& loop, client::Scheduler& scheduler, const std::vector<GatewayPort>& ports,
+                                     Topic topic, Duration timeout);
+
+}  // namespace ddb::gateway

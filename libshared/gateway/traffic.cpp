@@ -1,0 +1,52 @@
+#include "gateway/traffic.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "gateway/sessions.hpp"
+
+namespace ddb::gateway {
+
+uint64_t TrafficStep::statements() const { return std::accumulate(counts.begin(), counts.end(), uint64_t{0}); }
+
+Duration TrafficStep::quantile(double fraction) const {
+  constexpr auto& bounds = net::Histogram::bounds;
+  double rank = fraction * static_cast<double>(statements());
+  if (rank == 0) return {};
+  for (size_t i = 0; i < std::min(counts.size(), bounds.size()); ++i) {
+    const auto count = static_cast<double>(counts[i]);
+    const int64_t low = i == 0 ? 0 : bounds[i - 1];
+    if (rank <= count) return Duration{low + static_cast<int64_t>(static_cast<double>(bounds[i] - low) * rank / count)};
+    rank -= count;
+  }
+  return Duration{bounds.back()};
+}
+
+void TrafficStep::add(const TrafficStep& other) {
+  counts.resize(std::max(counts.size(), other.counts.size()));
+  for (size_t i = 0; i < other.counts.size(); ++i) counts[i] += other.counts[i];
+  errors += other.errors;
+}
+
+Traffic::Traffic(net::Loop& loop, const Statements& statements) : statements_{statements}, timer_{loop} { await_step(); }
+
+/// Steps end by the wall clock, so that those of all gateways can be added.
+void Traffic::await_step() {
+  constexpr Duration step_length = std::chrono::seconds{TrafficStep::seconds};
+  const Duration now{unix_microseconds()};
+  int64_t number = now / step_length + 1;
+  if (!steps_.empty() && steps_.back().end == number * TrafficStep::seconds) ++number;  // the timer ran out a little early
+  timer_.after(number * step_length - now, [this, number] {
+    const net::Histogram times = statements_.times();
+    const uint64_t errors = statements_.errors();
+    TrafficStep step{.end = number * TrafficStep::seconds, .errors = errors - std::exchange(errors_, errors)};
+    for (size_t i = 0; i < times.counts.size(); ++i) step.counts.push_back(times.counts[i] - times_.counts[i]);
+    times_ = times;
+    if (steps_.size() == steps_max) steps_.pop_front();
+    steps_.push_back(std::move(step));
+    await_step();
+  });
+}
+
+}  // namespace ddb::gateway
