@@ -13,13 +13,6 @@ namespace {
 
 using Refused = std::unexpected<net::HttpResponse>;
 
-/// `host`: the value of that field, with or without a port.
-bool is_this_machine(std::string_view host) {
-  const bool has_port = host.contains(':') && !host.ends_with(']');
-  const auto address = net::parse_address(sql::to_lower(host) + (has_port ? "" : ":0"));
-  return address && net::is_loopback(*address);
-}
-
 bool remove_suffix(std::string_view& text, std::string_view suffix) {
   if (!text.ends_with(suffix)) return false;
   text.remove_suffix(suffix.size());
@@ -41,22 +34,6 @@ std::optional<Route> route_of(std::string_view path) {
   return route;
 }
 
-/// "Basic" with base64 of ROLE:PASSWORD (RFC 7617), or "Bearer" with the same as text, which is all that libSQL's clients can send.
-bool read_credentials(std::string_view field, Call& call) {
-  const std::string_view scheme = field.substr(0, field.find(' '));
-  field.remove_prefix(std::min(field.size(), field.find_first_not_of(' ', scheme.size())));
-  std::optional<std::string> pair;
-  if (sql::equal_nocase(scheme, "Basic")) pair = from_base64(field);
-  if (sql::equal_nocase(scheme, "Bearer")) pair = field;
-  if (!pair) return false;
-  // Some other token, which may be a secret, must not appear as a role in logs and lists.
-  const size_t colon = pair->find(':');
-  if (colon == std::string::npos) return true;
-  call.role = pair->substr(0, colon);
-  call.password = pair->substr(colon + 1);
-  return true;
-}
-
 bool read_timeout(std::string_view field, Call& call) {
   uint32_t milliseconds = 0;
   const auto [end, error] = std::from_chars(field.data(), field.data() + field.size(), milliseconds);
@@ -71,6 +48,27 @@ Refused wrong_method(const std::string& allowed) {
 }
 
 }  // namespace
+
+bool is_this_machine(std::string_view host) {
+  const bool has_port = host.contains(':') && !host.ends_with(']');
+  const auto address = net::parse_address(sql::to_lower(host) + (has_port ? "" : ":0"));
+  return address && net::is_loopback(*address);
+}
+
+bool read_credentials(std::string_view field, Call& call) {
+  const std::string_view scheme = field.substr(0, field.find(' '));
+  field.remove_prefix(std::min(field.size(), field.find_first_not_of(' ', scheme.size())));
+  std::optional<std::string> pair;
+  if (sql::equal_nocase(scheme, "Basic")) pair = from_base64(field);
+  if (sql::equal_nocase(scheme, "Bearer")) pair = field;
+  if (!pair) return false;
+  // Some other token, which may be a secret, must not appear as a role in logs and lists.
+  const size_t colon = pair->find(':');
+  if (colon == std::string::npos) return true;
+  call.role = pair->substr(0, colon);
+  call.password = pair->substr(colon + 1);
+  return true;
+}
 
 net::HttpResponse refusal(int status, std::string_view code, std::string_view message) {
   net::HttpResponse response{status, "application/json", error_json(code, message) + "\n"};

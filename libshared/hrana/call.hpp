@@ -31,6 +31,12 @@ struct Call {
 /// `local_hosts_only`: see HR4.
 std::expected<Call, net::HttpResponse> read_call(const net::HttpRequest& request, bool local_hosts_only);
 
+/// `host`: the value of that field, with or without a port.
+bool is_this_machine(std::string_view host);
+/// Sets the call's role and password from the value of Authorization: "Basic" with base64 of ROLE:PASSWORD (RFC 7617), or "Bearer" with
+/// the same as text, which is all that libSQL's clients can send. False: it is neither.
+bool read_credentials(std::string_view field, Call& call);
+
 /// An error of HTTP, after which the client gives up its stream.
 net::HttpResponse refusal(int status, std::string_view code, std::string_view message);
 

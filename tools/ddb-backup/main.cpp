@@ -7,11 +7,11 @@
 #include <string>
 
 #include "backup/background.hpp"
+#include "backup/history_rows.hpp"
 #include "backup/program.hpp"
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
 #include "backup/times.hpp"
-#include "history_rows.hpp"
 #include "pg/routine/library.hpp"
 
 namespace {

@@ -1,15 +1,13 @@
-#include "history_rows.hpp"
+#include "backup/history_rows.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
-#include <optional>
 #include <ranges>
 
 #include "backup/archive.hpp"
-#include "backup/history.hpp"
 #include "backup/times.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -78,28 +76,38 @@ std::string undo_command(const Loss& loss, const std::string& path) {
 
 }  // namespace
 
-Result<void> print_history(cli::Context& context, const std::string& path) {
+Result<HistoryRows> read_history(const std::string& path) {
   auto archive = Archive::open(path);
   if (!archive) return std::unexpected(archive.error());
   History history;
-  std::optional<Error> damage;
+  HistoryRows rows;
   const auto surveyed =
-      archive->survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { damage = error; });
-  if (!surveyed) return surveyed;
-  const auto losses = history.losses();
+      archive->survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { rows.damage = error; });
+  const auto losses = surveyed ? history.losses() : std::unexpected(surveyed.error());
   if (!losses) return std::unexpected(losses.error());
+  rows.spans.assign(history.spans().rbegin(), history.spans().rend());
+  for (const Loss& loss : *losses | std::views::reverse) {
+    const bool is_exact = loss.before == loss.after.prev();
+    rows.losses.push_back({std::string{event_of(loss.kind)}, is_exact ? loss.after : loss.before,
+                           is_exact ? std::nullopt : std::optional{loss.after}, loss.database,
+                           loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")),
+                           undo_command(loss, path)});
+  }
+  return rows;
+}
+
+Result<void> print_history(cli::Context& context, const std::string& path) {
+  const auto rows = read_history(path);
+  if (!rows) return std::unexpected(rows.error());
   cli::Output& out = context.out();
   const std::optional<std::string> none;
   out.columns({"event", "from", "to", "database", "object", "undo"});
-  for (const RestorableSpan& span : history.spans() | std::views::reverse)
-    out.row("restorable", shown(span.from), shown(span.to), none, none, none);
-  for (const Loss& loss : *losses | std::views::reverse) {
-    const bool is_exact = loss.before == loss.after.prev();
-    out.row(event_of(loss.kind), shown(is_exact ? loss.after : loss.before), is_exact ? none : shown(loss.after),
-            loss.database.empty() ? none : loss.database,
-            loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")), undo_command(loss, path));
+  for (const RestorableSpan& span : rows->spans) out.row("restorable", shown(span.from), shown(span.to), none, none, none);
+  for (const LossRow& loss : rows->losses) {
+    out.row(loss.event, shown(loss.from), loss.to ? shown(*loss.to) : none, loss.database.empty() ? none : loss.database,
+            loss.object, loss.undo);
   }
-  return damage ? std::unexpected(*damage) : Result<void>{};
+  return rows->damage ? std::unexpected(*rows->damage) : Result<void>{};
 }
 
 }  // namespace ddb::backup
