@@ -31,6 +31,7 @@
 #include "proto/meta_list.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/named_txn.hpp"
+#include "sql/catalog/work_notice.hpp"
 #include "wal/posix_fs.hpp"
 
 namespace ddb::backup {
@@ -43,6 +44,7 @@ constexpr const char* full_lock = "full";
 constexpr const char* increment_lock = "incr";
 constexpr Duration hold_while_running = std::chrono::minutes{10};
 constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then an increment wakes no range (F5, F11)
+constexpr uint64_t keys_between_notices = 64;                      // at least: reading the clock costs more than a small key
 constexpr size_t merged_files = 150;
 constexpr uint64_t merged_bytes_max = 16 << 20;
 
@@ -373,12 +375,16 @@ class Saver {
     BackgroundWriter writer{connection_, file};
     Throttle throttle{options_.rate, net::Loop::now()};
     cli::Progress progress{"ddb-backup", "keys"};
+    const std::string what =
+        fmt::format("{} backup to {}", head.from ? "incremental" : "full", is_stream() ? "a stream" : options_.path);
+    sql::WorkNotice notice{connection_.meta(), net::Loop::now, {.kind = "backup", .what = what, .unit = "ranges"}};
     uint64_t count = 0;
     const auto add = [&](BytesView key, Timestamp ts, std::optional<BytesView> value) {
       if (throttle.passed(key.size() + (value ? value->size() : 0))) {
         if (const Duration pause = throttle.pause(net::Loop::now()); pause > Duration{}) connection_.sleep(pause);
       }
       progress.update(++count);
+      if (count % keys_between_notices == 0 && notice.is_due()) tell_place(notice, key);
       return writer.add(key, ts, value);
     };
     const auto add_key = [&](env::KeyValue& pair) { return add(pair.key, {}, pair.value); };
@@ -395,6 +401,13 @@ class Saver {
     if (!bytes) return std::unexpected(bytes.error());
     part.bytes = *bytes;
     return {};
+  }
+
+  /// Keys are saved in their order.
+  void tell_place(sql::WorkNotice& notice, BytesView key) {
+    const auto ranges = connection_.kv().places({}).value_or(std::vector<env::RangePlace>{});
+    const auto is_saved = [&](const env::RangePlace& range) { return !range.span.end.empty() && range.span.end <= key; };
+    notice.tell(static_cast<uint64_t>(std::ranges::count_if(ranges, is_saved)), ranges.size());
   }
 
   Result<void> record(const Part& part) {

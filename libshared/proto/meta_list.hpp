@@ -110,6 +110,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"use/", nothing, database, left_out, little, ignores},
+      MetaKey{"work/", nothing, cluster, left_out, little, ignores},
       MetaKey{"writers/", nothing, database, left_out, little, ignores},
       MetaKey{"written_off/", nothing, cluster, left_out, vital, knows},
   };

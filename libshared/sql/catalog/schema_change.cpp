@@ -6,8 +6,10 @@
 #include "sql/catalog/backfill.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/given_numbers.hpp"
+#include "sql/catalog/journal.hpp"
 #include "sql/catalog/past.hpp"
 #include "sql/catalog/sides.hpp"
+#include "sql/catalog/work_notice.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
@@ -445,7 +447,10 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
 /// `guard`, and whoever watches told of the work on the table's rows. `passes`: how often each of them counts.
 Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy) {
   WorkWatch watch{.guard = std::move(guard)};
-  if (!options_.on_work) return watch;
+  if (!options_.on_work) {
+    if (options_.journal != nullptr) watch.went_on = notice_rows(*options_.journal, kv_, options_.now, step, table, passes);
+    return watch;
+  }
   const auto snapshot = kv_.begin({.isolation = env::Isolation::snapshot});
   if (!snapshot) return std::unexpected(snapshot.error());
   const env::KeySpan rows = span_of_prefix(row_prefix(table));

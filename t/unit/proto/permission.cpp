@@ -40,6 +40,14 @@ TEST_CASE("SE3: a gateway reads and writes rows, an operator changes ranges") {
         PeerRole::operator_);
 }
 
+TEST_CASE("SE3: of its store, an oracle tells others than members only the events") {
+  const auto rank = [](const AdminRequest& request) {
+    return rank_for(Asked::oracle, {.id = 1, .range = {}, .body = codec::encode(request)});
+  };
+  CHECK(rank(EventsRequest{}) == PeerRole::gateway);
+  CHECK(rank(NodeStatusRequest{}) == PeerRole::member);
+}
+
 TEST_CASE("SE3: of the metadata a gateway writes the schema, not the cluster's own") {
   CHECK(for_oracle(TimestampRequest{}) == PeerRole::gateway);
   CHECK(for_oracle(RemoveMemberRequest{}) == PeerRole::operator_);
