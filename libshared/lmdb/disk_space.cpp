@@ -71,7 +71,7 @@ Result<DiskSpace::Report> DiskSpace::maintain(uint64_t unflushed) {
   return Report{.state = is_exhausted ? SpaceState::none
                          : low_       ? SpaceState::low
                                       : SpaceState::ample,
-                .room = {.free = free, .above_mark = less_by(free, reserve), .reusable = pages->reusable},
+                .room = {.free = free, .above_mark = less_by(free, reserve), .reusable = pages->reusable, .reserve = reserve},
                 .wants_commit = gives_back && pages->newest >= worth_giving_bytes};
 }
 

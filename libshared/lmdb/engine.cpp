@@ -13,6 +13,8 @@
 #include "lmdb/flush_image.hpp"
 #include "lmdb/memtable.hpp"
 #include "lmdb/record.hpp"
+#include "lmdb/sampler.hpp"
+#include "lmdb/shrinker.hpp"
 #include "lmdb/snapshot.hpp"
 #include "lmdb/view.hpp"
 #include "wal/posix_fs.hpp"
@@ -69,9 +71,7 @@ Result<StoreRecord> load_or_make(const Environment& env, env::FileSystem& files,
   if (*found) return std::move(**found);
   const auto log = files.list(directory + "/log");
   if (!log) return std::unexpected(log.error());
-  if (!log->empty())
-    return fail(Code::bad_data, directory + " has a log but no state",
-                rebuild_hint);
+  if (!log->empty()) return fail(Code::bad_data, directory + " has a log but no state", rebuild_hint);
   KeptRecord record{{}};
   auto made = commit_record(env, record, [](StoreRecord& fresh) { fresh.identity.store = StoreId{draw()}; });
   if (!made) return std::unexpected(made.error());
@@ -81,7 +81,7 @@ Result<StoreRecord> load_or_make(const Environment& env, env::FileSystem& files,
 /// What a store is made of, opened in this order (A6).
 struct Parts {
   std::unique_ptr<env::DirectoryLock> lock;
-  std::unique_ptr<Environment> env;
+  std::shared_ptr<Environment> env;
   std::unique_ptr<KeptRecord> record;
   std::unique_ptr<wal::Log> log;
   std::vector<proto::LogBatch> recovered;
@@ -90,11 +90,15 @@ struct Parts {
 class DiskEngine final : public Engine, private env::State {
  public:
   DiskEngine(std::string directory, const StoreOptions& options, env::FileSystem& files, Parts parts, ReadTxn txn)
-      : directory_{std::move(directory)}, options_{options}, parts_{std::move(parts)},
+      : directory_{std::move(directory)},
+        options_{options},
+        parts_{std::move(parts)},
         identity_{parts_.record->get().identity},
-        space_{*parts_.env, files, *parts_.log, directory_, options},
-        context_{*parts_.env, files, directory_, *parts_.log, *parts_.record, space_, commits_},
-        reader_{std::move(txn), [this](const Error& error) { fatal(error); }} {}
+        files_{files},
+        shrinker_{directory_, options, files} {
+    write_to_state();
+    read_from(parts_.env, std::move(txn));
+  }
 
   const Identity& identity() const override { return identity_; }
   Result<void> adopt(uint64_t cluster, NodeId node) override;
@@ -109,14 +113,23 @@ class DiskEngine final : public Engine, private env::State {
   void take_back(Flush& flush) override;
   void follow() override;
   bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) override {
-    return reader_.cursor(span.table).fetch({span.start, span.end, leaves, reverse});
+    return reader_->cursor(span.table).fetch({span.start, span.end, leaves, reverse});
+  }
+  Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) override {
+    return sample_rows(reader_->txn(), {current_.get(), flushing_.get()}, request, visit);
   }
   Result<std::unique_ptr<Snapshot>> snapshot() override;
 
   wal::Log& log() override { return *parts_.log; }
   Result<SpaceState> maintain() override;
-  Result<void> make_way() override { return space_.make_way(); }
+  Result<void> make_way() override {
+    shrinker_.make_way();
+    return space_->make_way();
+  }
   Room room() const override;
+
+  void shrink() override { shrinker_.request(); }
+  ShrinkStatus shrink_status() const override { return shrinker_.status(); }
 
  private:
   // env::State
@@ -124,26 +137,35 @@ class DiskEngine final : public Engine, private env::State {
   std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end) override { return view().cursor(table, end); }
   void apply(const env::WriteBatch& batch) override;
 
-  View view() { return {reader_, current_.get(), flushing_.get()}; }
+  View view() { return {*reader_, current_.get(), flushing_.get()}; }
   void fatal(const Error& error) const;
   Result<void> edit_record(const std::function<void(StoreRecord&)>& edit);
+  void write_to_state();
+  void read_from(std::shared_ptr<const Environment> env, ReadTxn txn);
+  void renew_reader();
+  Result<void> go_on_shrinking(uint64_t reserve);
 
   const std::string directory_;
   const StoreOptions options_;
   Parts parts_;
   Identity identity_;
-  DiskSpace space_;
+  env::FileSystem& files_;
+  Shrinker shrinker_;
+  std::mutex env_mutex_;                   // the flusher holds it to replace parts_.env, and the core to use that
+  std::atomic<bool> is_replaced_ = false;  // and the core has yet to read from the new one
+  std::optional<DiskSpace> space_;
   std::atomic<uint64_t> commits_ = 0;
   std::atomic<uint64_t> unflushed_ = 0;  // bytes of current_
   mutable std::mutex room_mutex_;
   Room room_;  // under room_mutex_
-  FlushContext context_;
+  std::optional<FlushContext> context_;
 
   // Core's.
-  SnapshotReader reader_;
+  std::shared_ptr<const Environment> read_env_;
+  std::optional<SnapshotReader> reader_;
   std::shared_ptr<Memtable> current_ = std::make_shared<Memtable>();
   std::shared_ptr<Memtable> flushing_;
-  bool sliced_ = false;         // the flush under way is
+  bool sliced_ = false;  // the flush under way is
   uint64_t commits_seen_ = 0;
 };
 
@@ -152,16 +174,36 @@ void DiskEngine::fatal(const Error& error) const {
   stop_process(directory_, error);
 }
 
+void DiskEngine::write_to_state() {
+  space_.emplace(*parts_.env, files_, *parts_.log, directory_, options_);
+  context_.emplace(FlushContext{*parts_.env, files_, directory_, *parts_.log, *parts_.record, *space_, shrinker_, commits_});
+}
+
+void DiskEngine::read_from(std::shared_ptr<const Environment> env, ReadTxn txn) {
+  reader_.emplace(std::move(txn), [this](const Error& error) { fatal(error); });
+  read_env_ = std::move(env);
+}
+
+void DiskEngine::renew_reader() {
+  if (!is_replaced_.exchange(false)) return reader_->renew();
+  const std::lock_guard lock{env_mutex_};
+  auto txn = ReadTxn::begin(*parts_.env);
+  if (!txn) reader_->stop(txn.error());
+  read_from(parts_.env, std::move(*txn));
+}
+
 Result<void> DiskEngine::edit_record(const std::function<void(StoreRecord&)>& edit) {
+  const std::lock_guard lock{env_mutex_};
   const auto done = commit_record(*parts_.env, *parts_.record, edit);
-  return done ? done : std::unexpected(explain_short_write(done.error(), context_.files, directory_));
+  return done ? done : std::unexpected(explain_short_write(done.error(), files_, directory_));
 }
 
 Result<void> DiskEngine::adopt(uint64_t cluster, NodeId node) {
   const bool same = identity_.cluster == cluster && identity_.node == node;
   if (!same && (identity_.cluster != 0 || identity_.node))
-    return fail(Code::refused, directory_ + " belongs to node " + std::to_string(identity_.node.value) +
-                                   " of cluster " + std::to_string(identity_.cluster),
+    return fail(Code::refused,
+                directory_ + " belongs to node " + std::to_string(identity_.node.value) + " of cluster " +
+                    std::to_string(identity_.cluster),
                 "use the directory of this node, or an empty one");
   auto done = edit_record([&](StoreRecord& record) {
     record.identity.cluster = cluster;
@@ -189,13 +231,13 @@ Result<void> DiskEngine::need(uint32_t level) {
 void DiskEngine::follow() {
   const uint64_t commits = commits_.load(std::memory_order_acquire);
   if (commits == commits_seen_) return;
-  reader_.renew();
+  renew_reader();
   commits_seen_ = commits;
 }
 
 void DiskEngine::apply(const env::WriteBatch& batch) {
   follow();  // views and cursors end here by contract
-  const View older{reader_, nullptr, flushing_.get()};
+  const View older{*reader_, nullptr, flushing_.get()};
   for (const auto& op : batch.ops()) {
     // Most locks come and go within a memtable. Their deletions would fill it.
     const bool forgotten = !op.value && current_->holds(op.table, op.key) && !older.get(op.table, op.key);
@@ -204,15 +246,14 @@ void DiskEngine::apply(const env::WriteBatch& batch) {
   unflushed_.store(current_->bytes(), std::memory_order_relaxed);
 }
 
-size_t DiskEngine::overlay_bytes() const {
-  return current_->bytes() + (flushing_ ? flushing_->bytes() : 0);
-}
+size_t DiskEngine::overlay_bytes() const { return current_->bytes() + (flushing_ ? flushing_->bytes() : 0); }
 
 std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   DDB_ASSERT(flushing_ == nullptr);
   flushing_ = std::exchange(current_, std::make_shared<Memtable>());
   unflushed_ = 0;
-  auto job = std::make_shared<FlushJob>(context_, flushing_, std::move(point), FlushJob::Slice{options_.slice_ops, options_.slice_pages});
+  auto job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point),
+                                        FlushJob::Slice{options_.slice_ops, options_.slice_pages});
   sliced_ = job->sliced();
   return job;
 }
@@ -220,8 +261,8 @@ std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
 void DiskEngine::finish(Flush& flush) {
   DDB_ASSERT(flushing_ != nullptr);
   DDB_ASSERT(static_cast<FlushJob&>(flush).done());
-  reader_.renew();  // before the memtable goes (A3)
   commits_seen_ = commits_.load(std::memory_order_acquire);
+  renew_reader();  // before the memtable goes (A3)
   flushing_.reset();
   sliced_ = false;
 }
@@ -231,7 +272,7 @@ void DiskEngine::take_back(Flush& flush) {
   DDB_ASSERT(flushing_ != nullptr);
   DDB_ASSERT(!flush.has_begun());
   const std::shared_ptr<const Memtable> newer = std::exchange(current_, std::exchange(flushing_, nullptr));
-  const View stored{reader_, nullptr, nullptr};
+  const View stored{*reader_, nullptr, nullptr};
   for (int i = 0; i < env::table_count; ++i) {
     const auto table = static_cast<env::Table>(i);
     for (const Memtable::Entry& entry : newer->table(table)) {
@@ -246,11 +287,23 @@ void DiskEngine::take_back(Flush& flush) {
 
 Result<std::unique_ptr<Snapshot>> DiskEngine::snapshot() {
   if (sliced_) return fail(Code::try_again, "a flush is under way");
-  return open_snapshot(*parts_.env);
+  return open_snapshot(read_env_);
+}
+
+/// A12. Not after a flush that has failed halfway. The old state and its copy have the same rows, so the core may take its time to follow.
+Result<void> DiskEngine::go_on_shrinking(uint64_t reserve) {
+  if (parts_.record->get().image || !shrinker_.step(*parts_.env, reserve)) return {};
+  const std::lock_guard lock{env_mutex_};
+  if (auto replaced = shrinker_.replace(parts_.env, parts_.record->get()); !replaced) return replaced;
+  write_to_state();
+  is_replaced_ = true;
+  commits_.fetch_add(1, std::memory_order_release);
+  return {};
 }
 
 Result<SpaceState> DiskEngine::maintain() {
-  const auto report = space_.maintain(unflushed_);
+  if (auto done = go_on_shrinking(room().reserve); !done) return std::unexpected(done.error());
+  const auto report = space_->maintain(unflushed_);
   if (!report) return std::unexpected(report.error());
   if (report->wants_commit) {
     const auto done = edit_record([](StoreRecord&) {});
@@ -285,6 +338,7 @@ Result<Parts> open_parts(const std::string& directory, const StoreOptions& optio
   auto lock = files.lock(directory);
   if (!lock) return std::unexpected(lock.error());
   parts.lock = std::move(*lock);
+  StateCopy::discard(directory);
 
   auto env = Environment::open(directory + "/state", options.map_bytes);
   if (!env) return std::unexpected(env.error());
@@ -319,8 +373,7 @@ Result<void> raise_incarnation(Parts& parts) {
   return done;
 }
 
-Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const StoreOptions& options,
-                                          env::FileSystem& files) {
+Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const StoreOptions& options, env::FileSystem& files) {
   auto parts = open_parts(directory, options, files);
   if (!parts) return std::unexpected(parts.error());
   auto raised = raise_incarnation(*parts);
@@ -332,10 +385,10 @@ Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const S
 
 }  // namespace
 
-Result<std::unique_ptr<Engine>> Engine::open(const std::string& directory, const StoreOptions& options,
-                                           env::FileSystem& files) {
+Result<std::unique_ptr<Engine>> Engine::open(const std::string& directory, const StoreOptions& options, env::FileSystem& files) {
   // A7: a failed attempt has used up a segment, and the next one needs another.
-  if (files.free_bytes(directory).value_or(UINT64_MAX) < write_bytes_max && files.lock(directory)) (void)files.remove(reserve_path(directory));
+  if (files.free_bytes(directory).value_or(UINT64_MAX) < write_bytes_max && files.lock(directory))
+    (void)files.remove(reserve_path(directory));
   auto store = open_store(directory, options, files);
   if (!store) store.error() = explain_short_write(store.error(), files, directory);
   if (store || store.error().code != Code::store_full) return store;

@@ -4,14 +4,15 @@
 //   DIR/log/      segments of the log (wal/log.hpp)
 //   DIR/state/    the LMDB environment: tables of env/state.hpp, and the store's own record
 //   DIR/flush     a memtable halfway into LMDB (lmdb/flush_image.hpp)
+//   DIR/shrink/   a copy of the state, while a shrink makes it (A12)
 //   DIR/reserve   space kept back for a flush on a full disk (A7)
 //
 // Threads of the host, and what each calls:
 //   any one thread   open(), adopt(); then, before the others start: recovered()
-//   core             state(), fetch(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
+//   core             state(), fetch(), sample(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
 //   log writer       log().append(), log().next_batch()
 //   flusher          Flush::step() until done, and its destruction; maintain()
-//   any              Snapshot (one thread at a time), log().pins()
+//   any              Snapshot (one thread at a time), log().pins(), shrink(), shrink_status()
 //
 //   core:     while committed and synced (A1): state().apply(batch)
 //             every few seconds, or at a size:     state().apply(range records); flush = cut(point)
@@ -39,10 +40,10 @@ namespace ddb::lmdb {
 
 /// What a store is. Zero cluster and node: not yet adopted.
 struct Identity {
-  StoreId store;            // drawn at random when the directory was made (Z3)
+  StoreId store;  // drawn at random when the directory was made (Z3)
   uint64_t cluster = 0;
   NodeId node;
-  Incarnation incarnation;  // raised by every open (A6)
+  Incarnation incarnation;      // raised by every open (A6)
   std::vector<uint64_t> boots;  // nonces: of the last registration that is known here, and of every open since (A6)
 
   bool operator==(const Identity&) const = default;
@@ -57,11 +58,12 @@ struct StoreOptions {
   // A transaction of a flush ends once it has so many operations and writes so many pages, about (A2). Zero operations: there is one.
   uint32_t slice_ops = 500;
   uint32_t slice_pages = 500;
-  uint64_t reserve_bytes = 64 << 20;       // kept back for a flush (A7); zero: none
+  uint64_t reserve_bytes = 64 << 20;        // kept back for a flush (A7); zero: none
   uint64_t reserve_bytes_min = UINT64_MAX;  // if it is less: a smaller state keeps back its own size, and at least this
-  uint32_t knows = proto::program_level;   // less in tests: as an earlier release
+  uint32_t knows = proto::program_level;    // less in tests: as an earlier release
   /// Reading the state failed: damage, or an I/O error. Must not return. Default: says so and exits with 74.
   std::function<void(const Error&)> fatal;
+  size_t shrink_step_bytes = 4 << 20;  // of rows that a shrink copies in one transaction (A12)
 };
 
 /// What goes with a memtable into its flush.
@@ -82,6 +84,37 @@ struct Room {
   uint64_t free = 0;        // that the state can still grow by, besides the reserve and what has yet to be flushed
   uint64_t above_mark = 0;  // of these, until the first mark
   uint64_t reusable = 0;    // in free pages of the state's file, which the file system counts as used
+  uint64_t reserve = 0;     // that the store should have; a shrink leaves as much of the disk free
+};
+
+/// Of the last shrink since the store was opened (A12).
+struct ShrinkStatus {
+  bool is_running = false;
+  uint32_t percent = 0;            // of the rows, copied
+  std::optional<Error> failure{};  // why it was given up
+};
+
+struct SampleRequest {
+  env::TableSpan span;
+  size_t leaves = 256;  // at most
+  uint64_t seed = 0;
+  bool waits = true;  // for leaves that are not in memory
+};
+
+/// Valid during the call that it is passed to.
+struct SampledRow {
+  BytesView key{};
+  BytesView value{};        // may be left empty if it is longer than a kilobyte
+  size_t bytes = 0;         // of key and value
+  double packed_bytes = 0;  // that it takes of a file whose pages are full
+  bool is_newest = true;    // of table `data`: no later version has its user key
+  double weight = 1;        // the number of rows that it stands for
+};
+
+enum class Sampled : uint8_t {
+  all,    // each row, with weight 1
+  some,   // sums by weight are unbiased estimates
+  later,  // no row: the disk reads the leaves; ask again
 };
 
 /// One memtable on its way into LMDB. Flusher's.
@@ -114,8 +147,7 @@ class Engine {
   /// cannot_create, store_full, io.
   static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options);
   /// The same with the log's files, lock and directories on `files` (tests).
-  static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options,
-                                             env::FileSystem& files);
+  static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options, env::FileSystem& files);
   virtual ~Engine() = default;
 
   virtual const Identity& identity() const = 0;
@@ -133,6 +165,8 @@ class Engine {
   /// Whether the first `leaves` leaf pages of the span, or its last ones, are in memory. If not, the disk begins to read what is known to
   /// be missing. Does not wait; call it again to go on.
   virtual bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) = 0;
+  /// Visits a random sample of the span's rows, as state() has them. bad_data: a page is damaged.
+  virtual Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) = 0;
   virtual size_t overlay_bytes() const = 0;  // both memtables; to be bounded (A8)
   /// Ends the current memtable and starts a new one. At most one flush at a time: finish() comes first.
   virtual std::shared_ptr<Flush> cut(FlushPoint point) = 0;
@@ -146,12 +180,16 @@ class Engine {
   virtual Result<std::unique_ptr<Snapshot>> snapshot() = 0;
 
   virtual wal::Log& log() = 0;
-  /// After each flush and about once a second: spare segments, reserve, and how much space is left.
+  /// After each flush and about once a second: spare segments, reserve, and how much space is left. Also one step of a shrink.
   virtual Result<SpaceState> maintain() = 0;
-  /// Flusher, instead of maintain() while the log waits for space: gives up the reserve and the free pages.
+  /// Flusher, instead of maintain() while the log waits for space: gives up the reserve, the free pages and a shrink.
   virtual Result<void> make_way() = 0;
   /// As of the last maintain(). Any thread.
   virtual Room room() const = 0;
+
+  /// A12: begins to replace the state's files by smaller ones, unless it is doing so. It ends only if the core calls follow().
+  virtual void shrink() = 0;
+  virtual ShrinkStatus shrink_status() const = 0;
 };
 
 }  // namespace ddb::lmdb

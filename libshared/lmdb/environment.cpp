@@ -179,13 +179,23 @@ Result<void> WriteTxn::put(size_t table, BytesView key, BytesView value) {
   return put_next(table, key, value);
 }
 
-Result<void> WriteTxn::put_next(size_t table, BytesView key, BytesView value) {
+Result<void> WriteTxn::put_next(size_t table, BytesView key, BytesView value) { return put_at_cursor(table, key, value, 0); }
+
+Result<void> WriteTxn::append(size_t table, BytesView key, BytesView value) {
+  if (is_long(key)) return put(table, key, value);
+  PageCursor& before = before_[table];
+  before.seek(key);
+  if (before.damaged() != 0) return damaged_page(before.damaged());
+  return put_at_cursor(table, key, value, MDB_APPEND);
+}
+
+Result<void> WriteTxn::put_at_cursor(size_t table, BytesView key, BytesView value, unsigned flags) {
   bytes_ += key.size() + value.size();
   MDB_val k = to_val(key);
   MDB_val v = to_val(value);
   MDB_cursor* at = nullptr;
   int rc = cursor_of(table, at);
-  if (rc == 0) rc = mdb_cursor_put(at, &k, &v, 0);
+  if (rc == 0) rc = mdb_cursor_put(at, &k, &v, flags);
   if (rc != 0) return lmdb_error("write", rc);
   wrote_ = true;
   return {};

@@ -88,6 +88,8 @@ class WriteTxn {
   const PageCursor& old_place(size_t table) const { return before_[table]; }
   /// put() of a key that is not long, and has the same old place as one that was put before: those pages need no second check.
   Result<void> put_next(size_t table, BytesView key, BytesView value);
+  /// put() of a key above all others of the table. It fills each page before it begins the next one.
+  Result<void> append(size_t table, BytesView key, BytesView value);
   size_t pages() const;  // that it writes so far, about
   /// Of the table by now.
   MDB_stat stat(size_t table) const;
@@ -103,6 +105,7 @@ class WriteTxn {
  private:
   WriteTxn(const Environment& env, MDB_txn* txn) : env_{env}, txn_{txn} {}
   void count(const PageCursor& at);
+  Result<void> put_at_cursor(size_t table, BytesView key, BytesView value, unsigned flags);
   int cursor_of(size_t table, MDB_cursor*& cursor);  // as LMDB's calls
   Result<Found> find(size_t table, BytesView key, bool before);
   const Environment& env_;
@@ -132,6 +135,8 @@ class ReadTxn {
   /// Of rows with keys of any length.
   RowCursor rows(env::Table table) const;
   PageCursor free_pages() const { return {pages_, free_}; }
+  const Pages& pages() const { return pages_; }
+  const Tree& tree(size_t table) const { return trees_[table]; }
   /// The value lives as long as the snapshot. bad_data: it cannot be told.
   Result<std::optional<BytesView>> get(size_t table, BytesView key) const;
 

@@ -100,6 +100,7 @@ Result<void> FlushJob::plan() {
   if (!prepared) return std::unexpected(prepared.error());
   sliced_ = *prepared;
   if (sliced_ || whole_fits) return {};
+  context_.shrinker.make_way();
   return fail(Code::store_full, "the disk of " + context_.directory + " has no room for the changes that are in memory", "make space");
 }
 
@@ -107,6 +108,7 @@ Result<void> FlushJob::plan() {
 Result<bool> FlushJob::prepare_slices() {
   auto written = write_flush_image(context_.files, context_.directory, *memtable_);
   if (!written && written.error().code == Code::store_full) {
+    context_.shrinker.make_way();
     if (auto made = context_.space.make_way(); !made) return std::unexpected(made.error());
     written = write_flush_image(context_.files, context_.directory, *memtable_);
   }
@@ -119,6 +121,7 @@ Result<bool> FlushJob::prepare_slices() {
 Result<bool> FlushJob::attempt_with_all_space() {
   auto done = attempt();
   if (done || done.error().code != Code::store_full) return done;
+  context_.shrinker.make_way();
   if (auto made = context_.space.make_way(); !made) return std::unexpected(made.error());
   return attempt();
 }
@@ -143,6 +146,7 @@ Result<bool> FlushJob::attempt() {
   if (image_) remove_flush_image(context_.files, context_.directory);
   auto released = context_.log.release(position_);
   if (!released) return std::unexpected(released.error());
+  context_.shrinker.follow(*memtable_);
   done_ = true;
   return true;
 }

@@ -15,6 +15,7 @@
 #include "lmdb/environment.hpp"
 #include "lmdb/memtable.hpp"
 #include "lmdb/record.hpp"
+#include "lmdb/shrinker.hpp"
 #include "wal/log.hpp"
 
 namespace ddb::lmdb {
@@ -40,6 +41,7 @@ struct FlushContext {
   wal::Log& log;
   KeptRecord& record;
   DiskSpace& space;
+  Shrinker& shrinker;
   std::atomic<uint64_t>& commits;  // of flushes, so that the core's reader can follow
 };
 

@@ -6,7 +6,7 @@ namespace {
 
 class LmdbSnapshot final : public Snapshot {
  public:
-  explicit LmdbSnapshot(ReadTxn txn) : txn_{std::move(txn)} {}
+  LmdbSnapshot(std::shared_ptr<const Environment> env, ReadTxn txn) : env_{std::move(env)}, txn_{std::move(txn)} {}
 
   Result<std::optional<Bytes>> get(env::Table table, BytesView key) override {
     const auto value = txn_.get(Environment::table(table), key);
@@ -42,15 +42,16 @@ class LmdbSnapshot final : public Snapshot {
     return true;
   }
 
+  std::shared_ptr<const Environment> env_;  // a shrink may replace it meanwhile (A12)
   ReadTxn txn_;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<Snapshot>> open_snapshot(const Environment& env) {
-  auto txn = ReadTxn::begin(env);
+Result<std::unique_ptr<Snapshot>> open_snapshot(std::shared_ptr<const Environment> env) {
+  auto txn = ReadTxn::begin(*env);
   if (!txn) return std::unexpected(txn.error());
-  return std::make_unique<LmdbSnapshot>(std::move(*txn));
+  return std::make_unique<LmdbSnapshot>(std::move(env), std::move(*txn));
 }
 
 }  // namespace ddb::lmdb

@@ -9,6 +9,6 @@
 namespace ddb::lmdb {
 
 /// `env` outlives it.
-Result<std::unique_ptr<Snapshot>> open_snapshot(const Environment& env);
+Result<std::unique_ptr<Snapshot>> open_snapshot(std::shared_ptr<const Environment> env);
 
 }  // namespace ddb::lmdb

@@ -22,6 +22,7 @@ class SnapshotReader {
   std::optional<BytesView> get(env::Table table, BytesView key) const;
   void renew();  // to the newest; every cursor in use is invalid from now on
   RowCursor cursor(env::Table table) const { return txn_.rows(table); }
+  const ReadTxn& txn() const { return txn_; }
   [[noreturn]] void stop(const Error& error) const;
 
  private:
