@@ -74,6 +74,8 @@ bool read_version(BytesView stored_key, BytesView value, Version& version) {
 
 bool is_tentative(BytesView value) { return !value.empty() && (value.front() & tentative_bit) != 0; }
 
+bool is_tombstone(BytesView value) { return !value.empty() && (value.front() & tombstone_bit) != 0; }
+
 Bytes encode_version(BytesView stored_key, const Version& version) {
   Bytes out;
   encode_version_into(out, stored_key, version);

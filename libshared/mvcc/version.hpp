@@ -33,6 +33,8 @@ struct Version {
 
 /// Version::tentative, without a look at the rest.
 bool is_tentative(BytesView value);
+/// The same of Version::tombstone.
+bool is_tombstone(BytesView value);
 
 /// The value for `stored_key` (see version_key). Its CRC32C covers both (H1). `ts` is in the key alone.
 Bytes encode_version(BytesView stored_key, const Version& version);

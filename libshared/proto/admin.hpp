@@ -10,6 +10,7 @@
 #include "base/field_list.hpp"
 #include "proto/figures.hpp"
 #include "proto/range.hpp"
+#include "proto/space.hpp"
 
 namespace ddb::proto {
 
@@ -132,7 +133,7 @@ struct EventsReply {
 };
 
 /// A process that does not know a request, being older, answers bad_data.
-using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest>;
-using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply>;
+using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest, SpaceRequest, ShrinkRequest>;
+using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply, SpaceReply, ShrinkReply>;
 
 }  // namespace ddb::proto

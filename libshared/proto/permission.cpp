@@ -51,6 +51,7 @@ struct ForRange {
 
 struct ForNode {
   PeerRole operator()(const CheckRequest&) const { return PeerRole::operator_; }
+  PeerRole operator()(const ShrinkRequest&) const { return PeerRole::operator_; }
   PeerRole operator()(const auto&) const { return PeerRole::gateway; }
 };
 

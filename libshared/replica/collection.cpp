@@ -1,6 +1,7 @@
 #include "replica/collection.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "proto/meta_keys.hpp"
 
@@ -41,6 +42,11 @@ void Collection::tick(Instant now, bool short_of_room) {
               [this](const Result<proto::OracleReply>& reply) { read_age(reply); });
 }
 
+void Collection::look_soon() {
+  next_ = {};
+  hurries_ = true;
+}
+
 void Collection::read_age(const Result<proto::OracleReply>& reply) {
   if (const auto* setting = range_of(reply)) age_ = proto::read_collect_age(*setting).value_or(default_age_);
   next_ = now_ + std::min(age_ / steps_per_age, look_interval_max);
@@ -64,7 +70,7 @@ void Collection::learn(const proto::CollectState& state) {
   allowance_.threshold = std::max(allowance_.threshold, state.allowed);
   const uint64_t wait = short_of_room_ ? 0 : to_timestamp_units(ages_until_overdue * age_);
   allowance_.overdue = Timestamp{allowance_.threshold.value - std::min(wait, allowance_.threshold.value)};
-  allowance_.is_urgent = short_of_room_;
+  allowance_.is_urgent = std::exchange(hurries_, false) || short_of_room_;
   allowance_.dropped.clear();
   for (const auto& entry : state.dropped) {
     if (!entry.what.at) continue;

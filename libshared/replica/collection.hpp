@@ -27,8 +27,8 @@ class Collection {
   void tick(Instant now, bool short_of_room = false);
   Instant due() const { return asking_ || looked_last_ ? Instant::max() : looks_last_ ? Instant{} : next_; }
 
-  /// The next look comes at once.
-  void look_soon() { next_ = {}; }
+  /// Somebody waits for the space: the next look comes at once, and until the one after it sweeps do not pause between their pieces.
+  void look_soon();
   /// For a store that is about to stop: one more look, at once, and then none.
   void look_last() { looks_last_ = true; }
   bool has_ended() const { return looked_last_ && !asking_; }
@@ -52,6 +52,7 @@ class Collection {
   bool short_of_room_ = false;
   bool looks_last_ = false;
   bool looked_last_ = false;  // or is at it
+  bool hurries_ = false;
   Instant now_{};
   Instant next_{};
 };

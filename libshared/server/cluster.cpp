@@ -31,6 +31,12 @@ Result<std::unique_ptr<Cluster>> Cluster::open(const ClusterChoice& choice) {
   return cluster;
 }
 
+Result<std::unique_ptr<Cluster>> Cluster::open_existing(const ClusterChoice& choice) {
+  std::error_code unknown;
+  if (choice.directory.empty() || std::filesystem::is_directory(choice.directory + "/oracle-1", unknown)) return open(choice);
+  return fail(Code::not_found, "there is no database in " + choice.directory, "name the directory given to ddb-route --data");
+}
+
 /// One process at a time has a directory; scripts that meet take turns, as with a database file.
 Result<void> Cluster::serve(const ClusterChoice& choice) {
   const Instant until = net::Loop::now() + choice.timeout;

@@ -26,6 +26,8 @@ class Cluster {
  public:
   /// Errors: those of `oracles`; as Local::open.
   static Result<std::unique_ptr<Cluster>> open(const ClusterChoice& choice);
+  /// The same, but it makes no new database: not_found.
+  static Result<std::unique_ptr<Cluster>> open_existing(const ClusterChoice& choice);
 
   net::Loop& loop() { return loop_; }
   const client::ClusterOptions& options() const { return options_; }

@@ -9,6 +9,7 @@
 #include "client/oracle_check.hpp"
 #include "client/oracle_client.hpp"
 #include "codec/archive.hpp"
+#include "env/span.hpp"
 #include "net/advertise.hpp"
 #include "net/entropy.hpp"
 #include "net/in_process.hpp"
@@ -27,6 +28,7 @@
 #include "server/mend_store.hpp"
 #include "server/peers.hpp"
 #include "server/request_queue.hpp"
+#include "server/space_meter.hpp"
 #include "server/store_host.hpp"
 #include "server/store_metrics.hpp"
 
@@ -210,6 +212,8 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
                               host_->feed([&](replica::Store& core, Instant now) { return core.check(check.ranges, now); })});
                         },
                         [&](const proto::FiguresRequest& of) { answer(tell_figures(of)); },
+                        [&](const proto::SpaceRequest& of) { tell_space(from, of); },
+                        [&](const proto::ShrinkRequest& how) { answer(shrink(how)); },
                         [&](const proto::CutsRequest& cuts) {
                           host_->feed([&](replica::Store& core, Instant now) { core.find_cuts(from, cuts, now); });
                         }},
@@ -229,6 +233,27 @@ proto::FiguresReply NodeServer::tell_figures(const proto::FiguresRequest& of) {
   figures.disk_free = room.free;
   figures.disk_reusable = room.reusable;
   return figures;
+}
+
+void NodeServer::tell_space(replica::RequestToken from, const proto::SpaceRequest& request) {
+  std::vector<proto::RangeSpace> ranges;
+  for (const proto::ReplicaStatus& replica : host_->core().status().replicas) {
+    if (replica.installing || !replica.applied || (replica.leader != replica.replica && !request.follows)) continue;
+    for (const env::KeySpan& span : request.spans) {
+      const env::KeySpan both = env::intersect(replica.descriptor.span, span);
+      if (!env::is_empty(both)) ranges.push_back({replica.descriptor.id, both, {}});
+    }
+  }
+  space_meter_->measure(std::move(ranges), [this, from](const Result<proto::SpaceReply>& space) {
+    incoming_->reply({from, codec::encode(space ? proto::AdminReply{*space} : proto::AdminReply{space.error()})});
+  });
+}
+
+proto::ShrinkReply NodeServer::shrink(const proto::ShrinkRequest& request) {
+  if (request.collect) host_->feed([](replica::Store& core, Instant) { core.collect_soon(); });
+  if (request.begin == store()) host_->shrink();
+  const lmdb::ShrinkStatus status = host_->shrink_status();
+  return {store(), identity().incarnation, status.is_running, status.percent, status.failure, host_->core().is_collecting()};
 }
 
 // --- Metrics ---
@@ -344,6 +369,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   cold_reads_ = std::make_unique<ColdReads>(loop_, engine, std::bind_front(&NodeServer::enqueue, this));
+  space_meter_ = std::make_unique<SpaceMeter>(loop_, engine, options_.directory);
   return {};
 }
 

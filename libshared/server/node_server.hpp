@@ -17,6 +17,7 @@
 #include "proto/figures.hpp"
 #include "proto/oracle.hpp"
 #include "proto/range.hpp"
+#include "proto/space.hpp"
 #include "proto/wire.hpp"
 #include "server/events.hpp"
 
@@ -39,6 +40,7 @@ class Incoming;
 class Peers;
 class ColdReads;
 class RequestQueue;
+class SpaceMeter;
 class StoreHost;
 
 struct NodeServerOptions {
@@ -99,6 +101,8 @@ class NodeServer {
   void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait);
   void administer(replica::RequestToken from, BytesView body);
   proto::FiguresReply tell_figures(const proto::FiguresRequest& of);
+  void tell_space(replica::RequestToken from, const proto::SpaceRequest& request);
+  proto::ShrinkReply shrink(const proto::ShrinkRequest& request);
 
   void read_nodes();
   void watch_nodes(Revision from);
@@ -122,6 +126,7 @@ class NodeServer {
   std::unique_ptr<StoreHost> host_;  // from start() on
   std::unique_ptr<RequestQueue> queue_;
   std::unique_ptr<ColdReads> cold_reads_;      // with `host_`
+  std::unique_ptr<SpaceMeter> space_meter_;    // the same
   uint64_t expired_reads_ = 0;
   std::unique_ptr<FirstWrites> first_writes_;  // from the first request on, if it is embedded
   net::Identity to_oracle_;          // names no cluster: the oracle says whether it goes on from the store's

@@ -155,6 +155,12 @@ void StoreHost::stop(Duration patience, std::function<void()> done) {
   turn_soon();
 }
 
+void StoreHost::shrink() {
+  store_->shrink();
+  next_flush_ = next_maintain_ = {};
+  turn_soon();
+}
+
 /// The task, unless the host is gone by then.
 net::Task StoreHost::guarded(net::Task task) {
   return [alive = alive_, task = std::move(task)]() mutable {
@@ -347,15 +353,18 @@ void StoreHost::maintain(Instant now) {
   next_maintain_ = now + (ample_ && !core_->has_unflushed() ? maintain_interval_idle : maintain_interval);
   const bool trim = trim_after_ && now >= *trim_after_ && !core_->has_unflushed();
   if (trim) trim_after_.reset();
-  flusher_.start([this, trim, log_waits = waits_to_write_] {
+  flusher_.start([this, now, trim, log_waits = waits_to_write_] {
     if (trim) give_memory_back();
     Result<lmdb::SpaceState> space = lmdb::SpaceState::none;
     if (!log_waits) space = store_->maintain();
     else if (const auto made = store_->make_way(); !made) space = std::unexpected(made.error());
-    loop_.post(guarded([this, space] {
+    loop_.post(guarded([this, began = now, space] {
       flushing_ = false;
       maintained(space);
-      if (!ample_) turn_soon();  // a flush may have become due
+      // A12: the disk is the log's for as long as the last step took.
+      const bool shrinks = !stopped_ && store_->shrink_status().is_running;
+      if (shrinks) next_maintain_ = net::Loop::now() + std::min(net::Loop::now() - began, rest_max);
+      if (!ample_ || shrinks) turn_soon();  // a flush may have become due
     }));
   });
 }

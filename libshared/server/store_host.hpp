@@ -68,6 +68,9 @@ class StoreHost {
 
   lmdb::Room room() const { return store_->room(); }
   bool is_short_of_space() const { return !ample_; }
+  /// A12: flushes, and begins a shrink unless one is under way.
+  void shrink();
+  lmdb::ShrinkStatus shrink_status() const { return store_->shrink_status(); }
   const net::Histogram& sync_times() const { return sync_times_; }  // of batches of the log
 
   /// Hands over leaderships, waits up to `patience` for that, flushes, stops the threads; then `done`.

@@ -346,7 +346,7 @@ void Process::administer(ddb::replica::RequestToken from, ddb::BytesView body) {
                              },
                              [&](const ddb::proto::FiguresRequest& of) { say(tell_figures(of)); },
                              [&](const ddb::proto::CutsRequest& cuts) { core_->find_cuts(from, cuts, local_now()); },
-                             [](const ddb::proto::EventsRequest&) {}},
+                             [](const auto&) {}},
              *request);
   turn();
 }

@@ -2,6 +2,7 @@
 #include "cli/check_stores.hpp"
 #include "dump.hpp"
 #include "serve.hpp"
+#include "shrink.hpp"
 #include "status.hpp"
 
 int main(int argc, char** argv) {
@@ -27,6 +28,16 @@ int main(int argc, char** argv) {
       .with_output()
       .option("address", addresses, "nodes to query; default: all of the cluster")
       .action([&](cli::Context& context) { return node::status(context, addresses); });
+
+  node::ShrinkOptions shrink;
+  tool.command("shrink", "give unused space back to the file systems, one node after the other, while they serve")
+      .with_oracle_or_data(shrink.data)
+      .with_output()
+      .flag("-n,--dry-run", shrink.dry_run, "print what it would do, and how much room that needs")
+      .option("--gain", shrink.gain_percent, "shrink only stores that would lose this many percent; 0: all").between(0, 100)
+      .flag("-q,--quiet", shrink.quiet, "print nothing but failures")
+      .option("node", shrink.nodes, "node ids; default: all")
+      .action([&](cli::Context& context) { return node::shrink(context, shrink); });
 
   std::vector<std::string> directories;
   tool.command("check", "look for damage in the data directories of stopped nodes")

@@ -3,6 +3,7 @@
 
 #include "event_rows.hpp"
 #include "report.hpp"
+#include "space.hpp"
 #include "status/look.hpp"
 #include "status/options.hpp"
 #include "tables.hpp"
@@ -61,6 +62,16 @@ int main(int argc, char** argv) {
         if (health.no_metadata) return std::unexpected(*health.no_metadata);
         status::print_versions(context, health);
         return {};
+      });
+  status::SpaceOptions space;
+  tool.command("space", "print what fills the disks, by table, database and node")
+      .with_oracle_or_data(space.data)
+      .option("dir", directory, "directory given to ddb-up; default: the cluster in $DDB_ORACLE")
+      .option("--by", space.by, "print only this list; default: all on a terminal, the tables in a pipe")
+      .one_of(status::space_lists)
+      .with_output()
+      .action([&](cli::Context& context) {
+        return status::print_space(context, space, [&] { return oracles_of(context, directory); });
       });
   with_limits(tool);
   return tool.run(argc, argv, isatty(STDOUT_FILENO) == 1 ? summary : tables);

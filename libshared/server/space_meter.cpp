@@ -1,0 +1,253 @@
+#include "server/space_meter.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <map>
+#include <utility>
+
+#include "codec/group_key.hpp"
+#include "env/span.hpp"
+#include "mvcc/key.hpp"
+#include "mvcc/version.hpp"
+#include "wal/posix_fs.hpp"
+
+namespace ddb::server {
+
+namespace {
+
+constexpr size_t space_requests_max = 64;
+constexpr Duration meter_step_time = std::chrono::milliseconds{1};
+constexpr Duration meter_pause = std::chrono::microseconds{200};
+constexpr Duration refining_time = std::chrono::milliseconds{300};  // then each sample stays as large as it is
+constexpr Duration meter_disk_patience = std::chrono::milliseconds{100};
+constexpr size_t range_pieces_max = 4096;  // keys that SQL has not made may have any number of prefixes
+constexpr size_t first_pass_leaves = 16'384;
+constexpr size_t pass_leaves_min = 32;
+constexpr size_t pass_leaves_max = 256;
+constexpr uint32_t passes_max = 16;
+constexpr uint64_t enough_live_rows = 4000;  // in a sample: an error of two percent
+
+using PartKey = std::pair<uint64_t, uint64_t>;  // table and index
+
+/// Zero: the key is of no table.
+PartKey part_of_key(BytesView user_key) {
+  const Bytes logical = codec::logical_key(user_key);
+  BytesView rest = logical;
+  PartKey part;
+  return codec::take_key_prefix(rest, part.first, part.second) ? part : PartKey{};
+}
+
+/// What all keys of the key's index begin with, or those of its group. Empty: it is of neither.
+Bytes prefix_of_key(BytesView user_key) {
+  BytesView rest = user_key;
+  PartKey part;
+  const bool has_one = codec::take_group_prefix(rest) != 0 || codec::take_key_prefix(rest, part.first, part.second);
+  return has_one ? Bytes{user_key.substr(0, user_key.size() - rest.size())} : Bytes{};
+}
+
+Bytes user_key_of(BytesView stored_key) {
+  const auto version = mvcc::split_version_key(stored_key);
+  return version ? mvcc::decode_key(version->encoded).value_or(Bytes{}) : Bytes{};
+}
+
+/// Of a file, or of all in a directory.
+uint64_t disk_bytes(const std::filesystem::path& path) {
+  constexpr uint64_t block_bytes = 512;
+  struct stat status{};
+  if (::lstat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode))
+    return static_cast<uint64_t>(status.st_blocks) * block_bytes;
+  uint64_t bytes = 0;
+  std::error_code gone;
+  for (std::filesystem::directory_iterator at{path, gone}, end; !gone && at != end; at.increment(gone)) {
+    if (::lstat(at->path().c_str(), &status) == 0 && S_ISREG(status.st_mode))
+      bytes += static_cast<uint64_t>(status.st_blocks) * block_bytes;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+/// Cuts the ranges into *pieces*, one for each index or group in each. The pieces of one index or group are a *series*, which is sampled in
+/// passes until it has enough live rows; the estimate is the mean of these.
+class SpaceMeter::Measurement {
+ public:
+  Measurement(lmdb::Engine& store, std::vector<proto::RangeSpace> ranges) : store_{store}, ranges_{std::move(ranges)} {
+    for (int table = 0; table < env::table_count; ++table) add(whole_store_, {.span = {static_cast<env::Table>(table), {}, {}}});
+  }
+
+  /// True: it is over.
+  Result<bool> step(Instant now) {
+    if (began_ == Instant{}) began_ = now;
+    if (ranges_cut_ < ranges_.size()) {
+      cut_range(ranges_cut_++);
+      return false;
+    }
+    Series& series = *due_.front();
+    if (series.passes == 0 || series.next > 0 || now < began_ + refining_time) {
+      if (auto sampled = sample_next(series, now); !sampled) return std::unexpected(sampled.error());
+      if (series.next < series.pieces.size()) return false;
+      series.next = 0;
+      ++series.passes;
+      if (wants_more(series)) due_.push_back(&series);
+    }
+    due_.pop_front();
+    return due_.empty();
+  }
+
+  bool waits_for_disk() const { return waits_since_.has_value(); }
+  uint64_t packed_bytes() const { return static_cast<uint64_t>(packed_bytes_ / whole_store_.passes); }
+
+  std::vector<proto::RangeSpace> take_ranges() {
+    for (const auto& [prefix, series] : by_prefix_) {
+      const auto mean = [passes = series.passes](double sum) { return static_cast<uint64_t>(std::llround(sum / passes)); };
+      for (const Piece& piece : series.pieces) {
+        for (const auto& [part, sum] : piece.sums) {
+          ranges_[piece.range].parts.push_back(
+              {part.first, part.second, mean(sum.rows), mean(sum.live_bytes), mean(sum.old_versions), mean(sum.old_bytes)});
+        }
+      }
+    }
+    return std::move(ranges_);
+  }
+
+ private:
+  struct Sum {
+    double rows = 0;
+    double live_bytes = 0;
+    double old_versions = 0;
+    double old_bytes = 0;
+    uint64_t live_drawn = 0;
+  };
+  struct Piece {
+    env::TableSpan span;
+    size_t range = 0;               // index into ranges_
+    std::optional<PartKey> only{};  // all its keys are of this part
+    std::map<PartKey, Sum> sums{};  // of all passes
+  };
+  struct Series {
+    std::vector<Piece> pieces;
+    size_t next = 0;  // piece, in the pass under way
+    uint32_t passes = 0;
+    bool is_exact = true;
+  };
+
+  void add(Series& series, Piece piece) {
+    if (series.pieces.empty()) due_.push_back(&series);
+    series.pieces.push_back(std::move(piece));
+  }
+
+  /// With one seek for each piece.
+  void cut_range(size_t range) {
+    env::KeySpan left = ranges_[range].span;
+    for (size_t count = 1;; ++count) {
+      const env::KeySpan stored = mvcc::stored_span(left);
+      const auto cursor = store_.state().cursor(env::Table::data, stored.end);
+      if (!cursor->seek(stored.start)) return;
+      const Bytes first = user_key_of(cursor->key());
+      const Bytes prefix = count < range_pieces_max ? prefix_of_key(first) : Bytes{};
+      const env::KeySpan piece = env::intersect(left, {prefix, prefix_end(prefix)});
+      const env::KeySpan keys = mvcc::stored_span(piece);
+      const bool is_mixed = prefix.empty() || codec::is_stored_in_group(first);
+      add(by_prefix_[prefix], {.span = {env::Table::data, keys.start, keys.end},
+                               .range = range,
+                               .only = is_mixed ? std::nullopt : std::optional{part_of_key(first)}});
+      if (piece.end == left.end) return;
+      left.start = piece.end;
+    }
+  }
+
+  Result<void> sample_next(Series& series, Instant now) {
+    Piece& piece = series.pieces[series.next];
+    const bool is_whole_store = &series == &whole_store_;
+    const size_t leaves = std::clamp(first_pass_leaves / (1 + by_prefix_.size()), pass_leaves_min, pass_leaves_max);
+    const lmdb::SampleRequest request{
+        .span = piece.span,
+        .leaves = is_whole_store ? pass_leaves_max : std::max<size_t>(leaves / series.pieces.size(), 4),
+        .seed = series.passes * series.pieces.size() + series.next,
+        .waits = waits_since_ && now >= *waits_since_ + meter_disk_patience};
+    const auto sampled = store_.sample(request, [&](const lmdb::SampledRow& row) {
+      if (is_whole_store) packed_bytes_ += row.weight * row.packed_bytes;
+      else count(row, piece.sums[piece.only ? *piece.only : part_of_key(user_key_of(row.key))]);
+    });
+    if (!sampled) return std::unexpected(sampled.error());
+    if (*sampled == lmdb::Sampled::later) {
+      waits_since_ = waits_since_.value_or(now);
+      return {};
+    }
+    waits_since_.reset();
+    series.is_exact = series.is_exact && *sampled == lmdb::Sampled::all;
+    ++series.next;
+    return {};
+  }
+
+  static void count(const lmdb::SampledRow& row, Sum& sum) {
+    const bool is_live = row.is_newest && !mvcc::is_tombstone(row.value);
+    (is_live ? sum.rows : sum.old_versions) += row.weight;
+    (is_live ? sum.live_bytes : sum.old_bytes) += row.weight * static_cast<double>(row.bytes);
+    sum.live_drawn += is_live ? 1 : 0;
+  }
+
+  static bool wants_more(const Series& series) {
+    if (series.is_exact || series.passes == passes_max) return false;
+    std::map<PartKey, uint64_t> drawn;
+    for (const Piece& piece : series.pieces)
+      for (const auto& [part, sum] : piece.sums) drawn[part] += sum.live_drawn;
+    return series.passes < 2 || std::ranges::any_of(drawn, [](const auto& part) { return part.second < enough_live_rows; });
+  }
+
+  lmdb::Engine& store_;
+  std::vector<proto::RangeSpace> ranges_;
+  size_t ranges_cut_ = 0;
+  std::map<Bytes, Series> by_prefix_;
+  Series whole_store_;       // with the replicas that were not asked for; only packed_bytes_ comes of it
+  double packed_bytes_ = 0;  // of all its passes
+  std::deque<Series*> due_;
+  Instant began_{};
+  std::optional<Instant> waits_since_;
+};
+
+SpaceMeter::SpaceMeter(net::Loop& loop, lmdb::Engine& store, std::string directory)
+    : store_{store}, directory_{std::move(directory)}, timer_{loop} {}
+
+SpaceMeter::~SpaceMeter() = default;
+
+void SpaceMeter::measure(std::vector<proto::RangeSpace> ranges, Done done) {
+  if (requests_.size() >= space_requests_max)
+    return done(fail(Code::try_again, "too many ask this node for sizes", "try again in a moment"));
+  requests_.push_back({std::make_unique<Measurement>(store_, std::move(ranges)), std::move(done)});
+  if (!timer_.pending()) timer_.after(Duration{}, [this] { step(); });
+}
+
+void SpaceMeter::step() {
+  Measurement& measurement = *requests_.front().measurement;
+  const Instant until = net::Loop::now() + meter_step_time;
+  Result<bool> is_over = measurement.step(net::Loop::now());
+  while (is_over == false && !measurement.waits_for_disk() && net::Loop::now() < until)
+    is_over = measurement.step(net::Loop::now());
+  if (is_over != false) {
+    const Request request = std::move(requests_.front());
+    requests_.pop_front();
+    if (!is_over) request.done(fail(Code::io, is_over.error().message, is_over.error().hint));  // UP4: not bad_data
+    else request.done(proto::SpaceReply{store_.identity().store, files(measurement.packed_bytes()), measurement.take_ranges()});
+  }
+  if (!requests_.empty()) timer_.after(meter_pause, [this] { step(); });
+}
+
+proto::StoreSpace SpaceMeter::files(uint64_t packed_bytes) const {
+  constexpr uint64_t empty_state_bytes = 128 << 10;
+  proto::StoreSpace space;
+  space.state = disk_bytes(directory_ + "/state");
+  space.packed = empty_state_bytes + packed_bytes + packed_bytes / 50;  // with branches and checksums
+  space.reusable = std::min(store_.room().reusable, space.state);
+  space.log = disk_bytes(directory_ + "/log");
+  space.reserve = disk_bytes(directory_ + "/reserve");
+  for (const char* name : {"/flush", "/snapshots", "/shrink"}) space.other += disk_bytes(directory_ + name);
+  space.disk_free = wal::posix_files().free_bytes(directory_).value_or(0);
+  space.shrink_room = space.packed + space.packed / 10 + store_.room().reserve;
+  return space;
+}
+
+}  // namespace ddb::server

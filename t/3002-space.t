@@ -1,0 +1,116 @@
+#!/bin/sh
+# ddb-status space says what fills the disks, and ddb-node shrink gives back what is not used, beside writers and kills.
+test_seconds=600
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+# field COLUMN KEY VALUE: of the rows on the standard input, those with this value in column KEY.
+field() {
+	awk -F '\t' -v name="$1" -v key="$2" -v value="$3" '
+		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
+		$column[key] == value { print $column[name] }'
+}
+
+# of TABLE COLUMN: in the last report.
+of() {
+	field "$2" table "$1" <report
+}
+
+report() {
+	ddb-status space "$@" >report
+}
+
+# near GOT RIGHT: within a tenth.
+near() {
+	echo "$1 should be about $2" && test $((10 * $1)) -ge $((9 * $2)) && test $((10 * $1)) -le $((11 * $2))
+}
+
+collected() {
+	report && test "$(of "$1" old)" = 0
+}
+
+state_bytes() {
+	du -sB1 --apparent-size "$1/data/state" | cut -f 1
+}
+
+answer() {
+	ddb-route --no-header -c "$@"
+}
+
+events='CREATE TABLE event (id INTEGER PRIMARY KEY, kind INT, pad BLOB); CREATE INDEX event_kind ON event (kind);
+	INSERT INTO event SELECT value, value % 100, randomblob(1000) FROM generate_series(1, 12000)'
+
+test_expect_success 'a cluster with tables in several ranges, and a group' '
+	cluster_up && ddb-route -c "$events" && ddb-split at event 3000 >/dev/null &&
+	ddb-route -c "CREATE TABLE shop (id INTEGER PRIMARY KEY, name TEXT); CREATE TABLE sale (shop INT, n INT, note TEXT, PRIMARY KEY (shop, n));
+		PRAGMA group_tables = '\''shops(shop.id, sale.shop)'\'';
+		INSERT INTO shop SELECT value, hex(randomblob(50)) FROM generate_series(1, 40);
+		INSERT INTO sale SELECT id, value, hex(randomblob(100)) FROM shop, generate_series(1, 50)"
+'
+
+test_expect_success 'rows, bytes and indexes by table, the largest first, at once after the writes' '
+	report && cat report && test "$(sed -n 2p report | cut -f 2)" = event &&
+	near "$(of event rows)" 12000 && near "$(of event live)" 12300000 && test "$(of event ranges)" = 2 &&
+	test "$(of event indexes)" -gt 120000 && test "$(of event indexes)" -lt 600000 && test "$(of event old)" = 0 &&
+	test "$(of shop rows)" = 40 && test "$(of sale rows)" = 2000 && near "$(of sale live)" 470000
+'
+
+test_expect_success 'it writes nothing to the oracle' '
+	revision() { ddb-oracle status | field revision role leader; } &&
+	is_quiet() { before=$(revision) && report && test -n "$before" && test "$(revision)" = "$before"; } && test_within 30 is_quiet
+'
+
+test_expect_success 'deleted rows are old versions, and a dropped table keeps its name' '
+	ddb-changes --cursor cursor --hold 1h --once >/dev/null &&
+	ddb-route -c "DELETE FROM event WHERE id % 10 > 0; DROP TABLE sale" && report && cat report &&
+	near "$(of event rows)" 1200 && near "$(of event live)" 1230000 && near "$(of event old)" 11700000 &&
+	test "$(of sale dropped)" = yes && test "$(of sale rows)" = 0 && near "$(of sale old)" 470000 && test "$(of shop dropped)" = no
+'
+
+test_expect_success 'it names who holds old versions back' '
+	ddb-oracle put config/collect_age 5 >/dev/null &&
+	is_held() { ddb-status space --by hold | grep "/cursor	"; } && test_within 20 is_held &&
+	ddb-status space --format aligned | grep "^old versions are kept since .*/cursor: .*--hold 0" &&
+	{ ddb-changes --cursor cursor --hold 0 --once >/dev/null || :; } && test_within 120 collected event
+'
+
+test_expect_success 'another replica answers for a node that is down' '
+	cluster_kill "$(cluster_leader)" && report 2>err && cat report err && near "$(of event rows)" 1200 && test "$(grep -c "^ddb-status: node" err)" = 1 &&
+	test_expect_code 69 ddb-node shrink -n >/dev/null && cluster_up && cluster_agree
+'
+
+test_expect_success 'a dry run says how much room it needs, and changes nothing' '
+	ddb-down "$cluster" && cluster_up && before=$(state_bytes "$cluster/node-1") &&
+	ddb-node shrink --dry-run --gain 0 >plan && cat plan && test "$(field node plan shrink <plan | wc -l)" = 3 &&
+	test "$(field needs node 1 <plan)" -gt "$(field packed node 1 <plan)" && test "$(state_bytes "$cluster/node-1")" -ge "$before" &&
+	test_expect_code 1 ddb-node shrink 7 2>err && grep "there is no node 7" err
+'
+
+test_expect_success 'a node that is killed while it shrinks has lost nothing' '
+	ddb-route -c "CREATE TABLE tick (n INT); INSERT INTO tick VALUES (0)" &&
+	test_start shrink ddb-node shrink --gain 0 &&
+	while test ! -e "$cluster/node-2/data/shrink" && ! grep -q "node 3" shrink.err && ! test_gone "$(cat shrink.pid)"; do :; done &&
+	cluster_kill node-2 && cluster_up && { test_stop shrink 0 || :; } && cat shrink.err &&
+	test ! -e "$cluster/node-2/data/shrink" && cluster_agree
+'
+
+test_expect_success 'the files shrink to less than twice the live data, beside a writer, and then there is nothing to do' '
+	echo "UPDATE tick SET n = n + 1;" >tick.sql && test_start writer ddb-bench sql --clients 2 --operations 600 tick.sql &&
+	ddb-node shrink -q --gain 0 >out 2>err && test_cmp /dev/null out && test_cmp /dev/null err &&
+	for node in 1 2 3; do test "$(state_bytes "$cluster/node-$node")" -lt 2500000 || return; done &&
+	test_stop writer 0 && test "$(answer "SELECT n FROM tick")" = 600 &&
+	test "$(answer "SELECT count(*), sum(length(pad)) FROM event")" = "1200	1200000" &&
+	ddb-node shrink >plan && test "$(field node plan keep <plan | wc -l)" = 3 &&
+	cluster_down && ddb-node check "$cluster"/node-*/data
+'
+
+test_expect_success 'a database of one process removes its old versions, and shrinks' '
+	ddb-route --data alone -c "$events" && ddb-route --data alone -c "DELETE FROM event WHERE id > 1200" &&
+	report --data alone && near "$(of event old)" 11700000 && before=$(state_bytes alone/node-1) && test "$before" -gt 12000000 &&
+	cluster=$trash/alone && cluster_up && ddb-oracle put config/collect_age 5 >/dev/null && cluster_down &&
+	has_shrunk() { ddb-node shrink --data alone && test "$(state_bytes alone/node-1)" -lt 2500000; } && test_within 60 has_shrunk &&
+	test "$(answer "SELECT count(*) FROM event WHERE kind = 7" --data alone)" = 12 &&
+	test_expect_code 1 ddb-node shrink --data nothing 2>err && grep "there is no database in nothing" err && test ! -e nothing
+'
+
+test_done
