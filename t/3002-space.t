@@ -26,7 +26,7 @@ near() {
 }
 
 collected() {
-	report && test "$(of "$1" old)" = 0
+	report --by table && test "$(of "$1" old)" = 0
 }
 
 state_bytes() {

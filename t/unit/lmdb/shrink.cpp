@@ -39,7 +39,7 @@ class WatchedFiles final : public env::FileSystem {
   Result<void> sync_directory(const std::string& path) override {
     if (!path.ends_with("/state")) return {};
     fs::remove_all(durable_);
-    fs::copy(path, durable_, fs::copy_options::recursive | fs::copy_options::create_hard_links);
+    std::filesystem::copy(path, durable_, fs::copy_options::recursive | fs::copy_options::create_hard_links);
     return told({});
   }
   Result<std::unique_ptr<env::DirectoryLock>> lock(const std::string& directory) override { return real_.lock(directory); }
@@ -135,12 +135,12 @@ void check_stopped_now(const ShrinkingStore& live, unsigned lost) {
   CAPTURE(lost);
   const std::string image = live.scratch.path() + "/image";
   fs::remove_all(image);
-  fs::copy(live.directory, image, fs::copy_options::recursive);
+  std::filesystem::copy(live.directory, image, fs::copy_options::recursive);
   unsigned bit = 1;
   for (const std::string name : {"/data.mdb", "/sums", "/lock.mdb"}) {
     if ((lost & std::exchange(bit, bit * 2)) == 0) continue;
     fs::remove(image + "/state" + name);
-    if (fs::exists(live.durable + name)) fs::copy(live.durable + name, image + "/state" + name);
+    if (fs::exists(live.durable + name)) std::filesystem::copy(live.durable + name, image + "/state" + name);
   }
   if (lost != 0 && fs::exists(image + "/shrink")) std::ofstream{image + "/shrink/data.mdb"} << "torn";
   auto opened = lmdb::Engine::open(image, shrinking_options());
