@@ -42,7 +42,9 @@ void Optimizer::update_statistics(optimize::PlanVariants& variants, const Run& r
   if (!tables_.mechanisms().has(Mechanism::statistics) || !(variants.needs_statistics() || run.explains)) return;
   optimize::StatisticsByTable current;
   bool any_large = false;
+  const bool are_small = !run.explains && statistics_.presumes_small(variants.tables());
   for (const Table* table : variants.tables()) {
+    if (are_small) break;
     auto sampled = statistics_.of(*table, run.interrupted);
     const auto own = std::ranges::find(changed_, table->id, &Changed::table);
     // A sample knows nothing of a table that the open transaction has filled.

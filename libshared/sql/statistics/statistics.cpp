@@ -14,6 +14,7 @@ namespace {
 constexpr Duration sample_wait_max = std::chrono::seconds{1};
 constexpr Duration sample_wait_step = std::chrono::microseconds{250};
 constexpr Duration statistics_poll = std::chrono::seconds{5};  // for other gateways' changes of a table that is in use
+constexpr Duration statistics_poll_on_demand = std::chrono::minutes{1};
 constexpr Duration refresh_rest_min = std::chrono::seconds{1};
 constexpr int refresh_rest_factor = 50;  // a table is sampled for 2 percent of the time at most
 constexpr int refresh_jobs_max = 2;      // that tick() starts
@@ -56,18 +57,72 @@ void Statistics::note_changes(uint64_t table, uint64_t rows) {
   if (entry.busy) entry.wait_until = env_.now() + sample_wait_max;
 }
 
+bool Statistics::presumes_small(std::span<const Table* const> tables) {
+  if (!is_on_demand_) return false;
+  if (!has_read_stored_.exchange(true)) read_stored();
+  const std::lock_guard lock{mutex_};
+  presumed_.clear();
+  bool are_small = true;
+  for (const Table* table : tables) {
+    presumed_.push_back(table->id);
+    if (may_be_large(*table)) are_small = false;
+  }
+  return are_small;
+}
+
+void Statistics::read_stored() {
+  auto stored = StoredStatistics::list(env_.meta);
+  const std::lock_guard lock{mutex_};
+  if (stored) stored_ = *std::move(stored);
+}
+
+/// Adopts what was stored of the table. If that is stale, of() takes a new sample.
+bool Statistics::may_be_large(const Table& table) {
+  Entry& entry = entries_[table.id];
+  if (const auto stored = stored_.extract(table.id); stored && !entry.statistics && !entry.busy) {
+    const auto& [head, data] = stored.mapped();
+    entry.statistics = StoredStatistics::decode_data(data);
+    if (entry.statistics) entry.head = head;
+    entry.version = table.version;
+    entry.urgent =
+        !entry.statistics || head.shape != sampled_shape(table) || head.changes + entry.changes >= head.stale_changes();
+    entry.rests_until = env_.now();
+  }
+  return entry.head.rows >= TableStatistics::large_rows || entry.head.changes + entry.changes >= entry.head.stale_changes();
+}
+
+void Statistics::note_examined(uint64_t rows, const std::atomic<bool>& interrupted) {
+  std::unique_lock lock{mutex_};
+  if (rows < TableStatistics::large_rows) return presumed_.clear();
+  std::vector<uint64_t> doubted = std::exchange(presumed_, {});
+  const Instant now = env_.now();
+  std::erase_if(doubted, [&](uint64_t id) {
+    Entry& entry = entries_[id];
+    if (entry.checked && now - *entry.checked < statistics_poll) return true;
+    entry.checked = now;
+    entry.urgent = true;
+    return false;
+  });
+  lock.unlock();
+  const auto schema = env_.schema();
+  for (const uint64_t id : doubted)
+    if (const auto table = schema->tables.find(id); table != schema->tables.end()) (void)of(table->second, &interrupted);
+}
+
+Duration Statistics::poll_interval() const { return is_on_demand_ ? statistics_poll_on_demand : statistics_poll; }
+
 void Statistics::tick() {
   if (!env_.spawn || closing_ || jobs_ >= refresh_jobs_max) return;
   const auto schema = env_.schema();
   const Instant now = env_.now();
   std::unique_lock lock{mutex_};
   std::erase_if(entries_, [&](const auto& item) { return !item.second.busy && !schema->tables.contains(item.first); });
-  const auto due = [](const auto& item) {
+  const auto due = [this](const auto& item) {
     const Entry& entry = item.second;
     if (entry.busy) return Instant::max();
     if (entry.changes >= entry.head.stale_changes()) return entry.rests_until;
     // Each report is a write of the oracle's log, and every gateway makes its own.
-    return entry.used || entry.changes >= reported_changes(entry.head) ? entry.rests_until + statistics_poll : Instant::max();
+    return entry.used || entry.changes >= reported_changes(entry.head) ? entry.rests_until + poll_interval() : Instant::max();
   };
   const auto first = std::ranges::min_element(entries_, {}, due);
   if (first == entries_.end() || due(*first) > now) return;
@@ -173,7 +228,7 @@ Result<void> Statistics::analyze(uint64_t table, const std::atomic<bool>& interr
   const StatisticsHead head{.taken = *began, .rows = statistics->rows, .shape = sampled_shape(found->second)};
   publish(table, head, statistics);
   release_waiters(table);
-  return head.rows >= TableStatistics::large_rows ? stored.write(head, *statistics) : stored.erase();
+  return head.rows >= TableStatistics::large_rows || is_on_demand_ ? stored.write(head, *statistics) : stored.erase();
 }
 
 void Statistics::publish(uint64_t table, const StatisticsHead& head, std::shared_ptr<const TableStatistics> statistics) {

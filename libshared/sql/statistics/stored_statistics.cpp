@@ -1,6 +1,7 @@
 #include "sql/statistics/stored_statistics.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "codec/archive.hpp"
 
@@ -8,7 +9,9 @@ namespace ddb::sql {
 
 namespace {
 
-Bytes statistics_key(uint64_t table, const char* part) { return "statistics/" + std::to_string(table) + '/' + part; }
+constexpr BytesView statistics_prefix = "statistics/";
+
+Bytes statistics_key(uint64_t table, const char* part) { return Bytes{statistics_prefix} + std::to_string(table) + '/' + part; }
 
 env::MetaOp put_statistics(uint64_t table, const char* part, Bytes value) {
   return {statistics_key(table, part), std::move(value), {}, {}};
@@ -23,6 +26,25 @@ env::MetaOp StoredStatistics::erasure(uint64_t table) {
   return {prefix, std::nullopt, prefix_end(prefix), {}};
 }
 
+Result<std::map<uint64_t, StoredStatistics::Listed>> StoredStatistics::list(env::Meta& meta) {
+  auto range = meta.range(statistics_prefix, prefix_end(statistics_prefix));
+  if (!range) return std::unexpected(range.error());
+  std::map<uint64_t, Listed> all;
+  for (auto& entry : range->entries) {
+    uint64_t table = 0;
+    std::from_chars(entry.key.data() + statistics_prefix.size(), entry.key.data() + entry.key.size(), table);
+    if (entry.key == statistics_key(table, "data")) all[table].data = std::move(entry.value);
+    if (entry.key == statistics_key(table, "head"))
+      all[table].head = codec::decode<StatisticsHead>(entry.value).value_or(StatisticsHead{});
+  }
+  return all;
+}
+
+std::shared_ptr<const TableStatistics> StoredStatistics::decode_data(BytesView data) {
+  auto decoded = codec::decode<TableStatistics>(data);
+  return decoded ? std::make_shared<const TableStatistics>(*std::move(decoded)) : nullptr;
+}
+
 Result<StatisticsHead> StoredStatistics::read_head() {
   const auto range = meta_.range(statistics_key(table_, "head"), {});
   if (!range) return std::unexpected(range.error());
@@ -34,9 +56,7 @@ Result<StatisticsHead> StoredStatistics::read_head() {
 Result<std::shared_ptr<const TableStatistics>> StoredStatistics::read_data() {
   const auto range = meta_.range(statistics_key(table_, "data"), {});
   if (!range) return std::unexpected(range.error());
-  if (range->entries.empty()) return nullptr;
-  auto data = codec::decode<TableStatistics>(range->entries.front().value);
-  return data ? std::make_shared<const TableStatistics>(*std::move(data)) : nullptr;
+  return range->entries.empty() ? nullptr : decode_data(range->entries.front().value);
 }
 
 Result<bool> StoredStatistics::replace_head(const StatisticsHead& head) {

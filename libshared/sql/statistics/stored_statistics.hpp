@@ -4,6 +4,7 @@
 //   statistics/<table id>/data   TableStatistics
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "env/meta.hpp"
@@ -34,6 +35,15 @@ class StoredStatistics {
   StoredStatistics(env::Meta& meta, uint64_t table) : meta_{meta}, table_{table} {}
 
   static env::MetaOp erasure(uint64_t table);
+
+  struct Listed {
+    StatisticsHead head;
+    Bytes data;  // not decoded, because few of them will be needed
+  };
+  /// Of all tables, by id, in one request.
+  static Result<std::map<uint64_t, Listed>> list(env::Meta& meta);
+  /// nullptr: it cannot be decoded.
+  static std::shared_ptr<const TableStatistics> decode_data(BytesView data);
 
   Result<StatisticsHead> read_head();
   /// nullptr: there are none.
