@@ -1,5 +1,8 @@
 // A query that waits between its rows until they are asked for.
+#include <sqlite3.h>
+
 #include "sql/executor.hpp"
+#include "sql/executor_frame.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::sql {
@@ -36,7 +39,11 @@ SqlResult<void> Executor::go_on(bool all) {
     return std::unexpected(refused);
   }
   uint64_t given = 0;
-  const auto ended = give_rows(waiting_->plan->main, *rows, given, rows.get());
+  const auto ended = [&, plan = waiting_->plan] {  // functions of a program may run queries meanwhile
+    const Restore running{running_, sqlite3_sql(plan->main.get())};
+    const Restore is_running{plan->is_running, true};
+    return give_rows(plan->main, *rows, given, rows.get());
+  }();
   judged_ = {};
   if (ended && !*ended) return idle_ = true, SqlResult<void>{};
   stop_waiting(ended ? nullptr : &ended.error());

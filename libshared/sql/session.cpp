@@ -159,6 +159,7 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
       if (executor.transaction_lost()) close();
       return deliver(std::move(outcome), delivery);
     }
+    if (executor.waits()) return deliver(std::move(outcome), delivery);
     if (outcome) return executor.rollback(), deliver(std::move(outcome), delivery);
     const Error& why = outcome.error().error;
     // Another gateway's row may have brought the very rowid that was drawn here.
@@ -181,6 +182,7 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
   if (!begun) return std::unexpected(to_sql_error(begun.error()));
   const Executor::Counters before = executor.counters;
   auto outcome = executor.run(request, delivery, false);
+  if (executor.waits()) return outcome;
   if (auto fired = outcome && !opened_within ? executor.run_deferred_triggers() : SqlResult<void>{}; !fired) return std::unexpected(fired.error());
   if (!opened_within && (outcome || executor.kept_changes())) {
     bool still_open = false;
@@ -213,8 +215,10 @@ Result<std::unique_ptr<Session>> Session::open(env::Kv& kv, Catalog& catalog, co
 
 /// An error is told to the rows. What ends the transaction is told to whoever wants to go on with it, too.
 SqlResult<void> Session::Impl::go_on(bool all) {
+  if (!executor.waits() || executor.is_running()) return {};  // or a function of that query asks
   auto done = executor.go_on(all);
-  if (done || !worth_restarting(done.error().error) || as_of) return {};
+  if (!open && !executor.waits()) executor.rollback();
+  if (done || !worth_restarting(done.error().error) || as_of || !open) return {};
   close();
   done.error().error.hint = "restart the transaction";
   lost = done.error();
@@ -225,8 +229,8 @@ SqlResult<void> Session::start_query(std::string_view sql, std::span<const Param
                                      const std::shared_ptr<PausingRows>& rows) {
   if (auto settled = impl_->settle(); !settled) return settled;
   Executor& executor = impl_->executor;
-  if (!impl_->open || executor.is_running()) rows->take_all();
   if (executor.is_running()) {
+    rows->take_all();
     const auto done = execute(sql, parameters, *rows);
     return done ? (rows->end(nullptr), SqlResult<void>{}) : std::unexpected(done.error());
   }

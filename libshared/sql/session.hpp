@@ -99,8 +99,8 @@ class Session {
 
   /// Runs exactly one statement, with or without its semicolon (split_statements cuts a script).
   virtual SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
-  /// Runs a query until `rows` has enough. In a transaction the others come by go_on(), or all at once before anything else is done with
-  /// the session; outside of one they do not wait.
+  /// Runs a query until `rows` has enough. The others come by go_on(), or all at once before anything else is done with the session.
+  /// Outside a transaction the query has its own until it ends.
   SqlResult<void> start_query(std::string_view sql, std::span<const Parameter> parameters, const std::shared_ptr<PausingRows>& rows);
   /// Until it has enough again: of the query that was started last, if it waits.
   void go_on();

@@ -170,6 +170,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
     if (changes) return execute_change(statement.sql(), parameters, rows);
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
+      if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction
       if (auto started = connection_->start_query(statement.sql(), parameters, owned); !started)
         return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
