@@ -29,7 +29,14 @@ test_expect_success 'seeded calls of the C interface end as on a file' '
 '
 
 test_expect_success 'opening and a query take few messages' '
-	sqlite3 counted.db VACUUM && ddb-sqlite adopt counted.db && ddb-sqlite run -- $python "$top/t/sqlite/messages.py" counted.db
+	sqlite3 counted.db "CREATE TABLE large (id INTEGER PRIMARY KEY, n UNIQUE); INSERT INTO large SELECT value, value FROM generate_series(1, 1500)" &&
+	ddb-sqlite adopt counted.db && ddb-oracle get --prefix database/ | grep -aq /statistics/ &&
+	ddb-sqlite run -- $python "$top/t/sqlite/messages.py" counted.db
+'
+
+test_expect_success 'rows stream as from a file' '
+	sqlite3 streams.db "PRAGMA journal_mode = WAL" && cp streams.db streams_file.db && $python "$top/t/sqlite/streams.py" streams_file.db &&
+	ddb-sqlite adopt streams.db && ddb-sqlite run -- $python "$top/t/sqlite/streams.py" streams.db
 '
 
 test_expect_success 'writers take turns' '
@@ -222,6 +229,14 @@ test_expect_success 'a slow node is no busy row to a program without a busy time
 	node=$(cluster_pid node-1) && ask promised.db "CREATE TABLE slow (id INTEGER PRIMARY KEY, n); INSERT INTO slow VALUES (1, 0)" &&
 	ask promised.db "SELECT n FROM slow" ".shell kill -STOP $node; (sleep 0.5; kill -CONT $node) &" "UPDATE slow SET n = n + 1 WHERE id = 1" &&
 	test "$(ask promised.db "SELECT n FROM slow")" = 1
+'
+
+test_expect_success 'a writer whose lock is lost with its node fails rather than overwrite the next one' '
+	ask app.db "REPLACE INTO account VALUES (1, 1)" && mkfifo commands && test_start holder sh -c "exec ddb-sqlite run -- sqlite3 app.db <commands" &&
+	exec 9>commands && echo "BEGIN IMMEDIATE; UPDATE account SET n = n + 1 RETURNING n;" >&9 && test_within 30 grep -x 2 holder.out &&
+	cluster_kill node-1 && cluster_up -n 1 -m 1 9>&- && ask -cmd ".timeout 60000" app.db "UPDATE account SET n = n + 10" &&
+	echo "COMMIT;" >&9 && exec 9>&- && { wait "$(cat holder.pid)"; rm holder.pid; } && grep "database is locked" holder.err &&
+	test "$(ask app.db "SELECT n FROM account")" = 11
 '
 
 # The node stands still, so the first one cannot finish.

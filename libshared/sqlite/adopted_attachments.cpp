@@ -171,6 +171,12 @@ sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection
   return ready && connection.in_transaction() && !connection.modules.are_at_work() ? run_attached(attachment, "BEGIN") : ready;
 }
 
+sql::SqlResult<void> AdoptedAttachments::prepare_commit() const {
+  for (const auto& [name, one] : all_)
+    if (auto prepared = one.connection->prepare_commit(); !prepared) return prepared;
+  return {};
+}
+
 sql::SqlResult<void> AdoptedAttachments::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const {
   using enum sql::StatementKind;
   sql::SqlResult<void> all;

@@ -32,6 +32,8 @@ class AdoptedAttachments {
   /// Has the statement run by the connection of `database`, which has all the tables that it names. Errors: those of preparing it there.
   static sql::SqlResult<void> route(Statement& statement, const sql::ParsedStatement& parsed, const std::string& database);
 
+  /// Before the connection commits, as Connection::prepare_commit(). After an error the transaction is still open.
+  sql::SqlResult<void> prepare_commit() const;
   /// As AttachedDatabases::follow(). An error of a BEGIN has rolled the connection's own transaction back.
   sql::SqlResult<void> follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const;
   /// Before an attachment runs a statement: it gets the connection's settings, and joins its transaction.

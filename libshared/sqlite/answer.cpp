@@ -96,15 +96,20 @@ bool Answer::begins_like(const Answer& other, size_t rows) const {
   return true;
 }
 
-void Answer::clear() {
-  columns_.clear();
-  newest_.first_row = newest_bytes_ = 0;
+void Answer::drop_rows() {
+  newest_.first_row = rows_;
+  newest_bytes_ = 0;
   newest_.values.clear();
   read_ = {};
   file_.reset();
   first_rows_.clear();
+}
+
+void Answer::clear() {
+  columns_.clear();
   rows_ = 0;
   digest_ = 0;
+  drop_rows();
 }
 
 }  // namespace ddb::sqlite

@@ -10,6 +10,8 @@
 
 namespace ddb::sqlite {
 
+class OpenQuery;
+
 /// Memory holds two blocks of rows at most: the newest, and the one that is being read. The others are in a temporary file.
 class Answer final : public sql::RowSink {
  public:
@@ -19,11 +21,15 @@ class Answer final : public sql::RowSink {
   /// Errors: as RowFile.
   Result<void> row(std::span<const sql::ValueView> values) override;
   void clear();
+  /// Frees the rows so far. They still count, also for the digest.
+  void drop_rows();
   /// One row of one column.
   void set(const std::string& name, const sql::ValueView& value);
 
   const std::vector<sql::ColumnInfo>& columns() const { return columns_; }
   size_t rows() const { return rows_; }
+  /// That the newest block takes in memory.
+  size_t bytes() const { return newest_bytes_; }
   /// Brings a row into memory, if there is such a row. Errors: as RowFile.
   Result<void> reach(size_t row) const;
   /// Of the row that was reached last, or any row of an answer below `block_bytes`.
@@ -35,6 +41,9 @@ class Answer final : public sql::RowSink {
   bool begins_like(const Answer& other, size_t rows) const;
   /// Of all that a program can tell: two answers with the same one are the same.
   uint64_t digest() const { return digest_; }
+
+  /// Set before a query runs, by a caller that asks for further rows; nullptr: all rows come at once.
+  std::shared_ptr<OpenQuery> query;
 
  private:
   struct Block {

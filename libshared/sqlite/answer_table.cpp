@@ -27,6 +27,7 @@ struct Cursor : sqlite3_vtab_cursor {
 };
 
 Cursor& of(sqlite3_vtab_cursor* cursor) { return *static_cast<Cursor*>(cursor); }
+Connection& connection_of(sqlite3_vtab_cursor* cursor) { return *static_cast<Table*>(cursor->pVtab)->connection; }
 
 template <size_t columns>
 int connect(sqlite3* outer, void* connection, int, const char* const*, sqlite3_vtab** table, char**) {
@@ -62,6 +63,7 @@ int open_cursor(sqlite3_vtab*, sqlite3_vtab_cursor** cursor) {
 }
 
 int close_cursor(sqlite3_vtab_cursor* cursor) {
+  connection_of(cursor).open_queries.end(of(cursor).answer);
   delete static_cast<Cursor*>(cursor);
   return SQLITE_OK;
 }
@@ -98,7 +100,8 @@ sql::SqlResult<sql::StatementResult> run(Statement& statement, Answer& answer) {
 
 int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** values) {
   Cursor& cursor = of(where);
-  Connection& connection = *static_cast<Table*>(where->pVtab)->connection;
+  Connection& connection = connection_of(where);
+  connection.open_queries.end(cursor.answer);
   cursor.answer.clear();
   cursor.row = 0;
   Statement* const statement = connection.find(sqlite3_value_int64(values[0]));
@@ -106,6 +109,7 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
   if (const auto denied = judge_again(*statement)) return tell(where->pVtab, *denied);
   if (statement->ignored) return SQLITE_OK;
   cursor.change = statement->writes ? statement : nullptr;
+  connection.open_queries.offer(*statement, cursor.answer);
   const auto result = run(*statement, cursor.answer);
   if (!result) return tell(where->pVtab, connection.trouble(result.error()));
   auto& columns = statement->about.columns;
@@ -124,9 +128,9 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
 int next(sqlite3_vtab_cursor* where) {
   Cursor& cursor = of(where);
   ++cursor.row;
-  if (cursor.change == nullptr) return reach_row(cursor);
-  Connection& connection = cursor.change->connection;
-  const auto advanced = connection.open_changes.advance(*cursor.change, cursor.row);
+  Connection& connection = connection_of(where);
+  const auto advanced = cursor.change != nullptr ? connection.open_changes.advance(*cursor.change, cursor.row)
+                                                 : connection.open_queries.advance(cursor.answer, cursor.row);
   return advanced ? reach_row(cursor) : tell(where->pVtab, connection.trouble(advanced.error()));
 }
 

@@ -2,6 +2,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
+#include "sqlite/endless_queries.hpp"
 #include "sqlite/expanded.hpp"
 #include "sqlite/mirror.hpp"
 #include "sqlite/utf16.hpp"
@@ -59,7 +60,8 @@ int sqlite3_step(sqlite3_stmt* stmt) {
   Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
   if (connection == nullptr) return own.sqlite3_step(stmt);
   const bool of_attached = connection->beside.is_used() && !connection->modules.are_at_work();
-  const ReentrancyGuard inside;
+  // A generator reads no schema, so the calls that come back are those of the program's functions.
+  const ReentrancyGuard inside{of_attached || connection->modules.are_at_work() || !begins_like_generator(own.sqlite3_sql(stmt))};
   return of_attached ? connection->step_attached(stmt) : own.sqlite3_step(stmt);
 }
 

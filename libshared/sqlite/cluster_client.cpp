@@ -10,6 +10,7 @@
 #include "cli/settings.hpp"
 #include "gateway/database_lock.hpp"
 #include "net/keys.hpp"
+#include "sql/statistics/statistics.hpp"
 
 namespace ddb::sqlite {
 
@@ -104,6 +105,7 @@ Result<Seat> ClusterClient::open(const std::string& database, sql::SessionOption
     opened.error().message = "no answer from the cluster of " + oracles_ + ": " + opened.error().message;
   if (!opened) return std::unexpected(opened.error());
   seat.database = *std::move(opened);
+  seat.database->catalog().statistics().sample_on_demand();
   auto session = gateway_.session_in(*seat.database, *seat.kv, std::move(options));
   if (!session) return std::unexpected(session.error());
   seat.session = *std::move(session);
@@ -138,12 +140,12 @@ Result<std::shared_ptr<gateway::OpenDatabase>> ClusterClient::main() {
 Result<Writers> ClusterClient::writers(const Seat& seat) {
   SharedDatabase& shared = *seat.shared;
   if (shared.writers) return *shared.writers;
-  const auto stored = read_writers(seat.database->meta());
+  const auto stored = gateway::read_writers(seat.database->meta());
   if (!stored) return std::unexpected(stored.error());
   if (shared.writers) return *shared.writers;  // another thread was faster
   shared.writers = stored->writers;
-  seat.database->watch(writers_key, stored->read_at.next(), [weak = std::weak_ptr{seat.shared}](BytesView value) {
-    if (const auto watched = weak.lock()) watched->writers = decode_writers(value);
+  seat.database->watch(gateway::writers_key, stored->read_at.next(), [weak = std::weak_ptr{seat.shared}](BytesView value) {
+    if (const auto watched = weak.lock()) watched->writers = gateway::decode_writers(value);
   });
   return stored->writers;
 }

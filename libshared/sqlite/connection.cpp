@@ -245,7 +245,10 @@ Trouble Connection::enter(const Stub& stub) {
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
-  seat_.kv->on_commit = [this](Timestamp at) { data_version_.note_own_commit(at); };
+  seat_.kv->on_commit = [this](Timestamp at) {
+    has_committed_ = true;
+    data_version_.note_own_commit(at);
+  };
   write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
   BoundPointers::add_function(inner_);
   sql::register_list_table(inner_, "pragma_data_version", "data_version",
@@ -282,6 +285,7 @@ bool Connection::leave() {
   if (!home_ || home_->is_inherited()) return true;
   const LoopGuard loop_lock{home_->loop_lock()};
   if (busy_) return false;
+  open_queries.end_all();
   seat_.session.reset();
   write_lock_.reset();
   seat_.database.reset();
@@ -310,6 +314,10 @@ Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Param
   const Guard guard{outer_};
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
   open_changes.settle();
+  if (!beside.adopted().empty() && in_transaction_ && functions_running == 0 &&
+      savepoints_.commits(sql::parse_statement(sql).head)) {
+    if (const auto prepared = beside.adopted().prepare_commit(); !prepared) return std::unexpected(prepared.error());
+  }
   Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
   if (!result && modules.proxies.wants_table() && functions_running == 0) history_.forget_last();
   if (modules.proxies.connect_wanted(*this, !result)) return run(sql, parameters, answer);

@@ -18,6 +18,7 @@
 #include "sqlite/attached_databases.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/cluster_client.hpp"
+#include "sqlite/counter_marks.hpp"
 #include "sqlite/data_version.hpp"
 #include "sqlite/dumped_tables.hpp"
 #include "sqlite/effect.hpp"
@@ -28,6 +29,7 @@
 #include "sqlite/mirror.hpp"
 #include "sqlite/modules.hpp"
 #include "sqlite/open_changes.hpp"
+#include "sqlite/open_queries.hpp"
 #include "sqlite/pointers.hpp"
 #include "sqlite/reentrancy_guard.hpp"
 #include "sqlite/row_log.hpp"
@@ -58,6 +60,8 @@ struct Statement {
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
   BoundPointers pointers{};
+  std::string rewritten{};    // what the session runs; empty: `sql`
+  bool is_recursive = false;  // as may_be_endless() says of its own text
 };
 
 /// When the program is willing to wait for others.
@@ -156,6 +160,10 @@ class Connection {
   sql::SqlResult<sql::StatementResult> run_as_one(bool writes, const std::function<sql::SqlResult<sql::StatementResult>()>& body);
   /// `body` writes in the open transaction, which cannot be repeated after a conflict from then on.
   sql::SqlResult<void> run_unrepeatable(const std::function<Result<void>(sql::Session&)>& body);
+  /// `body` makes a transaction of its own in the session, under the write lock.
+  sql::SqlResult<void> run_locked(const std::function<Result<void>(sql::Session&)>& body);
+  /// Of an attached database, before the main one commits: afterwards only a failure, or a writer without the lock, keeps it from committing.
+  sql::SqlResult<void> prepare_commit();
   /// The schema as far as it is known here, with all that is committed about this statement. nullptr: there is no session.
   std::shared_ptr<const sql::Schema> schema_for(std::string_view sql);
   /// The schema that the next statement will see.
@@ -215,6 +223,7 @@ class Connection {
   DumpedTables dumped;
   Interrupts interrupts;
   OpenChanges open_changes{*this};
+  OpenQueries open_queries{*this};
   StatementCache spares;
   std::set<std::string> function_names;  // of the program, in lower case
   int functions_running = 0;             // of the program, called by the session
@@ -230,6 +239,7 @@ class Connection {
 
  private:
   friend class KeepsCounts;
+  friend class OpenQueries;
   Connection(std::string path, sqlite3* outer);
   Trouble enter(const Stub& stub);
   static int hand_over(std::unique_ptr<Connection> made, const Trouble& trouble);
@@ -271,6 +281,8 @@ class Connection {
   sql::SqlResult<void> take_write_lock(Duration wait);
   void break_transaction();
   void end_statement(Effect effect, const Answer& answer);
+  /// With the loop lock: the query that waits in the session computes its next rows, or all.
+  void go_on(OpenQuery& query, bool all);
   sql::SqlResult<void> resume();
   Ran give_up(std::string_view sql);
   Duration patience_left(Instant began) const;
@@ -289,7 +301,8 @@ class Connection {
   sqlite3* inner_ = nullptr;
   std::string unopened_;  // why there is no session
   std::shared_ptr<ClusterClient> home_;
-  RowLog rows_;  // outlives the session
+  CounterMarks counters_;
+  RowLog rows_{counters_};  // outlives the session
   Seat seat_;
   bool busy_ = false;  // with the loop lock: a statement runs
   History history_;
@@ -304,6 +317,8 @@ class Connection {
   /// The committed schema before the transaction's first definition; nullptr: it has none.
   std::shared_ptr<const sql::Schema> before_definitions_;
   Savepoints savepoints_;
+  bool has_committed_ = false;  // the running statement
+  uint64_t rows_examined_ = 0;  // by earlier statements
   DataVersion data_version_;
   bool steps_attached_ = false;
   std::pair<std::shared_ptr<const sql::Schema>, bool> judged_under_;  // with foreign keys
@@ -370,6 +385,7 @@ auto Connection::use(Body body, As as) -> decltype(body()) {
   if (!seat_.session) return no("the program is ending", "");
   if (busy_) return no("this connection is running a statement", "use another connection in the callback");
   busy_ = true;
+  open_queries.free_session();
   auto done = body();
   busy_ = false;
   return done;

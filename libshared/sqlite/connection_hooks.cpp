@@ -45,7 +45,7 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
   (void)with_inner([&](sqlite3*) { writes = is_write(effect_here(sql)) && head.kind != sql::StatementKind::begin; });
   // A change outside of a transaction gets one, so that the program is asked between the change and its commit.
   const bool alone = !open && writes && hooks.commit.hook != nullptr;
-  const bool ends = open && (head.kind == sql::StatementKind::commit || savepoints_.commits(head));
+  const bool ends = open && savepoints_.commits(head);
   Ran result = alone ? unhooked("BEGIN") : Ran{};
   if (result && !ends) result = run_reported(sql, parameters, answer);
   const bool keeps_rows = !result && changes_rows(head.kind) && keeps_changes(sql, result.error(), changes_);

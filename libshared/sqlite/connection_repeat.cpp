@@ -1,8 +1,10 @@
 // Runs a statement in the session: waits for others as long as the program wants to, and repeats a transaction that they have disturbed.
 #include <algorithm>
+#include <utility>
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/statistics/statistics.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
@@ -70,8 +72,12 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
     if (!open_changes.is_stepping()) interrupts.forget();
     write_lock_->begin_statement();
     const Request request{sql, parameters, effect_here(sql)};
+    has_committed_ = false;
     Ran result = run_patiently(request, answer);
     take_counts(request, result);
+    const bool is_undone = result ? result->kind == sql::StatementKind::rollback : result.error().sqlstate.starts_with("23");
+    const bool is_alone = write_lock_->is_held() && seat_.shared->holder == write_lock_.get();
+    if (is_alone && !in_transaction_ && is_undone && !has_committed_) counters_.go_back(seat_.database->catalog());
     end_statement(request.effect, answer);
     return result;
   };
@@ -95,6 +101,54 @@ void Connection::end_statement(Effect effect, const Answer& answer) {
     keeps_lock_ = false;
   }
   rows_.keep_rowids(in_transaction_);
+  if (answer.query && answer.query->waits()) return;
+  kv.prefetch.reset();
+  const uint64_t examined = seat_.session->rows_examined();
+  seat_.database->catalog().statistics().note_examined(examined - std::exchange(rows_examined_, examined), interrupts.asked());
+}
+
+void Connection::go_on(OpenQuery& query, bool all) {
+  write_lock_->begin_statement();
+  {
+    const ValueLimits limited{inner_, limits};
+    query.fetch(all);
+  }
+  if (failed_within) query.fail(*std::exchange(failed_within, std::nullopt));
+  if (in_transaction_) history_.follow(query.answer());
+  if (in_transaction_ && query.error() && (is_passing(*query.error()) || !seat_.session->in_transaction())) break_transaction();
+  end_statement(Effect::queries, query.answer());
+}
+
+sql::SqlResult<void> Connection::run_locked(const std::function<Result<void>(sql::Session&)>& body) {
+  const Guard guard{outer_};
+  const auto locked_body = [&]() -> sql::SqlResult<void> {
+    interrupts.forget();
+    write_lock_->begin_statement();
+    for (Attempts attempts;;) {
+      const auto locked = lock_for({"", {}, Effect::defines}, attempts);
+      if (locked) break;
+      if (!tries_again(locked.error(), attempts)) return std::unexpected(locked.error());
+    }
+    const auto done = body(*seat_.session);
+    end_statement(Effect::defines, {});
+    return done ? sql::SqlResult<void>{} : std::unexpected(sql::to_sql_error(done.error()));
+  };
+  return use(locked_body, [](sql::SqlError error) { return error; });
+}
+
+sql::SqlResult<void> Connection::prepare_commit() {
+  if (state_ != SQLITE_TXN_WRITE) return {};
+  const Guard guard{outer_};
+  const auto body = [&]() -> sql::SqlResult<void> {
+    write_lock_->begin_statement();
+    if (const auto locked = lock_for({"", {}, Effect::none}, {}); !locked) return std::unexpected(locked.error());
+    keeps_lock_ = true;
+    auto ready = resume();
+    if (ready) ready = seat_.session->check_deferred();
+    end_statement(Effect::none, {});
+    return ready;
+  };
+  return use(body, [](sql::SqlError error) { return error; });
 }
 
 Connection::Ran Connection::run_patiently(const Request& request, Answer& answer) {
@@ -159,6 +213,7 @@ sql::SqlResult<void> Connection::take_write_lock(Duration wait) {
     taken = lock.take(wait - WriteLock::least_wait);
   }
   if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
+  counters_.begin_turn(seat_.shared->writers != Writers::concurrent);
   if (is_current || !seat_.kv->snapshot()) return {};
   const bool has_old_schema =
       !before_definitions_ && session.present_schema()->version != seat_.database->catalog().schema()->version;
@@ -183,8 +238,18 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   }
   if (request.effect == Effect::queries && !session.in_transaction())
     seat_.kv->prefetch.emplace(seat_.shared->known_reads, home_->fibers(), digest_of_run(request.sql, request.parameters));
+  // Rows that it locks may have changed, and then the whole query has to run again.
+  if (history_.is_immediate() && seat_.shared->writers == Writers::concurrent && answer.query) answer.query->prefer_all();
+  const bool sets_counters = request.effect == Effect::changes && changes_counters(request.sql);
+  if (sets_counters) counters_.before_change(seat_.database->catalog());
   Ran result = history_.run(session, request.sql, request.parameters, answer);
-  seat_.kv->prefetch.reset();
+  if (sets_counters) counters_.after_change(seat_.database->catalog());
+  if (failed_within && answer.query) answer.query->stop();
+  // Its first rows may have needed no read, and what others commit after its first step is not to be seen.
+  if (answer.query && answer.query->waits() && !seat_.kv->snapshot()) {
+    if (const auto at = session.snapshot(); !at) answer.query->fail(sql::to_sql_error(at.error()));
+  }
+  if (answer.query && answer.query->waits()) open_queries.note_waiting(answer.query);
   only_looks = false;
   // As in SQLite, an INSERT that fails has set it, too.
   const bool has_inserted = result ? changes_rows(result->kind) : !is_passing(result.error());

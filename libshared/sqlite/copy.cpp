@@ -179,10 +179,10 @@ sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_v
 
 Result<void> copy_in(sqlite3* from, Connection& to) {
   if (to.read_only) return std::unexpected(sql::read_only_session().error);
-  return to.with_session([&](sql::Session& session) -> Result<void> {
-    if (session.in_transaction()) return fail(Code::refused, "destination database is in use");
-    return Import{from, session}.run();
-  });
+  to.open_changes.settle();
+  if (to.in_transaction()) return fail(Code::refused, "destination database is in use");
+  const auto copied = to.run_locked([&](sql::Session& session) { return Import{from, session}.run(); });
+  return copied ? Result<void>{} : std::unexpected(copied.error().error);
 }
 
 }  // namespace ddb::sqlite

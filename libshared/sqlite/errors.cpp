@@ -3,6 +3,7 @@
 #include <array>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/reentrancy_guard.hpp"
 
@@ -82,7 +83,10 @@ Trouble trouble_of(const sql::SqlError& error) {
   return {code, in_words(error, code)};
 }
 
-Trouble trouble_of(const Error& error) { return trouble_of(sql::SqlError{error, "", std::nullopt}); }
+Trouble trouble_of(const Error& error) {
+  const bool is_locked = error.code == Code::busy || error.code == Code::conflict;
+  return trouble_of(is_locked ? sql::to_sql_error(error) : sql::SqlError{error, "", std::nullopt});
+}
 
 sql::SqlError to_error(const Trouble& trouble) {
   return {{Code::failed, trouble.message, {}, {}}, std::string{of_sqlite} + std::to_string(trouble.code), std::nullopt};

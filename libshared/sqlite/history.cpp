@@ -7,6 +7,7 @@
 #include "sql/parse/head.hpp"
 #include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
+#include "sqlite/open_query.hpp"
 
 namespace ddb::sqlite {
 
@@ -14,6 +15,7 @@ namespace {
 
 uint64_t digest_of(const sql::SqlResult<sql::StatementResult>& result, const Answer& answer) {
   if (!result) return mix(1, result.error().error.message);
+  if (result->kind == sql::StatementKind::select) return answer.digest();
   // Other statements report the rowid of an earlier INSERT, or of an earlier attempt.
   const bool inserted = result->kind == sql::StatementKind::insert && result->changes > 0;
   const uint64_t rowid = inserted ? std::bit_cast<uint64_t>(result->last_insert_rowid) : 0;
@@ -35,7 +37,7 @@ bool may_commit(std::string_view sql) {
 auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<const sql::Parameter> parameters,
              Answer& answer) {
   if (locks) session.lock_reads();
-  return session.execute(sql, parameters, answer);
+  return answer.query ? answer.query->start(session, sql, parameters) : session.execute(sql, parameters, answer);
 }
 
 }  // namespace
@@ -56,7 +58,14 @@ sql::SqlResult<sql::StatementResult> History::run(sql::Session& session, std::st
   has_last_ = bytes_ <= bytes_max;
   if (has_last_) steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, rowid, digest_of(result, answer)});
   else steps_ = {};
+  if (result && answer.query) follow(answer);
   return result;
+}
+
+void History::follow(const Answer& answer) {
+  if (!has_last_) return;
+  steps_.back().digest = answer.digest();
+  steps_.back().rows = answer.query->is_complete() ? std::nullopt : std::optional{answer.rows()};
 }
 
 sql::SqlResult<bool> History::repeat(sql::Session& session) {
@@ -64,7 +73,9 @@ sql::SqlResult<bool> History::repeat(sql::Session& session) {
   for (const Step& step : steps_) {
     Answer answer;
     session.set_last_insert_rowid(step.last_insert_rowid);
+    if (step.rows) answer.query = std::make_shared<OpenQuery>(answer, OpenQuery::Batch::exactly(*step.rows));
     const auto result = execute(session, immediate_, step.sql, step.parameters, answer);
+    if (step.rows) answer.query->stop();
     if (session.in_transaction() && digest_of(result, answer) == step.digest) continue;
     const bool failed = !result && (!session.in_transaction() || is_passing(result.error()));
     session.rollback();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@ class History {
   /// Runs a statement. If a transaction is open then, remembers it with what it answers, unless that is an error that may pass.
   sql::SqlResult<sql::StatementResult> run(sql::Session& session, std::string_view sql,
                                            std::span<const sql::Parameter> parameters, Answer& answer);
+  /// The query of the last run() has given more rows.
+  void follow(const Answer& answer);
   /// After the session has lost the transaction. True: it is open again, and as far as it was. False: it is not, since the program has
   /// been told something that is no longer so, or too much to be remembered. An error: of the attempt, which may be repeated.
   sql::SqlResult<bool> repeat(sql::Session& session);
@@ -38,6 +41,7 @@ class History {
     std::vector<sql::Parameter> parameters;
     int64_t last_insert_rowid = 0;  // before it
     uint64_t digest = 0;
+    std::optional<size_t> rows{};  // of a query that has not ended: only so many are repeated
   };
   static constexpr size_t bytes_max = 64 << 20;
 

@@ -87,6 +87,13 @@ bool LoopLock::park(const std::shared_ptr<Parking>& parking) {
   return true;
 }
 
+/// Tasks run in order. One that is posted already may post the flush of a socket.
+void LoopLock::flush() {
+  const auto parking = std::make_shared<Parking>();
+  loop_.post([this, parking] { loop_.post([parking] { parking->wake(); }); });
+  (void)park(parking);
+}
+
 void LoopLock::look_after() {
   const ReentrancyGuard inside;
   std::unique_lock lock{mutex_};

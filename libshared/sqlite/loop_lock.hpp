@@ -26,6 +26,9 @@ class LoopLock final : public client::Scheduler {
   /// The caller must hold the lock. Returns false after stop().
   bool park(const std::shared_ptr<Parking>& parking) override;
 
+  /// The same. Sends the messages that are ready, which otherwise leave at the next wait, or when the background thread takes over.
+  void flush();
+
   /// The body of a background thread: runs the loop whenever no other thread has done so for a while, until stop().
   void look_after();
   /// Ends all present and future waits. The caller must hold the lock.

@@ -14,6 +14,7 @@
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/copy.hpp"
+#include "sqlite/endless_queries.hpp"
 #include "sqlite/lone_call.hpp"
 #include "sqlite/module_statements.hpp"
 #include "sqlite/pragmas.hpp"
@@ -108,6 +109,18 @@ bool resets(sqlite3* outer) {
   return on != 0;
 }
 
+/// The session evaluates the condition of an UPDATE or DELETE to find its rows, and again when it changes them, unless that calls random().
+/// A function of the program may be as random. Returns a text that says so; empty: there is no need.
+std::string with_one_evaluation(const Connection& connection, const sql::ParsedStatement& s) {
+  const sql::TokenSpan where = s.head.dml.where;
+  if (s.head.kind != sql::StatementKind::update && s.head.kind != sql::StatementKind::erase) return {};
+  if (!calls_any(s, where, connection.function_names)) return {};
+  sql::Edits edits{s.text};
+  edits.insert(s.tokens[where.first].offset, "(");
+  edits.insert(s.tokens[where.last - 1].end(), ") AND (1 OR random())");
+  return edits.apply();
+}
+
 /// Says what the statement returns, and who runs it.
 sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& parsed) {
   Connection& connection = statement.connection;
@@ -127,6 +140,8 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   statement.about = *std::move(about);
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
+  statement.rewritten = with_one_evaluation(connection, parsed);
+  statement.is_recursive = parsed.head.kind == sql::StatementKind::select && may_be_endless(parsed);
   if (is_lone_call(connection, parsed)) statement.instead = run_lone_call;
   if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;
   if (parsed.head.kind != sql::StatementKind::pragma) return {};
@@ -221,6 +236,9 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
     return std::nullopt;
   }
   if (is_sqlites) return prepare_own(connection, verdict.ignored ? "SELECT 1 WHERE 0" : parsed.text, flags, stmt);
+  if (connection.limits.empty() && connection.hooks.authorizer.authorize == nullptr && is_generator(parsed)) {
+    if (prepare_own(connection, parsed.text, flags, stmt) == SQLITE_OK) return SQLITE_OK;  // or it calls a function of ddb
+  }
   if (!connection.limits.empty()) {
     if (const auto beyond = connection.fitted_mirror().beyond(statement.sql, connection.limits))
       return set_error(connection.outer(), *beyond);

@@ -47,6 +47,7 @@ std::optional<int64_t> RowLog::earlier_rowid(uint64_t table) {
 }
 
 void RowLog::drew_rowid(uint64_t table, int64_t rowid) {
+  counters_.drew(table, rowid);
   if (!keeps_ || rowids_.size() >= rowids_max) return;
   drawn_from_.insert(table);
   rowids_.emplace_back(table, rowid);

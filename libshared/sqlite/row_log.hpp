@@ -10,6 +10,7 @@
 
 #include "sql/parse/answer.hpp"
 #include "sql/write/row_watcher.hpp"
+#include "sqlite/counter_marks.hpp"
 
 struct sqlite3;
 
@@ -29,6 +30,9 @@ struct RowChange {
 class RowLog final : public sql::RowWatcher {
  public:
   enum class Detail : uint8_t { none, rowids, values };
+
+  /// It tells `counters` of drawn rowids.
+  explicit RowLog(CounterMarks& counters) : counters_{counters} {}
 
   /// Before each statement. `inner`: the session's connection.
   void note_changes(sqlite3* inner, Detail detail);
@@ -55,6 +59,7 @@ class RowLog final : public sql::RowWatcher {
   /// Beyond this a transaction draws new rowids when it is repeated.
   static constexpr size_t rowids_max = 1 << 20;
 
+  CounterMarks& counters_;
   sqlite3* inner_ = nullptr;
   Detail detail_ = Detail::none;
   std::vector<RowChange> changes_;

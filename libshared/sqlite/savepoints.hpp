@@ -27,6 +27,7 @@ class Savepoints {
     began_transaction_ = false;
   }
   bool commits(const sql::Head& head) const {
+    if (head.kind == sql::StatementKind::commit) return true;
     return head.kind == sql::StatementKind::release && began_transaction_ && count_through(head.transaction.savepoint) == 1;
   }
 

@@ -9,12 +9,13 @@
 #include <thread>
 
 #include "gateway/open_database.hpp"
+#include "gateway/writers.hpp"
 #include "sqlite/prefetch.hpp"
-#include "sqlite/writers.hpp"
 
 namespace ddb::sqlite {
 
 class WriteLock;
+using gateway::Writers;
 
 /// Needs the loop lock. It outlives the connections, because a web server opens its database again for each page.
 struct SharedDatabase {

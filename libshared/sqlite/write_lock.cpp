@@ -81,7 +81,9 @@ void WriteLock::release() {
 }
 
 void WriteLock::end_transaction() {
+  const bool had_lock = lock_ != nullptr;
   release();
+  if (had_lock) home_.loop_lock().flush();  // the next writer is not to wait while the program computes
   std::set<uint64_t>& known = shared_.begins_readers;
   if (first_query_ != 0 && wanted_to_write_) known.erase(first_query_);
   if (first_query_ != 0 && !wanted_to_write_) {

@@ -42,12 +42,17 @@ def cost(work: Callable[[], object]) -> int:
     return sent() - before
 
 
-def page(sql: str) -> None:
+def page(*queries: str) -> None:
     """What a web server does for each request."""
     db = sqlite3.connect(PATH)
     db.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA foreign_keys = ON")
-    db.execute(sql).fetchall()
+    for sql in queries:
+        db.execute(sql).fetchall()
     db.close()
+
+
+def first_page(*queries: str) -> int:
+    return int(subprocess.check_output([sys.executable, __file__, PATH, "--page", *queries]))
 
 
 class Messages(unittest.TestCase):
@@ -56,7 +61,7 @@ class Messages(unittest.TestCase):
         sqlite3.connect(PATH).executescript(
             """CREATE TABLE item (id INTEGER PRIMARY KEY, name UNIQUE); CREATE TABLE shelf (item, room);
             CREATE TABLE room (id INTEGER PRIMARY KEY, floor); INSERT INTO item VALUES (1, 'lamp'), (2, 'desk');
-            INSERT INTO shelf VALUES (1, 7), (2, 8); INSERT INTO room VALUES (7, 0)"""
+            INSERT INTO shelf VALUES (1, 7), (2, 8); INSERT INTO room VALUES (7, 0); CREATE INDEX by_room ON shelf (room, item)"""
         )
 
     def assert_costs(self, most: int, count: Callable[[], int]) -> None:
@@ -68,7 +73,37 @@ class Messages(unittest.TestCase):
     def test_a_new_process_opens_and_queries(self) -> None:
         """One more gives its lease back when it ends."""
         for sql in "SELECT name FROM item WHERE id = 1", "SELECT * FROM item":
-            self.assert_costs(5, lambda: int(subprocess.check_output([sys.executable, __file__, PATH, "--page", sql])))
+            self.assert_costs(5, lambda: first_page(sql))
+
+    def test_no_table_is_sampled_for_a_page(self) -> None:
+        """One message brings all statistics. The file has had the table `large` since before it was adopted."""
+        queries = [
+            "SELECT id FROM item WHERE name > 'e'",
+            "SELECT id FROM large WHERE n > 1498",
+            "SELECT item FROM shelf WHERE room = 7",
+        ]
+        for count in 1, 2, 3:
+            self.assert_costs(4 + 2 * count, lambda: first_page(*queries[:count]))
+
+    def test_a_database_that_was_closed_opens_as_cheaply(self) -> None:
+        def later() -> int:
+            time.sleep(3.5)
+            return cost(lambda: page(JOIN))
+
+        page(JOIN)
+        self.assert_costs(6, later)
+
+    def test_a_table_that_turns_out_large_is_sampled_for_later_programs(self) -> None:
+        def stored() -> int:
+            return subprocess.check_output(["ddb-oracle", "get", "--prefix", "database/"]).count(b"/statistics/")
+
+        script = "CREATE TABLE grown (a, b); CREATE INDEX by_a ON grown (a); INSERT INTO grown SELECT id, n FROM large"
+        subprocess.run(["sqlite3", PATH, script], check=True)
+        before = stored()
+        first_page("SELECT b FROM grown WHERE a = 5")
+        self.assertEqual(stored(), before)
+        first_page("SELECT a FROM grown WHERE b = 5")
+        self.assertEqual(stored(), before + 2)
 
     def test_a_later_page_pays_for_its_query_alone(self) -> None:
         for sql in (
@@ -91,6 +126,15 @@ class Messages(unittest.TestCase):
                 db.execute("UPDATE room SET floor = ?", (floor,))
                 self.assertEqual(db.execute(JOIN).fetchall(), [(1, "lamp", 1, 7, 7, floor), (2, "desk", 2, room, room, floor)])
 
+    def test_a_commit_gives_the_write_lock_back_before_it_returns(self) -> None:
+        db = sqlite3.connect(PATH, isolation_level=None)
+
+        def total() -> int:
+            db.execute("UPDATE item SET name = name WHERE id = 1")
+            return 1 + cost(lambda: time.sleep(0.1))
+
+        self.assert_costs(1, total)
+
     def test_an_idle_program_only_renews_its_lease(self) -> None:
         db = sqlite3.connect(PATH)
         db.execute("SELECT * FROM item").fetchall()
@@ -98,6 +142,6 @@ class Messages(unittest.TestCase):
 
 
 if sys.argv[1:2] == ["--page"]:
-    print(cost(lambda: page(sys.argv[2])))
+    print(cost(lambda: page(*sys.argv[2:])))
 else:
     unittest.main()

@@ -174,6 +174,50 @@ class Schema(unittest.TestCase):
             SELECT * FROM sqlite_sequence"""
         )
 
+    def test_counters_roll_back(self):
+        self.same(
+            """CREATE TABLE undone (id INTEGER PRIMARY KEY AUTOINCREMENT, n UNIQUE)
+            INSERT INTO undone (n) VALUES (1), (2)
+            BEGIN
+            INSERT INTO undone (n) VALUES (3), (4)
+            ROLLBACK
+            SELECT seq FROM sqlite_sequence WHERE name = 'undone'
+            INSERT INTO undone (n) VALUES (5), (1)
+            INSERT INTO undone (n) VALUES (6) RETURNING id
+            BEGIN
+            UPDATE sqlite_sequence SET seq = 1000 WHERE name = 'undone'
+            INSERT INTO undone (n) VALUES (7) RETURNING id
+            INSERT OR ROLLBACK INTO undone (n) VALUES (1)
+            SELECT seq FROM sqlite_sequence WHERE name = 'undone'
+            INSERT INTO undone (n) VALUES (8) RETURNING id
+            INSERT OR FAIL INTO undone (n) VALUES (9), (1)
+            INSERT INTO undone (n) VALUES (10)
+            SELECT n FROM undone ORDER BY id
+            DROP TABLE undone"""
+        )
+
+    def test_an_attached_file_that_cannot_commit_keeps_the_main_one_from_it(self):
+        self.db.execute("ATTACH ? AS far", (OTHER,))
+        self.memory.execute("ATTACH ':memory:' AS far")
+        self.same(
+            """PRAGMA foreign_keys = ON
+            CREATE TABLE sent (id)
+            CREATE TABLE far.tree (id INTEGER PRIMARY KEY, parent REFERENCES tree DEFERRABLE INITIALLY DEFERRED)
+            BEGIN
+            INSERT INTO sent VALUES (1)
+            INSERT INTO far.tree VALUES (1, 2)
+            COMMIT
+            ROLLBACK
+            SAVEPOINT s
+            INSERT INTO sent VALUES (2)
+            INSERT INTO far.tree VALUES (2, 3)
+            RELEASE s
+            INSERT INTO far.tree VALUES (3, NULL)
+            RELEASE s
+            SELECT * FROM sent, tree ORDER BY tree.id
+            DROP TABLE tree"""
+        )
+
     def test_the_parts_of_a_full_text_table(self):
         self.same(
             """CREATE VIRTUAL TABLE words USING fts5(a, b)
@@ -246,7 +290,7 @@ class Schema(unittest.TestCase):
         count = 30_000
         rows = self.db.execute(
             "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < ?) "
-            "SELECT i, printf('%400d', i), i / 2.0, NULL FROM n",
+            "SELECT i, printf('%400d', i), i / 2.0, NULL FROM n WHERE i NOT LIKE ''",  # keeps it in the session
             (count,),
         )
         first = rows.fetchmany(count // 2)

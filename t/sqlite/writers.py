@@ -30,6 +30,11 @@ def shell(sql: str, timeout_ms: int = 600_000) -> subprocess.Popen[str]:
     return subprocess.Popen(["sqlite3", "-cmd", f".timeout {timeout_ms}", PATH, sql], stderr=subprocess.PIPE, text=True)
 
 
+def route(sql: str) -> None:
+    """Runs it by another protocol."""
+    subprocess.run(["ddb-route", "--database", os.path.basename(PATH).removesuffix(".db"), "-c", sql], check=True)
+
+
 def script(db: sqlite3.Connection, statements: str) -> None:
     """Unlike executescript(), it does not commit first."""
     for sql in statements.split(";"):
@@ -93,6 +98,26 @@ class Turns(Case):
         )
         for sql in "CREATE TABLE more (a)", "PRAGMA user_version = 3", "DELETE FROM note":
             self.assert_busy(sql)
+
+    def test_a_restore_and_a_temporary_trigger_that_writes_need_it(self) -> None:
+        script(self.other, "CREATE TEMP TABLE own (a)")
+        self.other.execute("CREATE TEMP TRIGGER copy AFTER INSERT ON own BEGIN INSERT INTO note (who) VALUES (new.a); END")
+        source = connect(path=":memory:")
+        source.execute("CREATE TABLE restored (a)")
+        self.one.execute("BEGIN IMMEDIATE")
+        self.assert_busy("INSERT INTO own VALUES (1)")
+        self.assertRaisesRegex(sqlite3.OperationalError, "database is locked", source.backup, self.other)
+        script(self.one, "INSERT INTO note (who) VALUES (1); COMMIT")
+
+    def test_a_transaction_is_repeated_as_far_as_it_has_read_a_query(self) -> None:
+        endless = "WITH RECURSIVE c(i) AS (SELECT n FROM account WHERE id = 1 UNION ALL SELECT i + 1 FROM c) SELECT i FROM c"
+        script(self.other, "BEGIN; SELECT name FROM account")
+        self.assertEqual(self.other.execute(endless).fetchmany(3), [(0,), (1,), (2,)])
+        self.one.execute("UPDATE account SET n = 5 WHERE id = 2")
+        script(self.other, "INSERT INTO note (who) VALUES (1); COMMIT; BEGIN")
+        self.other.execute(endless).fetchmany(3)
+        self.one.execute("UPDATE account SET n = 5 WHERE id = 1")
+        self.assert_busy("INSERT INTO note (who) VALUES (2)", "SQLITE_BUSY_SNAPSHOT")
 
     def test_an_outdated_read_fails_the_first_write_and_not_the_commit(self) -> None:
         script(self.other, "BEGIN; SELECT sum(n) FROM account")
@@ -164,6 +189,12 @@ class Turns(Case):
             self.assertEqual(len(self.column(f"SELECT DISTINCT id - who FROM {table}")), 1)
         self.assertEqual(self.column("SELECT seq FROM sqlite_sequence"), self.column("SELECT max(id) FROM event"))
 
+    def test_a_rollback_gives_no_id_back_that_another_client_has_passed(self) -> None:
+        script(self.one, "BEGIN; INSERT INTO event (who) VALUES (1)")
+        route("INSERT INTO event (who) VALUES (2)")
+        script(self.one, "INSERT INTO event (who) VALUES (3); ROLLBACK; INSERT INTO event (who) VALUES (4)")
+        self.assertEqual(self.column("SELECT who FROM event"), [2, 4])
+
     def test_the_rest_of_a_block_is_dropped_when_another_program_has_drawn(self) -> None:
         self.one.execute("INSERT INTO event (who) VALUES " + ", ".join(f"({who})" for who in range(1, 301)))
         self.assert_program("INSERT INTO event (who) VALUES (301)", True)
@@ -171,9 +202,8 @@ class Turns(Case):
         self.assertEqual(self.column("SELECT who FROM event"), list(range(1, 303)))
 
     def test_other_protocols_do_not_wait_and_nothing_is_lost(self) -> None:
-        database = os.path.basename(PATH).removesuffix(".db")
         script(self.other, "BEGIN; INSERT INTO event (who) VALUES (1); SELECT count(*) FROM event")
-        subprocess.run(["ddb-route", "--database", database, "-c", "INSERT INTO event (who) VALUES (2)"], check=True)
+        route("INSERT INTO event (who) VALUES (2)")
         self.assert_busy("COMMIT", "SQLITE_BUSY_SNAPSHOT")
         self.other.execute("ROLLBACK")
         self.one.execute("INSERT INTO event (who) VALUES (3)")

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "gateway/writers.hpp"
 #include "locked_file.hpp"
 #include "place.hpp"
 #include "shell/database_import.hpp"
@@ -14,7 +15,7 @@
 #include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
-#include "sqlite/writers.hpp"
+#include "sql/statistics/table_statistics.hpp"
 
 namespace ddb::sqlite {
 
@@ -36,12 +37,12 @@ std::string before_of(const std::string& file) {
 }
 
 Result<void> choose_writers(gateway::Gateway& gateway, const Stub& stub, const std::string& name) {
-  const auto writers = name.empty() ? Writers::turns : parse_writers(name);
+  const auto writers = name.empty() ? gateway::Writers::turns : gateway::parse_writers(name);
   if (!writers) return std::unexpected(writers.error());
   bool is_new = false;
   const auto database = gateway.others().find(stub.database, is_new);
   if (!database) return std::unexpected(database.error());
-  return store_writers(*database ? (*database)->meta() : gateway.meta(), *writers);
+  return gateway::store_writers(*database ? (*database)->meta() : gateway.meta(), *writers);
 }
 
 class Adoption {
@@ -184,6 +185,8 @@ class Adoption {
                                         std::to_string(count.rows) + " arrived");
       if (auto same = shell::check_same_rows(session, file, *made); !same) return same;
       tables_.emplace_back(table.from.name, count.rows);
+      // Programs presume a table without statistics to be small. If this fails, they find out by themselves.
+      if (count.rows >= sql::TableStatistics::large_rows) (void)session.execute("ANALYZE " + sql::quote_name(made->name));
     }
     return {};
   }
@@ -229,7 +232,7 @@ Result<void> adopt(cli::Context& context, const AdoptArguments& arguments) {
   if (none) return fail(Code::not_found, "cannot open " + arguments.file + ": " + none.message());
   const auto there = read_stub(file);
   if (!there) return std::unexpected(there.error());
-  if (const auto known = arguments.writers.empty() ? Writers::turns : parse_writers(arguments.writers); !known)
+  if (const auto known = arguments.writers.empty() ? gateway::Writers::turns : gateway::parse_writers(arguments.writers); !known)
     return std::unexpected(known.error());
   if (*there && !arguments.writers.empty()) {
     const auto choose = [&](gateway::Gateway& gateway) { return choose_writers(gateway, **there, arguments.writers); };

@@ -2,10 +2,10 @@
 
 #include <filesystem>
 
+#include "gateway/writers.hpp"
 #include "locked_file.hpp"
 #include "place.hpp"
 #include "shell/sqlite_file.hpp"
-#include "sqlite/writers.hpp"
 
 namespace ddb::sqlite {
 
@@ -25,7 +25,7 @@ Result<Adopted> look_into(cli::Context& context, const Stub& stub) {
     const auto database = gateway.others().find(stub.database, is_new);
     if (!database) return std::unexpected(database.error());
     gateway::OpenDatabase& open = *database ? **database : gateway.main();
-    const auto stored = read_writers(open.meta());
+    const auto stored = gateway::read_writers(open.meta());
     if (!stored) return std::unexpected(stored.error());
     adopted = {std::to_string(open.catalog().schema()->tables.size()), std::string{name_of(stored->writers)}};
     return {};

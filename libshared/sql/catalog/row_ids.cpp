@@ -227,6 +227,24 @@ RowIds::Holding RowIds::holding(uint64_t table) {
   return sequences_[table].holding;
 }
 
+/// The block is given up first, because the request may succeed without an answer.
+void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
+  std::unique_lock lock{mutex_};
+  Sequence& sequence = sequences_[table];
+  if (next >= sequence.next || sequence.holding.from > held_from) return;
+  sequence.next = sequence.end;
+  const Revision mark = sequence.mark;
+  lock.unlock();
+  const Bytes key = mark_key(table);
+  const auto put = meta_.txn({{key, mark}}, {{.key = key, .value = codec::encode(next), .end = {}, .lease = {}}});
+  lock.lock();
+  Sequence& lowered = sequences_[table];
+  if (!put || !put->succeeded || put->revision <= lowered.mark) return;
+  lowered.next = lowered.end = next;
+  lowered.mark = put->revision;
+  lowered.holding.from = std::min(lowered.holding.from, next);
+}
+
 void RowIds::skip_below(uint64_t table, uint64_t floor) {
   const std::lock_guard lock{mutex_};
   Sequence& sequence = sequences_[table];

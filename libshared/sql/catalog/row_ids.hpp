@@ -59,6 +59,9 @@ class RowIds {
     uint64_t drawn_end = 1;  // above all that next() has given here
   };
   Holding holding(uint64_t table);
+  /// After a rollback, while no other session of this gateway can have drawn: the next id is `next` again, if that is lower, and no other
+  /// gateway has leased any since Holding::from was `held_from`. Errors are gaps.
+  void take_back(uint64_t table, uint64_t next, uint64_t held_from);
   /// Drops the part of the leased block that is below `floor`.
   void skip_below(uint64_t table, uint64_t floor);
   /// next() and observe(), for rows that another table's are made into; nullopt: draws one.

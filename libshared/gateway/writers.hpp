@@ -10,12 +10,12 @@
 #include "base/result.hpp"
 #include "env/meta.hpp"
 
-namespace ddb::sqlite {
+namespace ddb::gateway {
 
 /// Stored: never reuse a number.
 enum class Writers : uint8_t {
   concurrent = 0,  // only BEGIN IMMEDIATE and changes of virtual tables take the write lock
-  turns = 1,       // every writer takes it, and may lend it (write_lock.hpp)
+  turns = 1,       // every writer takes it, and may lend it (sqlite/write_lock.hpp)
   single = 2,      // every writer takes it, and keeps it
 };
 
@@ -35,4 +35,4 @@ struct StoredWriters {
 Result<StoredWriters> read_writers(env::Meta& meta);
 Result<void> store_writers(env::Meta& meta, Writers writers);
 
-}  // namespace ddb::sqlite
+}  // namespace ddb::gateway

@@ -1,4 +1,4 @@
-#include "sqlite/writers.hpp"
+#include "gateway/writers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 
 #include "codec/archive.hpp"
 
-namespace ddb::sqlite {
+namespace ddb::gateway {
 
 namespace {
 
@@ -40,4 +40,4 @@ Result<void> store_writers(env::Meta& meta, Writers writers) {
   return put ? Result<void>{} : std::unexpected(put.error());
 }
 
-}  // namespace ddb::sqlite
+}  // namespace ddb::gateway

@@ -1,0 +1,27 @@
+// Tells from its text whether a query may have no last row, and where it can run while the connection's session does something else.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sqlite {
+
+/// It has a recursive common table expression, or generate_series().
+bool may_be_endless(const sql::ParsedStatement& s);
+
+/// A recursive query that reads no table, and nothing else that the session keeps. So the outer connection can run it.
+bool is_generator(const sql::ParsedStatement& s);
+/// Quick, and true of every generator.
+bool begins_like_generator(std::string_view sql);
+
+/// The query or one of its views may be endless, and none of them means something else in a new session. `functions`: of the program.
+bool is_worth_moving(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions);
+
+/// `functions` are in lower case.
+bool calls_any(const sql::ParsedStatement& s, sql::TokenSpan span, const std::set<std::string>& functions);
+
+}  // namespace ddb::sqlite

@@ -1,0 +1,99 @@
+#include "sqlite/open_queries.hpp"
+
+#include <utility>
+
+#include "sql/parse/sql_error.hpp"
+#include "sql/row/query.hpp"
+#include "sqlite/connection.hpp"
+#include "sqlite/endless_queries.hpp"
+
+namespace ddb::sqlite {
+
+namespace {
+
+/// Such a name may hide a table of the cluster. A view of the cluster sees no temporary object.
+bool names_temporary(sqlite3* inner, std::string_view sql) {
+  const auto query = sql::Query::prepare(inner, "SELECT 1 FROM sqlite_temp_schema WHERE instr(lower(?1), lower(name))");
+  if (query) query->bind(1, sql);
+  return !query || query->step() != SQLITE_DONE;
+}
+
+}  // namespace
+
+/// The row after a recursive query's last one may never come, so none is computed ahead.
+void OpenQueries::offer(const Statement& statement, Answer& answer) const {
+  if (statement.about.kind != sql::StatementKind::select || statement.instead || statement.pointers.any()) return;
+  if (connection_.modules.are_at_work() || connection_.functions_running > 0) return;
+  answer.query = std::make_shared<OpenQuery>(answer, statement.is_recursive ? OpenQuery::Batch::exactly(1) : OpenQuery::Batch{});
+}
+
+sql::SqlResult<void> OpenQueries::advance(Answer& answer, size_t row) {
+  if (!answer.query || row < answer.rows()) return {};
+  OpenQuery& query = *answer.query;
+  if (query.waits()) {
+    answer.drop_rows();
+    const auto fetched = connection_.with_inner([&](sqlite3*) {
+      const bool was_busy = std::exchange(connection_.busy_, true);
+      if (query.has_moved()) query.fetch(false);
+      else connection_.go_on(query, false);
+      connection_.busy_ = was_busy;
+      forget_ended();
+    });
+    if (!fetched) return std::unexpected(sql::to_sql_error(fetched.error()));
+  }
+  return row >= answer.rows() && query.error() ? std::unexpected(*query.error()) : sql::SqlResult<void>{};
+}
+
+void OpenQueries::end(Answer& answer) {
+  auto query = std::exchange(answer.query, nullptr);
+  if (!query || !query->waits() || connection_.with_inner([&](sqlite3*) { stop(*query); })) return;
+  (void)std::make_unique<decltype(query)>(std::move(query)).release();  // its session is that of the parent process
+}
+
+void OpenQueries::stop(OpenQuery& query) {
+  query.stop();
+  if (&query == waiting_.get()) connection_.end_statement(Effect::queries, query.answer());
+  forget_ended();
+}
+
+void OpenQueries::forget_ended() {
+  if (waiting_ && !waiting_->waits()) waiting_.reset();
+  std::erase_if(moved_, [](const auto& query) { return !query->waits(); });
+}
+
+void OpenQueries::free_session() {
+  const auto query = std::exchange(waiting_, nullptr);
+  if (!query) return;
+  if (!move_aside(*query)) return connection_.go_on(*query, true);
+  moved_.push_back(query);
+  connection_.end_statement(Effect::queries, {});
+}
+
+/// Another session would neither see the changes of an open transaction, nor have its reads validated at the commit.
+bool OpenQueries::move_aside(OpenQuery& query) {
+  const Seat& own_seat = connection_.seat_;
+  if (connection_.in_transaction_ || !connection_.limits.empty()) return false;
+  if (own.sqlite3_db_filename(connection_.inner(), "temp") != nullptr && names_temporary(connection_.inner(), query.sql()))
+    return false;
+  if (!is_worth_moving(query.sql(), *own_seat.session->present_schema(), connection_.function_names)) return false;
+  const auto opened = std::make_shared<sql::Session*>();
+  sql::SessionOptions options;
+  options.yield = [&connection = connection_, opened] {
+    connection.ask_progress();
+    if (connection.is_interrupted() && *opened != nullptr) (*opened)->interrupt();
+  };
+  auto seat = connection_.home().open(own_seat.shared->name, std::move(options));
+  if (!seat) return false;
+  *opened = seat->session.get();
+  const Timestamp at = own_seat.kv->snapshot();
+  if (at && !seat->session->execute("BEGIN AS OF SYSTEM TIME " + std::to_string(at.value))) return false;
+  return query.move_to(*std::move(seat));
+}
+
+void OpenQueries::end_all() {
+  const sql::SqlError ending = sql::to_sql_error({Code::refused, "the program is ending", {}, {}});
+  if (waiting_) moved_.push_back(std::exchange(waiting_, nullptr));
+  for (const auto& query : std::exchange(moved_, {})) query->fail(ending);
+}
+
+}  // namespace ddb::sqlite

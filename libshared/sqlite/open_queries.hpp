@@ -1,0 +1,48 @@
+// The queries of a connection that the program has not stepped to their end. A session runs one statement at a time, so the query that waits
+// there makes way when the program runs another statement:
+//
+//   waits --it may be endless, and can be repeated--> moved: waits in a session of its own, at the same snapshot
+//   waits --otherwise-------------------------------> complete: its other rows are in its Answer
+//
+// Either way its rows are those of its first step, whatever the connection changes later, which is one of the outcomes that SQLite allows.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "sqlite/open_query.hpp"
+
+namespace ddb::sqlite {
+
+class Connection;
+struct Statement;
+
+/// Of one connection, under its mutex.
+class OpenQueries {
+ public:
+  explicit OpenQueries(Connection& connection) : connection_{connection} {}
+
+  /// Before a statement runs: lets it give its rows in batches, if it can. `answer` must stay until its end().
+  void offer(const Statement& statement, Answer& answer) const;
+  /// The program asks for this row, which `answer` has afterwards if there is one.
+  sql::SqlResult<void> advance(Answer& answer, size_t row);
+  void end(Answer& answer);
+
+  // With the loop lock:
+  void note_waiting(std::shared_ptr<OpenQuery> query) { waiting_ = std::move(query); }
+  /// Before the session does anything else.
+  void free_session();
+  /// The process ends.
+  void end_all();
+
+ private:
+  bool move_aside(OpenQuery& query);
+  void stop(OpenQuery& query);
+  void forget_ended();
+
+  Connection& connection_;
+  std::shared_ptr<OpenQuery> waiting_;  // in the connection's session
+  std::vector<std::shared_ptr<OpenQuery>> moved_;
+};
+
+}  // namespace ddb::sqlite
