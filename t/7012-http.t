@@ -147,6 +147,15 @@ if command -v sqlite3 >/dev/null; then
 		post /app/v2/pipeline "{requests: [\"SELECT a FROM t\" | execute]}" && gives "[[\"42\"]]" &&
 		baton=$(jq -r .baton out) && ! pipe "\"SELECT 1\"" && test $status = 403
 	'
+
+	test_expect_success 'HR1: there each write waits for the program that holds the write lock' '
+		insert() { baton= && post /app/v2/pipeline "{requests: [\"INSERT INTO t VALUES (1)\" | execute]}" "$@"; } &&
+		test_start program ddb-sqlite run -- sqlite3 app.db "BEGIN; DELETE FROM t; SELECT count(*) FROM t" \
+			".shell touch holds; while [ -e holds ]; do sleep 0.1; done" COMMIT &&
+		test_within 30 test -e holds && insert -H "Statement-Timeout: 200" && gives "[\"SQLITE_BUSY\"]" &&
+		rm holds && wait "$(cat program.pid)" && rm program.pid && insert && gives "[[]]" &&
+		test "$(ddb-sqlite run -- sqlite3 app.db "UPDATE t SET a = a + 1 RETURNING a")" = 2
+	'
 else
 	test_skip 'the path names an adopted database' 'no sqlite3'
 fi

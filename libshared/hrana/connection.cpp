@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -26,10 +27,19 @@ bool ends_as_in_sqlite(std::string_view text, const sql::SqlError& error) {
   return error.sqlstate.starts_with("23") || sql::parse_statement(text).head.kind == sql::StatementKind::commit;
 }
 
+bool is_write(std::string_view text) {
+  using enum sql::StatementKind;
+  const sql::Head head = sql::parse_statement(text).head;
+  if (head.kind == pragma) return head.pragma.assigns && sql::DatabaseNumbers::has(head.pragma);
+  return head.kind == insert || head.kind == update || head.kind == erase || head.kind == create || head.kind == drop ||
+         head.kind == alter;
+}
+
 }  // namespace
 
 void Connection::log_in(uint64_t role, const gateway::LoginAttempt& who, const std::string& name, Database database) {
   locker_ = std::move(database.lock);
+  meta_ = database.meta;
   session_.log_in(role, who, name, std::move(database.open_session));
 }
 
@@ -40,7 +50,9 @@ sql::SqlResult<sql::StatementResult> Connection::execute(std::string_view text, 
   if (lost_) return execute_in_lost(text, *lost_);
   const bool was_open = session_.in_transaction();
   interrupted_ = false;
+  if (auto locked = lock_for(text); !locked) return std::unexpected(locked.error());
   auto result = session_.execute(text, parameters, rows, arrived);
+  if (!session_.in_transaction()) lock_.reset();
   if (result && result->kind == sql::StatementKind::begin) {
     if (auto ready = begun(text); !ready) {
       (*session_.open())->rollback();
@@ -60,7 +72,17 @@ sql::SqlResult<void> Connection::begun(std::string_view text) {
   return {};
 }
 
-/// The session has read nothing yet, so it will see what the last holder has committed.
+sql::SqlResult<void> Connection::lock_for(std::string_view text) {
+  if (meta_ == nullptr || lock_ || forbids_changes_ || writers_ == gateway::Writers::concurrent || !is_write(text)) return {};
+  if (!writers_) {
+    const auto stored = gateway::read_writers(*meta_);
+    if (!stored) return std::unexpected(sql::to_sql_error(stored.error()));
+    writers_ = stored->writers;
+  }
+  return writers_ == gateway::Writers::concurrent ? sql::SqlResult<void>{} : lock_database();
+}
+
+/// A session that has read nothing yet will see what the last holder has committed.
 sql::SqlResult<void> Connection::lock_database() {
   awaits_lock_ = true;
   auto locked = locker_(timeout_ > Duration{} ? timeout_ : lock_patience, interrupted_);
@@ -116,6 +138,7 @@ void Connection::abandon() {
 
 void Connection::close() {
   session_.close();
+  meta_ = nullptr;
   lock_.reset();
   lost_.reset();
 }

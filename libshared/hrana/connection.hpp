@@ -1,6 +1,7 @@
 // Gives a session the transactions that clients of libSQL expect from a connection to a SQLite file.
 //
 // HR1. BEGIN IMMEDIATE and EXCLUSIVE take the database's lock. Clients begin so by default, and do not expect conflicts then.
+//      In an adopted database whose writers take turns, every write takes it. Otherwise a program that holds it could fail at its COMMIT.
 // HR2. A transaction that the cluster has ended, as by a conflict, stays open for the client until it says ROLLBACK or COMMIT, and
 //      refuses all statements. Otherwise the rest of a pipeline would commit statement by statement.
 // HR3. BEGIN TRANSACTION READONLY refuses changes. SQLite takes READONLY for the transaction's name.
@@ -11,7 +12,9 @@
 #include <memory>
 #include <optional>
 
+#include "env/meta.hpp"
 #include "gateway/served_session.hpp"
+#include "gateway/writers.hpp"
 
 namespace ddb::hrana {
 
@@ -21,6 +24,7 @@ using DatabaseLocker = std::function<Result<std::unique_ptr<env::KvTxn>>(Duratio
 struct Database {
   gateway::SessionOpener open_session;
   DatabaseLocker lock;
+  env::Meta* meta = nullptr;  // lives as long as open_session; nullptr: the main database, which is never adopted
 };
 
 /// Used on its loop's thread. The calls are those of gateway::ServedSession.
@@ -44,6 +48,7 @@ class Connection {
 
  private:
   sql::SqlResult<void> begun(std::string_view text);
+  sql::SqlResult<void> lock_for(std::string_view text);
   sql::SqlResult<void> lock_database();
   sql::SqlResult<void> forbid_changes();
   sql::SqlResult<sql::StatementResult> execute_in_lost(std::string_view text, const sql::SqlError& cause);
@@ -51,6 +56,8 @@ class Connection {
 
   gateway::ServedSession session_;
   DatabaseLocker locker_;
+  env::Meta* meta_ = nullptr;
+  std::optional<gateway::Writers> writers_;  // read at the first write
   Duration timeout_{};
   std::unique_ptr<env::KvTxn> lock_;  // HR1
   bool awaits_lock_ = false;

@@ -370,7 +370,8 @@ class Daemon {
                            },
                            .lock = [this, key = *database ? name : ""](Duration wait, const std::atomic<bool>& interrupted) {
                              return gateway::lock_database(gateway_.kv(), key, wait, interrupted);
-                           }};
+                           },
+                           .meta = *database ? &(*database)->meta() : nullptr};
   }
 
   // --- Metrics ---
