@@ -71,7 +71,9 @@ Result<StoreRecord> load_or_make(const Environment& env, env::FileSystem& files,
   if (*found) return std::move(**found);
   const auto log = files.list(directory + "/log");
   if (!log) return std::unexpected(log.error());
-  if (!log->empty()) return fail(Code::bad_data, directory + " has a log but no state", rebuild_hint);
+  if (!log->empty())
+    return fail(Code::bad_data, directory + " has a log but no state",
+                rebuild_hint);
   KeptRecord record{{}};
   auto made = commit_record(env, record, [](StoreRecord& fresh) { fresh.identity.store = StoreId{draw()}; });
   if (!made) return std::unexpected(made.error());
@@ -90,12 +92,9 @@ struct Parts {
 class DiskEngine final : public Engine, private env::State {
  public:
   DiskEngine(std::string directory, const StoreOptions& options, env::FileSystem& files, Parts parts, ReadTxn txn)
-      : directory_{std::move(directory)},
-        options_{options},
-        parts_{std::move(parts)},
+      : directory_{std::move(directory)}, options_{options}, parts_{std::move(parts)},
         identity_{parts_.record->get().identity},
-        files_{files},
-        shrinker_{directory_, options, files} {
+        files_{files}, shrinker_{directory_, options, files} {
     write_to_state();
     read_from(parts_.env, std::move(txn));
   }
@@ -165,7 +164,7 @@ class DiskEngine final : public Engine, private env::State {
   std::optional<SnapshotReader> reader_;
   std::shared_ptr<Memtable> current_ = std::make_shared<Memtable>();
   std::shared_ptr<Memtable> flushing_;
-  bool sliced_ = false;  // the flush under way is
+  bool sliced_ = false;         // the flush under way is
   uint64_t commits_seen_ = 0;
 };
 
@@ -201,9 +200,8 @@ Result<void> DiskEngine::edit_record(const std::function<void(StoreRecord&)>& ed
 Result<void> DiskEngine::adopt(uint64_t cluster, NodeId node) {
   const bool same = identity_.cluster == cluster && identity_.node == node;
   if (!same && (identity_.cluster != 0 || identity_.node))
-    return fail(Code::refused,
-                directory_ + " belongs to node " + std::to_string(identity_.node.value) + " of cluster " +
-                    std::to_string(identity_.cluster),
+    return fail(Code::refused, directory_ + " belongs to node " + std::to_string(identity_.node.value) +
+                                   " of cluster " + std::to_string(identity_.cluster),
                 "use the directory of this node, or an empty one");
   auto done = edit_record([&](StoreRecord& record) {
     record.identity.cluster = cluster;
@@ -246,14 +244,15 @@ void DiskEngine::apply(const env::WriteBatch& batch) {
   unflushed_.store(current_->bytes(), std::memory_order_relaxed);
 }
 
-size_t DiskEngine::overlay_bytes() const { return current_->bytes() + (flushing_ ? flushing_->bytes() : 0); }
+size_t DiskEngine::overlay_bytes() const {
+  return current_->bytes() + (flushing_ ? flushing_->bytes() : 0);
+}
 
 std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   DDB_ASSERT(flushing_ == nullptr);
   flushing_ = std::exchange(current_, std::make_shared<Memtable>());
   unflushed_ = 0;
-  auto job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point),
-                                        FlushJob::Slice{options_.slice_ops, options_.slice_pages});
+  auto job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point), FlushJob::Slice{options_.slice_ops, options_.slice_pages});
   sliced_ = job->sliced();
   return job;
 }
@@ -373,7 +372,8 @@ Result<void> raise_incarnation(Parts& parts) {
   return done;
 }
 
-Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const StoreOptions& options, env::FileSystem& files) {
+Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const StoreOptions& options,
+                                          env::FileSystem& files) {
   auto parts = open_parts(directory, options, files);
   if (!parts) return std::unexpected(parts.error());
   auto raised = raise_incarnation(*parts);
@@ -385,10 +385,10 @@ Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const S
 
 }  // namespace
 
-Result<std::unique_ptr<Engine>> Engine::open(const std::string& directory, const StoreOptions& options, env::FileSystem& files) {
+Result<std::unique_ptr<Engine>> Engine::open(const std::string& directory, const StoreOptions& options,
+                                           env::FileSystem& files) {
   // A7: a failed attempt has used up a segment, and the next one needs another.
-  if (files.free_bytes(directory).value_or(UINT64_MAX) < write_bytes_max && files.lock(directory))
-    (void)files.remove(reserve_path(directory));
+  if (files.free_bytes(directory).value_or(UINT64_MAX) < write_bytes_max && files.lock(directory)) (void)files.remove(reserve_path(directory));
   auto store = open_store(directory, options, files);
   if (!store) store.error() = explain_short_write(store.error(), files, directory);
   if (store || store.error().code != Code::store_full) return store;

@@ -40,10 +40,10 @@ namespace ddb::lmdb {
 
 /// What a store is. Zero cluster and node: not yet adopted.
 struct Identity {
-  StoreId store;  // drawn at random when the directory was made (Z3)
+  StoreId store;            // drawn at random when the directory was made (Z3)
   uint64_t cluster = 0;
   NodeId node;
-  Incarnation incarnation;      // raised by every open (A6)
+  Incarnation incarnation;  // raised by every open (A6)
   std::vector<uint64_t> boots;  // nonces: of the last registration that is known here, and of every open since (A6)
 
   bool operator==(const Identity&) const = default;
@@ -58,9 +58,9 @@ struct StoreOptions {
   // A transaction of a flush ends once it has so many operations and writes so many pages, about (A2). Zero operations: there is one.
   uint32_t slice_ops = 500;
   uint32_t slice_pages = 500;
-  uint64_t reserve_bytes = 64 << 20;        // kept back for a flush (A7); zero: none
+  uint64_t reserve_bytes = 64 << 20;       // kept back for a flush (A7); zero: none
   uint64_t reserve_bytes_min = UINT64_MAX;  // if it is less: a smaller state keeps back its own size, and at least this
-  uint32_t knows = proto::program_level;    // less in tests: as an earlier release
+  uint32_t knows = proto::program_level;   // less in tests: as an earlier release
   /// Reading the state failed: damage, or an I/O error. Must not return. Default: says so and exits with 74.
   std::function<void(const Error&)> fatal;
   size_t shrink_step_bytes = 4 << 20;  // of rows that a shrink copies in one transaction (A12)
@@ -147,7 +147,8 @@ class Engine {
   /// cannot_create, store_full, io.
   static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options);
   /// The same with the log's files, lock and directories on `files` (tests).
-  static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options, env::FileSystem& files);
+  static Result<std::unique_ptr<Engine>> open(const std::string& directory, const StoreOptions& options,
+                                             env::FileSystem& files);
   virtual ~Engine() = default;
 
   virtual const Identity& identity() const = 0;
