@@ -67,6 +67,28 @@ test_expect_success 'deleted rows are old versions, and a dropped table keeps it
 	test "$(of sale dropped)" = yes && test "$(of sale rows)" = 0 && near "$(of sale old)" 470000 && test "$(of shop dropped)" = no
 '
 
+if command -v psql >/dev/null; then
+	pg() {
+		psql -XAtq --set=ON_ERROR_STOP=1 "${DDB_PG%/*}/$1" -c "$2"
+	}
+	test_expect_success 'PostgreSQL'\''s size functions give the same, in each database' '
+		pg ddb "CREATE DATABASE other" && pg other "CREATE TABLE note (id int PRIMARY KEY, body text); CREATE INDEX by_body ON note (body)" &&
+		pg other "INSERT INTO note SELECT g, md5(g::text) FROM generate_series(1, 500) g" && report && cat report &&
+		test "$(of note database)" = other && total=$(($(of note live) + $(of note old) + $(of note indexes))) &&
+		test "$(pg other "SELECT pg_total_relation_size(oid), pg_table_size(oid), pg_relation_size(oid), pg_indexes_size(oid)
+			FROM pg_class WHERE relname = '\''note'\''")" = "$total|$(of note live)|$(of note live)|$(of note indexes)" &&
+		test "$(pg other "SELECT pg_relation_size('\''by_body'\''), pg_relation_size(1234567)")" = "$(of note indexes)|" &&
+		test "$(pg other "SELECT n_live_tup, n_dead_tup FROM pg_stat_user_tables")" = "500|0" &&
+		pg other "\\dt+" | grep "|note|.*|$(pg other "SELECT pg_size_pretty($(of note live)::bigint)")|" &&
+		report --by database && test "$(field live database other <report)" -gt 16000 &&
+		near "$(pg ddb "SELECT pg_database_size('\''other'\'')")" "$total" && near "$(pg other "SELECT pg_database_size(current_database())")" "$total" &&
+		near "$(pg ddb "SELECT n_live_tup FROM pg_stat_user_tables WHERE relname = '\''event'\''")" 1200 &&
+		! pg ddb "SELECT pg_database_size('\''none'\'')" 2>err && grep "database \"none\" does not exist" err
+	'
+else
+	test_skip 'PostgreSQL'\''s size functions' 'no psql'
+fi
+
 test_expect_success 'it names who holds old versions back' '
 	ddb-oracle put config/collect_age 5 >/dev/null &&
 	is_held() { ddb-status space --by hold | grep "/cursor	"; } && test_within 20 is_held &&

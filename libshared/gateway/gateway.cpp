@@ -5,9 +5,13 @@
 #include <random>
 #include <utility>
 
+#include "client/admin_client.hpp"
 #include "client/row_locks.hpp"
+#include "codec/database_keys.hpp"
+#include "keeper/space.hpp"
 #include "policy/locality.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/region.hpp"
 
@@ -169,6 +173,17 @@ bool Gateway::sleep(Duration time) {
 
 Result<std::vector<proto::RowLock>> Gateway::row_locks(uint32_t most, bool awaited) {
   return client::row_locks(cluster_, fibers_, {}, most, awaited);
+}
+
+Result<std::shared_ptr<const keeper::MeasuredSpace>> Gateway::space(const std::string& database) {
+  const auto found = sql::find_database_number(meta_, database);
+  if (!found && found.error().code != Code::not_found) return std::unexpected(found.error());
+  const uint64_t number = found.value_or(0);
+  const env::KeySpan span{codec::database_start(number), codec::database_start(number + 1)};
+  client::AdminClient admin{cluster_, fibers_};
+  auto measured = keeper::measure_space(admin, {database.empty() ? env::KeySpan{} : span});
+  if (!measured) return std::unexpected(measured.error());
+  return std::make_shared<const keeper::MeasuredSpace>(*std::move(measured));
 }
 
 }  // namespace ddb::gateway

@@ -15,6 +15,10 @@
 #include "sql/catalog/journal.hpp"
 #include "sql/session.hpp"
 
+namespace ddb::keeper {
+struct MeasuredSpace;
+}
+
 namespace ddb::gateway {
 
 /// Belongs to one loop and its thread.
@@ -60,6 +64,8 @@ class Gateway {
 
   /// In a fiber. Of all databases, so many at most. Errors: as client::row_locks().
   Result<std::vector<proto::RowLock>> row_locks(uint32_t most, bool awaited);
+  /// In a fiber. What the tables of a database take, or without a name those of all. A name that was not created means the main one (DB1).
+  Result<std::shared_ptr<const keeper::MeasuredSpace>> space(const std::string& database);
   TimedFibers& fibers() { return fibers_; }
   client::OracleClient& oracle() { return cluster_.oracle(); }
   const client::Figures& figures() { return cluster_.figures(); }

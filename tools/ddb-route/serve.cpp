@@ -358,7 +358,8 @@ class Daemon {
               std::vector<std::string> names;
               for (const auto& database : *all) names.push_back(database.name);
               return names;
-            }};
+            },
+            .space = [this](const std::string& name) { return gateway_.space(name); }};
   }
 
   /// Unlike a client of PostgreSQL, one of HTTP cannot make a new name mean the main database (DB1).

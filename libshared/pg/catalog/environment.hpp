@@ -19,6 +19,10 @@
 
 struct sqlite3;
 
+namespace ddb::keeper {
+struct MeasuredSpace;
+}
+
 namespace ddb::pg {
 
 struct Cursor {
@@ -68,6 +72,8 @@ struct Environment {
   std::function<void()> reset_statements = [] {};
   sql::Routines* routines = nullptr;  // calls users' functions
   std::function<int64_t()> trigger_depth = [] { return 0; };
+  /// Of a database, or of all without a name; measured once for a statement.
+  std::function<const keeper::MeasuredSpace&(const std::string& database)> space = {};
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

@@ -1,8 +1,9 @@
-// pg_stat_ and pg_statio_ views. Nothing is counted by table: their numbers are 0, as those of a PostgreSQL that has just begun.
+// pg_stat_ and pg_statio_ views. But for those of rows, their numbers are 0, as those of a PostgreSQL that has just begun.
 #include <algorithm>
 #include <array>
 #include <initializer_list>
 
+#include "keeper/space.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
@@ -35,15 +36,19 @@ constexpr std::string_view name_of(Of of, std::string_view all, std::string_view
 }
 
 template <Of of, bool io>
-Rows counted_tables(const Environment&, const Schema& schema, sqlite3*) {
+Rows counted_tables(const Environment& environment, const Schema& schema, sqlite3*) {
   constexpr std::string_view relation = io ? name_of(of, "pg_statio_all_tables", "pg_statio_user_tables", "pg_statio_sys_tables")
                                            : name_of(of, "pg_stat_all_tables", "pg_stat_user_tables", "pg_stat_sys_tables");
   NamedRows out{relation};
-  for (const auto& [id, table] : schema.tables)
-    if (of != Of::system && !sql::Sequence::of(table))
-      add_counted(
-          out, relation,
-          {{"relid", number(oid_of(id))}, {"schemaname", space(schema, table.name)}, {"relname", own_name(schema, table.name)}});
+  for (const auto& [id, table] : schema.tables) {
+    if (of == Of::system || sql::Sequence::of(table)) continue;
+    add_counted(
+        out, relation,
+        {{"relid", number(oid_of(id))}, {"schemaname", space(schema, table.name)}, {"relname", own_name(schema, table.name)}});
+    const keeper::Space rows = io ? keeper::Space{} : environment.space(environment.database).of(id, table.rows);
+    out.set("n_live_tup", number(static_cast<int64_t>(rows.rows)));
+    out.set("n_dead_tup", number(static_cast<int64_t>(rows.old_versions)));
+  }
   for (const SystemRelation& one : system_relations())
     if (of != Of::user && !one.view)
       add_counted(out, relation, {{"relid", number(one.oid)}, {"schemaname", text(one.schema)}, {"relname", text(one.name)}});
@@ -110,8 +115,8 @@ Rows counted_process(const Environment&, const Schema&, sqlite3*) {
 
 std::span<const CatalogTable> statistics_views() {
   static constexpr std::array views{
-      CatalogTable{"pg_stat_all_tables", counted_tables<Of::all, false>},
-      CatalogTable{"pg_stat_user_tables", counted_tables<Of::user, false>},
+      CatalogTable{"pg_stat_all_tables", counted_tables<Of::all, false>, true},
+      CatalogTable{"pg_stat_user_tables", counted_tables<Of::user, false>, true},
       CatalogTable{"pg_stat_sys_tables", counted_tables<Of::system, false>},
       CatalogTable{"pg_statio_all_tables", counted_tables<Of::all, true>},
       CatalogTable{"pg_statio_user_tables", counted_tables<Of::user, true>},

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "keeper/space.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/row_locks.hpp"
 #include "pg/catalog/values.hpp"
@@ -56,8 +57,50 @@ void export_snapshot(const Call& call) {
   call.give(std::string_view{std::to_string(at->value)});
 }
 
-/// Ranges hold parts of several tables, and which has how much is not known here: a number is what monitoring can add up.
-void no_bytes(const Call& call) { call.give(int64_t{0}); }
+enum class SizeOf : uint8_t { table, indexes, total };
+
+/// NULL if there is no such relation, as in PostgreSQL. Views and sequences take nothing, and so do forks other than the main one.
+template <SizeOf what>
+void relation_size(const Call& call) {
+  const auto schema = call.environment().schema();
+  const keeper::MeasuredSpace& space = call.environment().space(call.environment().database);
+  const int64_t oid = call.integer(0);
+  const bool is_main = call.count() < 2 || call.text(1) == "main";
+  for (const auto& [id, table] : schema->tables) {
+    uint64_t indexes = 0;
+    for (const sql::Index& index : table.indexes) {
+      const uint64_t bytes = space.of(id, index.id).bytes();
+      if (oid_of(index.id) == oid) return call.give(static_cast<int64_t>(what != SizeOf::indexes && is_main ? bytes : 0));
+      indexes += bytes;
+    }
+    if (oid_of(id) != oid) continue;
+    const uint64_t total = space.of(id).bytes();
+    return call.give(static_cast<int64_t>(what == SizeOf::total     ? total
+                                          : what == SizeOf::indexes ? indexes
+                                          : is_main                 ? total - indexes
+                                                                    : 0));
+  }
+  const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == (oid & ~(key_oids | sequence_oids)); };
+  if (oid < first_oid || std::ranges::any_of(schema->tables, is_it) || std::ranges::any_of(schema->views, is_it))
+    call.give(int64_t{0});
+}
+
+void give_size_of_all(const Call& call, const std::string& database) {
+  keeper::Space sum;
+  for (const auto& [key, part] : call.environment().space(database).parts) sum += part.space;
+  call.give(static_cast<int64_t>(sum.bytes()));
+}
+
+void database_size(const Call& call) {
+  for (const auto& [name, oid] : databases_of(call.environment()))
+    if (call.type(0) == SQLITE_INTEGER ? call.integer(0) == oid : call.text(0) == name) return give_size_of_all(call, name);
+  if (call.type(0) != SQLITE_INTEGER)
+    call.fail({{Code::not_found, "database \"" + call.text(0) + "\" does not exist", {}, {}}, "3D000", {}});
+}
+
+void tablespace_size(const Call& call) {
+  call.text(0) == "pg_default" || call.text(0) == "1663" ? give_size_of_all(call, "") : call.give(int64_t{0});
+}
 
 /// Zero: the session has no temporary tables.
 void temporary_namespace_oid(const Call& call) {
@@ -69,12 +112,12 @@ void is_other_temporary(const Call& call) { call.give(int64_t{0}); }
 void unknown_port(const Call&) {}  // NULL, as of a local socket, like inet_server_addr()
 
 constexpr std::array of_clients{
-    Function{"pg_table_size", strict<no_bytes>},
-    Function{"pg_indexes_size", strict<no_bytes>},
-    Function{"pg_relation_size", strict<no_bytes>},
-    Function{"pg_total_relation_size", strict<no_bytes>},
-    Function{"pg_database_size", strict<no_bytes>},
-    Function{"pg_tablespace_size", strict<no_bytes>},
+    Function{"pg_table_size", strict<relation_size<SizeOf::table>>},
+    Function{"pg_indexes_size", strict<relation_size<SizeOf::indexes>>},
+    Function{"pg_relation_size", strict<relation_size<SizeOf::table>>},
+    Function{"pg_total_relation_size", strict<relation_size<SizeOf::total>>},
+    Function{"pg_database_size", strict<database_size>},
+    Function{"pg_tablespace_size", strict<tablespace_size>},
     Function{"pg_my_temp_schema", entry<temporary_namespace_oid>},
     Function{"pg_is_other_temp_schema", strict<is_other_temporary>},
     Function{"inet_server_port", entry<unknown_port>},

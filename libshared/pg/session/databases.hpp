@@ -11,6 +11,10 @@
 #include "sql/parse/schema.hpp"
 #include "sql/session.hpp"
 
+namespace ddb::keeper {
+struct MeasuredSpace;
+}
+
 namespace ddb::pg {
 
 using OpenSession = std::function<Result<std::unique_ptr<sql::Session>>(sql::SessionOptions)>;
@@ -31,6 +35,7 @@ struct DatabaseRoom {
   std::function<Result<void>(const std::string& name)> create = {};
   std::function<Result<void>(const std::string& name)> drop = {};
   std::function<Result<std::vector<std::string>>()> names = {};
+  std::function<Result<std::shared_ptr<const keeper::MeasuredSpace>>(const std::string& name)> space = {};  // as Gateway's
 };
 
 /// An error of those calls, with PostgreSQL's SQLSTATE.

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "keeper/space.hpp"
+
 namespace ddb::pg {
 
 Monitor::Monitor(SessionState& state, const SqlConnection& connection, const Transaction& transaction, Notices& notices)
     : state_{state}, connection_{connection}, transaction_{transaction}, notices_{notices} {
   if (state_.surroundings.gateways != nullptr) show_gateways();
+  state_.environment.space = std::bind_front(&Monitor::space_of, this);
 }
 
 void Monitor::open_account() {
@@ -49,6 +52,17 @@ void Monitor::begin_statement(const Statement& statement) {
   last_statement_ = statement.text;
   all_clients_.reset();
   all_statements_.reset();
+  spaces_.clear();
+}
+
+const keeper::MeasuredSpace& Monitor::space_of(const std::string& database) {
+  if (spaces_.contains(database)) return *spaces_[database];
+  const auto none = std::make_shared<const keeper::MeasuredSpace>();
+  const auto space = state_.surroundings.databases.space ? state_.surroundings.databases.space(database) : none;
+  if (!space || !(*space)->unmeasured.empty())
+    notices_.notice(Severity::warning, "01000",
+                    "sizes are too low: " + (space ? "some ranges are on no node that answered" : space.error().message));
+  return *(spaces_[database] = space.value_or(none));
 }
 
 /// A statement asks the gateways once, however often it reads a view.

@@ -1,6 +1,8 @@
 // What other sessions see of this one, and what it sees of them: pg_stat_activity and pg_stat_statements.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,6 +28,7 @@ class Monitor {
  private:
   Awaits awaits() const;
   void show_gateways();
+  const keeper::MeasuredSpace& space_of(const std::string& database);
   void warn_of_silence(const Result<void>& asked, const std::vector<std::string>& silent);
 
   SessionState& state_;
@@ -36,8 +39,9 @@ class Monitor {
   int64_t connected_at_ = 0;  // microseconds since 1970
   int64_t statement_at_ = 0;
   std::string last_statement_;
-  std::optional<std::vector<Activity>> all_clients_;                     // as the running statement has seen them
-  std::optional<std::vector<gateway::StatementTotals>> all_statements_;  // likewise
+  std::optional<std::vector<Activity>> all_clients_;                            // as the running statement has seen them
+  std::optional<std::vector<gateway::StatementTotals>> all_statements_;         // likewise
+  std::map<std::string, std::shared_ptr<const keeper::MeasuredSpace>> spaces_;  // likewise, by database
 };
 
 }  // namespace ddb::pg
