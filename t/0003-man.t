@@ -12,7 +12,7 @@ done
 # The pages that describe the options of a program.
 pages_of() {
 	echo "$1.1"
-	[ "$1" != ddb-route ] || echo ddb-gateway.7 ddb-import.7
+	[ "$1" != ddb-route ] || echo ddb-gateway.7 ddb-import.7 ddb-space.7
 }
 
 for main in "$top"/tools/*/main.cpp; do

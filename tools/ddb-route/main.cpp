@@ -2,6 +2,7 @@
 #include <filesystem>
 
 #include "cli/ready.hpp"
+#include "expire.hpp"
 #include "filter.hpp"
 #include "import.hpp"
 #include "outcome.hpp"
@@ -172,6 +173,23 @@ int main(int argc, char** argv) {
       .option("table", import.tables, "table for the rows; for a SQLite database: import only these tables")
       .action([&](cli::Context& context) {
         return with_source(context, where, [&](const Workplace& at) { return route::import(context, at, import); });
+      });
+
+  route::ExpireOptions expire;
+  tool.command("expire", "delete the rows that have expired by the rules of their tables")
+      .with_oracle_or_data(where.directory)
+      .with_output()
+      .flag("-n,--dry-run", expire.dry_run, "count them, and the values that are no times, and delete nothing")
+      .option("--rate", expire.rate, "rows per second; 0: no limit; default: config/expire_rate, or 1000")
+      .option("--batch", expire.batch, "rows per transaction").between(1, 10'000)
+      .option("--database", expire.database, "only this database; default: all, or the main one if tables are named")
+      .flag("-q,--quiet", expire.quiet, "print nothing but failures")
+      .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
+      .option("table", expire.tables, "only these tables")
+      .action([&](cli::Context& context) -> Result<void> {
+        if (!where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
+          return fail(Code::not_found, "there is no database in " + where.directory);
+        return with_cluster(context, where, [&](server::Cluster& cluster) { return route::expire(context, cluster, expire); });
       });
 
   std::vector<std::string> gateways;

@@ -8,6 +8,7 @@
 #include "cli/text.hpp"
 #include "client/fiber.hpp"
 #include "command.hpp"
+#include "expiry_job.hpp"
 #include "keeper/keeper.hpp"
 #include "local_indexes.hpp"
 #include "net/keys.hpp"
@@ -27,6 +28,7 @@ class Auto {
         loop_{session.cluster.loop()},
         fibers_{loop_},
         session_{session, fibers_},
+        expiry_{loop_, session.cluster.options(), log},
         keeper_{session_.hands,
                 {.dry_run = options.dry_run, .once = options.once},
                 {.spawn = [this](std::function<void()> body) { fibers_.spawn(std::move(body)); },
@@ -44,6 +46,7 @@ class Auto {
       fibers_.stop();  // whoever comes next goes on with what was begun
     });
     loop_.run_until([this] { return fibers_.count() == 0; });
+    expiry_.stop();
     if (options_.is_daemon() && result_) log_.info("event=stopped");
     return std::move(result_);
   }
@@ -81,6 +84,7 @@ class Auto {
   /// Returns early at the end.
   void rest() {
     tell_office();
+    if (options_.is_daemon()) expiry_.look(session_.hands.meta(), in_office_);
     // The first ones, in a cluster that turns TLS on, are taken when somebody says so: others may not have theirs yet.
     if (const auto& keys = net::Keys::in_use(); keys && keys->loaded()) take_keys();
     if (!options_.dry_run && ++rounds_ % rounds_to_renewal == 0) (void)renew_local_parts(session_);  // else the next time
@@ -110,6 +114,7 @@ class Auto {
   net::Loop& loop_;
   client::Fibers fibers_;
   Session session_;
+  ExpiryJob expiry_;
   keeper::Keeper keeper_;
   std::function<void()> wake_;
   std::string key_trouble_;  // the last one told

@@ -7,6 +7,7 @@
 #include "hot.hpp"
 #include "list.hpp"
 #include "merge.hpp"
+#include "pg/routine/library.hpp"
 #include "place.hpp"
 #include "policy/placement.hpp"
 #include "recover.hpp"
@@ -16,6 +17,7 @@
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  pg::share_functions();
   cli::Tool tool{"ddb-split", "split, merge, move, show and compare ranges"};
 
   std::chrono::microseconds timeout = std::chrono::seconds{10};

@@ -9,6 +9,7 @@
 #include "sql/catalog/comments.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/exclusion.hpp"
+#include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/not_valid.hpp"
 #include "sql/catalog/redefinition.hpp"
@@ -125,8 +126,12 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   const ParsedStatement s = parse_statement(table.sql);
   if (wanted.change < Change::add_check) {
     const Column* const column = table.find_column(wanted.name);
-    return altered_column(s, wanted, column != nullptr && column->id == table.rowid_alias);
+    std::string text = altered_column(s, wanted, column != nullptr && column->id == table.rowid_alias);
+    for (const ExpiryRule& rule : expiry_rules(table))  // it may have gone with the clause behind it
+      if (same_name(rule.column, wanted.name)) return with_expiry_rule(text, *column, rule.text());
+    return text;
   }
+  if (wanted.change == Change::expire) return with_expiry_rule(table.sql, *table.find_column(wanted.name), wanted.text);
   if (wanted.change == Change::comment) return with_comment(s, wanted.name, wanted.text);
   if (wanted.change == Change::rename_constraint) return with_constraint_renamed(s, wanted, table, schema);
   TokenSpan there = named_constraint(s, table, schema, wanted.name);
@@ -293,10 +298,21 @@ std::optional<AlterTable> parse_comment(const ParsedStatement& s, size_t at, Alt
   return wanted;
 }
 
+/// Behind EXPIRE. What is wrong with the rule is said when it is applied.
+std::optional<AlterTable> parse_expiry(const ParsedStatement& s, size_t at, AlterTable wanted) {
+  wanted.change = Change::expire;
+  if (s.is(at, "NEVER") && at + 1 == s.tokens.size()) return wanted;
+  if (!s.is(at, "AFTER") || at + 1 >= s.tokens.size()) return std::nullopt;
+  wanted.text = s.name(at + 1).empty() ? " " : s.name(at + 1);
+  for (at += 2; at < s.tokens.size(); ++at) wanted.text.append(" ").append(s.at(at));
+  return wanted;
+}
+
 /// Behind ALTER and the column's name.
 std::optional<AlterTable> parse_column(const ParsedStatement& s, size_t at, AlterTable wanted) {
   const size_t last = s.tokens.size();
   if (s.is(at, "COMMENT")) return parse_comment(s, at, std::move(wanted));
+  if (s.is(at, "EXPIRE")) return parse_expiry(s, at + 1, std::move(wanted));
   const bool set = s.is(at, "SET");
   const bool drop = s.is(at, "DROP");
   if (set && s.is(at + 1, "DATA")) at += 2;
@@ -366,7 +382,7 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   if (table == nullptr) return fail(Code::failed, "no such table: " + wanted.table);
   if (table->text) return fail(Code::failed, "virtual tables may not be altered");
   if (wanted.change == Change::index_comment) return with_index_comment(*table, wanted);
-  const bool of_column = wanted.change < Change::add_check || (wanted.change == Change::comment && !wanted.name.empty());
+  const bool of_column = wanted.change < Change::add_check || wanted.change == Change::expire || (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
   if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);
   if (wanted.change == Change::definition) return redefined(*table, wanted.text, schema);

@@ -31,6 +31,7 @@ struct AlterTable {
     comment,         // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
     index_comment,   // ALTER INDEX name COMMENT 'text', or NULL
     definition,      // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
+    expire,          // ALTER [COLUMN] name EXPIRE AFTER 'age' [IN UNIX unit], or EXPIRE NEVER: see expiry_rule.hpp
   };
   std::string table;
   std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it
