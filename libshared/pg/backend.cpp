@@ -97,6 +97,7 @@ bool Backend::late() {
 }
 
 void Backend::end() {
+  parts_->transaction.abandon();
   parts_->connection.close();
   (void)parts_->state.locks.give_all_back();
   (void)parts_->state.locks.end_transaction();

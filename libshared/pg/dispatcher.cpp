@@ -94,7 +94,6 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
 Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   if (locking_.finds_rows_first(statement)) return locking_.run(statement, parameters, rows, alone);
   if (statement.kind == sql::StatementKind::create) return definers_.relations.run_create(statement, parameters, alone);
-  if (const auto changing = ModifyingCte::of(statement.sql())) return executor_.run_changing(*changing, parameters, rows, alone);
   return executor_.run_sql(statement, parameters, rows, alone);
 }
 

@@ -51,22 +51,6 @@ ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
   return value;
 }
 
-/// Tells of the beginning and the end of a change.
-class PassTold {
- public:
-  explicit PassTold(const std::function<void(TriggerPass)>& tell) : tell_{tell} {
-    if (tell_) tell_(TriggerPass::begins);
-  }
-  ~PassTold() {
-    if (tell_) tell_(TriggerPass::ends);
-  }
-  PassTold(const PassTold&) = delete;
-  PassTold& operator=(const PassTold&) = delete;
-
- private:
-  const std::function<void(TriggerPass)>& tell_;
-};
-
 /// Holds the first rows of a query back, so that a conflict at its commit can still be met by repeating it.
 class HeldBack final : public RowSink {
  public:
@@ -279,9 +263,9 @@ Result<void> Executor::install(std::shared_ptr<const Schema> schema) {
   }
   const auto before = std::exchange(schema_, std::move(schema));  // what follows refers to the new one, even when it fails
   const auto fitted = temporary_.used() ? temporary_.triggers().fit(schema_) : Result<void>{};
+  if (routines_ != nullptr) routines_->use_schema(db_.get(), *schema_);
   forget_plans();
   if (!fitted) return fitted;
-  if (routines_ != nullptr) routines_->use_schema(db_.get(), *schema_);
   sequences_.use_schema(schema_.get());
   if (auto used = stages_.use_schema(planner_.schema()); !used) return used;
   if (auto used = read_tables_->use_schema(schema_); !used) return used;
@@ -362,7 +346,8 @@ void Executor::use_mechanisms(Mechanisms on) {
 
 Result<void> Executor::use_triggers(bool on) {
   if (stages_.uses_triggers() == on) return {};
-  if (is_running()) return fail(Code::refused, "a function or trigger cannot change a table whose triggers are disabled", "change it by a statement of its own");
+  if (is_running() && !may_define_within())
+    return fail(Code::refused, "a function cannot turn triggers on or off while the calling statement reads rows", "change the table by a statement of its own");
   stages_.use_triggers(on);
   installed_ = false;
   return txn_ ? install(schema_) : Result<void>{};
@@ -713,8 +698,9 @@ SqlResult<Outcome> Executor::query_with_calls(const Bound& whole, env::LockMode 
   const auto schema = schema_;
   const WriteBuffer::Mark mark = txn_->buffer().mark();
   HeldBack held{sink};
-  auto bound = whole.plan->ahead ? call_ahead({whole.plan, whole.values, 1, {}}) : Bound{whole.plan, whole.values, 1, {}};
   auto outcome = [&]() -> SqlResult<Outcome> {
+    const Reading before{*this, *whole.plan, Reading::Cursors::closed};
+    const auto bound = call_ahead({whole.plan, whole.values, 1, {}});
     if (!bound) return std::unexpected(bound.error());
     const Restore is_running{bound->plan->is_running, true};
     const Reading reading{*this, *bound->plan};

@@ -22,10 +22,27 @@ class Restore {
   T before_;
 };
 
+/// Tells of the beginning and the end of a change.
+class PassTold {
+ public:
+  explicit PassTold(const std::function<void(TriggerPass)>& tell) : tell_{tell} {
+    if (tell_) tell_(TriggerPass::begins);
+  }
+  ~PassTold() {
+    if (tell_) tell_(TriggerPass::ends);
+  }
+  PassTold(const PassTold&) = delete;
+  PassTold& operator=(const PassTold&) = delete;
+
+ private:
+  const std::function<void(TriggerPass)>& tell_;
+};
+
 /// While a query that may call functions is stepped: it keeps seeing the writes of this moment (RT1), and the schema stays.
 class Executor::Reading {
  public:
-  Reading(Executor& executor, const Plan& plan);
+  enum class Cursors : uint8_t { open, closed };  // closed: the schema need not stay yet
+  Reading(Executor& executor, const Plan& plan, Cursors cursors = Cursors::open);
   ~Reading();
   Reading(const Reading&) = delete;
   Reading& operator=(const Reading&) = delete;

@@ -64,7 +64,10 @@ class Executor::RowByRow {
   SqlResult<void> scan(const std::function<SqlResult<void>(Values)>& take) {
     auto source = e_.plan_own(change_.source);
     if (!source) return std::unexpected(source.error());
-    const Bound bound{.plan = *std::move(source), .values = bound_.values, .runs = 1, .owned = {}};
+    const Reading before{e_, **source, Reading::Cursors::closed};
+    const auto rest = e_.call_ahead({.plan = *source, .values = bound_.values, .runs = 1, .owned = {}});
+    if (!rest) return std::unexpected(rest.error());
+    const Bound& bound = *rest;
     const Reading reading{e_, *bound.plan};
     e_.optimizer_->choose(*bound.plan, {bound.values, false, &e_.lock_limits.interrupted});
     const Query& query = bound.plan->main;
@@ -214,7 +217,21 @@ class Executor::RowByRow {
     const std::vector<size_t> places = all_places(!codec::is_null(row.back()));
     if (auto written = write(Event::insert, places, row, {}); !written) return written;
     Values conflict = std::exchange(e_.now_.kept, {});
+    if (auto computed = conflict.empty() || change_.late_update.empty() ? SqlResult<void>{} : compute_update(conflict); !computed)
+      return computed;
     return conflict.empty() ? SqlResult<void>{} : update(conflict, change_.upserted, false);
+  }
+
+  /// Replaces the proposed row at the end of `conflict` by the new values. Empties it if the condition does not hold.
+  SqlResult<void> compute_update(Values& conflict) {
+    const auto proposed = conflict.begin() + static_cast<ptrdiff_t>(change_.found_width());
+    Values rows{proposed - std::ssize(change_.columns), proposed};
+    rows.push_back(change_.rowid.empty() ? Value{} : conflict.front());
+    rows.insert(rows.end(), proposed, conflict.end());
+    if (auto done = query(change_.update_query(rows), rows, nullptr); !done) return done;
+    conflict.resize(e_.now_.kept.empty() ? 0 : change_.found_width());
+    std::ranges::move(std::exchange(e_.now_.kept, {}), std::back_inserter(conflict));
+    return {};
   }
 
   SqlResult<void> change_found(Values found) {
@@ -248,11 +265,20 @@ class Executor::RowByRow {
 
   SqlResult<void> return_only(std::span<const Value> row) {
     ++changed_;
-    if (change_.returning.empty()) return {};
-    const auto plan = e_.plan_own(change_.returning_text());
+    return change_.returning.empty() ? SqlResult<void>{} : compute_returning(row);
+  }
+
+  SqlResult<void> compute_returning(std::span<const Value> row) {
+    return query(change_.returning_query(row), row, plan_.columns.empty() ? nullptr : &returned_);
+  }
+
+  /// `values`: of the parameters behind the statement's own.
+  SqlResult<void> query(const std::string& text, std::span<const Value> values, std::vector<Values>* rows) {
+    const auto plan = e_.plan_own(text);
     if (!plan) return std::unexpected(plan.error());
-    bind((*plan)->main, row, all_places(false), {});
-    return e_.step_to_end((*plan)->main, &returned_);
+    const Reading reading{e_, **plan};
+    bind((*plan)->main, {}, {}, values);
+    return e_.step_to_end((*plan)->main, rows);
   }
 
   void bind(const Query& query, std::span<const Value> row, std::span<const size_t> places,
@@ -298,6 +324,15 @@ class Executor::RowByRow {
 
   SqlResult<void> write(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
                         bool pages = false) {
+    if (change_.late_returning.empty())
+      return store(event, places, row, found, pages, plan_.columns.empty() ? nullptr : &returned_);
+    std::vector<Values> written;
+    const auto stored = store(event, places, row, found, pages, &written);
+    return !stored || written.empty() ? stored : compute_returning(written.front());
+  }
+
+  SqlResult<void> store(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
+                        bool pages, std::vector<Values>* returned) {
     std::string& text = texts_[{event, places}];
     if (text.empty())
       text = event == Event::insert   ? change_.insert_text(places)
@@ -316,8 +351,8 @@ class Executor::RowByRow {
     if (!done) return done;
     if (is_stored()) e_.stages_.set_pass(Stages::Pass::real), e_.stages_.begin_row(true);
     bind((*plan)->main, row, places, identity);
-    e_.now_.fired = plan_.triggers.get();
-    done = e_.step_to_end((*plan)->main, plan_.columns.empty() ? nullptr : &returned_);
+    e_.now_.fired = e_.triggers_.of(change_.relation, !is_stored()).get();  // a function may have replaced those of the plan
+    done = e_.step_to_end((*plan)->main, returned);
     e_.now_.fired = nullptr;
     if (is_stored()) e_.stages_.set_pass(Stages::Pass::paging);
     if (!done) return done;

@@ -41,6 +41,7 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   const int64_t total_before = sqlite3_total_changes64(db_.get());
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
   Outcome outcome;
+  const PassTold told{options_.triggers_run};
   const auto ran = [&]() -> SqlResult<int64_t> {
     if (auto begun = begin_triggers(plan); !begun) return std::unexpected(begun.error());
     if (plan.rows) return change_each_row(bound, outcome.rows);

@@ -1,6 +1,7 @@
 // Statements that run within another one, for the functions and triggers that it calls (write/routines.hpp).
 #include <sqlite3.h>
 
+#include "sql/access/statement.hpp"
 #include "sql/executor.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
@@ -74,9 +75,9 @@ SqlResult<StatementResult> Session::Impl::run_within(const Request& request, Del
   }
 }
 
-Executor::Reading::Reading(Executor& executor, const Plan& plan)
+Executor::Reading::Reading(Executor& executor, const Plan& plan, Cursors cursors)
     : buffer_{executor.txn_->buffer()},
-      pins_{executor.now_.pins_schema, executor.now_.pins_schema || plan.has_cursors},
+      pins_{executor.now_.pins_schema, executor.now_.pins_schema || (plan.has_cursors && cursors == Cursors::open)},
       rests_{executor.now_.rests, executor.now_.rests && !plan.reads_relations} {
   if (plan.calls && plan.reads_relations && buffer_.seen() == nullptr) buffer_.see(&past_.emplace(buffer_));
 }
@@ -97,7 +98,7 @@ bool Executor::renews_snapshot() const { return isolation == env::Isolation::rea
 SqlResult<void> Executor::may_write_within() {
   if (is_writing_)
     return not_within("a function cannot change rows while a row is being written",
-                      "it is called by a CHECK, RETURNING, ON CONFLICT, a rule or a trigger of SQLite's: use an AFTER trigger");
+                      "it is called by a CHECK, or by way of a trigger of SQLite's: use an AFTER trigger");
   leave_stage();
   txn_->buffer().see(nullptr);
   return {};
@@ -154,20 +155,25 @@ SqlResult<Session::Description> Executor::describe_within(std::string_view sql, 
   return description;
 }
 
-/// The function of a query that reads nothing else runs before the query is opened, so that it may change the schema.
+/// Computes each pg_ahead() by itself, so that no cursor is open when a function changes the schema. The whole query has been judged.
 SqlResult<Executor::Bound> Executor::call_ahead(Bound bound) {
-  const auto held = bound.plan;
-  {
-    const Reading reading{*this, *held};
-    const ResetGuard guard{held->ahead};
-    bind_run(held->ahead, bound, 0);
-    if (held->ahead.step() != SQLITE_ROW) return std::unexpected(failure());
-    bound.owned.push_back(codec::to_owned(held->ahead.column(0)));
+  if (!bound.plan->ahead) return bound;
+  const size_t given = bound.plan->parameters.size();
+  for (auto held = bound.plan; held->ahead; held = bound.plan) {
+    {
+      const Reading reading{*this, *held};
+      const Restore is_running{held->is_running, true};
+      const ResetGuard guard{held->ahead};
+      bind_run(held->ahead, bound, 0);
+      if (held->ahead.step() != SQLITE_ROW) return std::unexpected(failure());
+      bound.owned.push_back(codec::to_owned(held->ahead.column(0)));
+    }
+    auto rest = plan_own(held->behind);
+    if (!rest) return std::unexpected(rest.error());
+    bound.plan = *std::move(rest);
+    bound.values.resize(given);
+    for (const Value& value : bound.owned) bound.values.push_back(codec::to_view(value));
   }
-  auto rest = plan(held->behind);
-  if (!rest) return std::unexpected(rest.error());
-  bound.plan = *std::move(rest);
-  bound.values.push_back(codec::to_view(bound.owned.back()));
   optimizer_->choose(*bound.plan, {bound.values, false, nullptr});
   return bound;
 }
@@ -234,8 +240,13 @@ void Executor::call(sqlite3_context* context, std::span<sqlite3_value*> values, 
   std::vector<ValueView> arguments;
   arguments.reserve(values.size());
   for (sqlite3_value* const value : values) arguments.push_back(view_of(value));
+  const auto* const name = arguments.empty() ? nullptr : std::get_if<std::string_view>(arguments.data());
+  if (name != nullptr && judges)
+    if (auto may = may_call(rights_, *schema_, *name); !may) return give(context, std::unexpected(std::move(may.error())));
   const Restore stable{now_.is_stable, is_stable};
+  const WriteBuffer::Past* const past = txn_->buffer().seen();
   give(context, routines_->call(arguments));
+  txn_->buffer().see(past);  // a definition has read the present
 }
 
 void Executor::give(sqlite3_context* context, SqlResult<Value> result) {

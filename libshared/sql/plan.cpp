@@ -128,6 +128,16 @@ bool Planner::may_call(const ParsedStatement& s, int depth) const {
   return std::ranges::any_of(views, [&](const View* view) { return view->sql != s.text && may_call(parse_statement(view->sql), depth + 1); });
 }
 
+/// name [(columns)] AS [[NOT] MATERIALIZED] (
+static bool is_common_table(const ParsedStatement& s, std::string_view name) {
+  for (size_t i = 1; s.is(0, "WITH") && i < s.tokens.size(); ++i) {
+    if (!s.is_name(i) || !same_name(s.name(i), name)) continue;
+    const size_t as = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
+    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "MATERIALIZED") || s.is(as + 1, "NOT"))) return true;
+  }
+  return false;
+}
+
 void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   plan.calls = plan.kind <= StatementKind::erase && may_call(s);
   if (!plan.calls) return;
@@ -135,21 +145,29 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   for (const SourceName& source : sources_of(s)) {
     if (s.is(source.name, "SELECT") || s.is(source.name, "VALUES")) continue;
     const std::string name = s.name(source.name);
-    plan.has_cursors = true;
+    plan.has_cursors |= !is_common_table(s, name);
     plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
   }
   plan.reads_relations |= has_word(s, "IN") && std::ranges::any_of(schema_->tables, [&](const auto& table) { return has_word(s, table.second.name); });
   plan.has_cursors |= plan.reads_relations;
-  for (size_t i = 0; plan.kind == StatementKind::select && !is_own_ && !plan.reads_relations && i < s.tokens.size(); ++i) {
-    if (!s.is(i, internal::ahead_function) || !s.symbol(i + 1, "(")) continue;
-    const size_t begin = s.tokens[i].offset, end = s.tokens[skip_parentheses(s, i + 1, s.tokens.size()) - 1].end();
+  const auto any_in = [&](size_t first, size_t last, std::string_view word) {
+    while (first < last && !s.is(first, word)) ++first;
+    return first < last;
+  };
+  std::vector<TokenSpan> marks;  // inner ones first, and those that only read before all calls
+  for (size_t i = 0; plan.kind == StatementKind::select && i < s.tokens.size(); ++i) {
+    const size_t behind = s.is(i, internal::ahead_function) && s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : 0;
+    if (behind > 0 && !any_in(i + 1, behind, internal::ahead_function)) marks.insert(any_in(i, behind, call_function) ? marks.end() : marks.begin(), {i, behind});
+  }
+  for (const auto [i, behind] : marks) {
+    const size_t begin = s.tokens[i].offset, end = s.tokens[behind - 1].end();
     Edits edits{s.text};
     number_parameters(s, edits);
     auto ahead = Query::prepare(db_, "SELECT " + edits.apply(begin, end), true);
-    if (!ahead) return;
+    if (!ahead) continue;  // it reads a part of WITH
     plan.ahead = *std::move(ahead);
     plan.behind = edits.apply(0, begin) + "?" + std::to_string(plan.parameters.size() + 1) + edits.apply(end, s.text.size());
-    plan.has_cursors = false;
+    plan.has_cursors = any_in(i, behind, "FROM");
     return;
   }
 }

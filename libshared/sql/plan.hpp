@@ -66,7 +66,7 @@ struct Plan {
   bool calls = false;                           // it may call some
   bool source_calls = false;                    // so may the source of `rows`
   bool reads_relations = true;                  // false: it certainly names no table or view
-  bool has_cursors = true;                      // false: nor any other source of rows
+  bool has_cursors = true;                      // false: nor any other source of rows; of `ahead`, if there is one
   Query ahead{};                                // the argument of pg_ahead()
   std::string behind{};                         // the statement with one more parameter in its place
   std::shared_ptr<const TriggerSet> triggers{};  // of the relation that it changes

@@ -30,12 +30,15 @@ SqlResult<void> Session::Impl::may_administer(std::string_view what) {
 }
 
 SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
-  if (executor.role() == everybody || !executor.judges || executor.temporary().owns(s)) return {};
+  if (executor.role() == everybody || !executor.judges) return {};
   const auto known = executor.rights();
   if (!known) return std::unexpected(to_sql_error(known.error()));
   const Rights& rights = **known;
   if (rights.everything()) return {};
   const auto schema = executor.present_schema();
+  if (s.head.tag == "CREATE TRIGGER")  // when it fires, nobody asks
+    if (auto may = may_call(rights, *schema, executor.program_triggers().function_of(s.text)); !may) return may;
+  if (executor.temporary().owns(s)) return {};
   const bool of_another = s.head.kind != StatementKind::create || s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER";
   if (of_another) {
     const uint64_t target = object_changed_by(s, *schema);

@@ -38,8 +38,8 @@ void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
   if (kind == nullptr || sqlite3_value_type(arguments[1]) == SQLITE_NULL) return;
   for (const Access& access : accesses) {
     if (access.kind != *kind) continue;
-    const std::string all = item("", access.all, environment->user);
-    const std::string owner = item(environment->user, access.owner, environment->user);
+    const std::string user = *kind == 'f' ? role_name(*environment, sqlite3_value_int64(arguments[1])) : environment->user;
+    const std::string all = item("", access.all, user), owner = item(user, access.owner, user);
     const std::string text = fmt::format("{{{}{}{}}}", all, all.empty() || owner.empty() ? "" : ",", owner);
     return sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_TRANSIENT);
   }
@@ -83,6 +83,41 @@ std::string named(const Environment& environment, uint64_t role) {
   return role == sql::everybody ? "" : quoted_role(role_name(environment, role_oid(role)));
 }
 
+/// Of has_..._privilege(). `named`: its first argument is one.
+uint64_t role_asked_about(const Environment& environment, bool named, sqlite3_value* first) {
+  if (!named) return environment.role;
+  const sql::Access& roles = roles_of(environment);
+  const auto* const name =
+      sqlite3_value_type(first) == SQLITE_TEXT ? reinterpret_cast<const char*>(sqlite3_value_text(first)) : nullptr;
+  const sql::Role* const role =
+      name != nullptr ? roles.find(name) : roles.find(static_cast<uint64_t>(sqlite3_value_int64(first) - role_oids));
+  return role != nullptr ? role->id : environment.role;
+}
+
+/// has_function_privilege([user,] function, 'EXECUTE'). The function is a number, or "name(types)".
+void has_function_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
+  if (count < 2 || sqlite3_value_type(arguments[count - 2]) == SQLITE_NULL) return;
+  const auto schema = environment.whole_schema();
+  const sql::View* view = nullptr;
+  if (sqlite3_value_type(arguments[count - 2]) == SQLITE_INTEGER) {
+    const auto found = schema->views.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[count - 2]) - first_oid));
+    if (found != schema->views.end()) view = &found->second;
+  } else {
+    const std::string said = reinterpret_cast<const char*>(sqlite3_value_text(arguments[count - 2]));
+    const auto named = Routine::read("CREATE FUNCTION " + said + " RETURNS void LANGUAGE sql AS 'none'");
+    const auto found =
+        named ? DropFunctionCommand::Name{named->name, named->signature()}.views_in(*schema) : std::vector<std::string>{};
+    if (!found.empty()) view = schema->find_view(found.front());
+  }
+  if (view == nullptr || !schema->access || !sql::is_restricted(*schema->access, view->id)) return sqlite3_result_int(context, 1);
+  if (count > 2 && sql::view_of(arguments[0]) == sql::ValueView{std::string_view{"public"}})
+    return sqlite3_result_int(context, 0);
+  const uint64_t role = role_asked_about(environment, count > 2, arguments[0]);
+  const auto rights = role == sql::everybody ? sql::Rights{} : sql::Rights::of(roles_of(environment), schema->access, role);
+  sqlite3_result_int(context, rights && rights->may_execute(view->id) ? 1 : 0);
+}
+
 /// has_table_privilege([user,] table, right), and the same with a column before the right.
 template <bool of_column>
 void has_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
@@ -93,14 +128,7 @@ void has_privilege(sqlite3_context* context, int count, sqlite3_value** argument
     const auto* const found = reinterpret_cast<const char*>(sqlite3_value_text(arguments[at]));
     return std::string{found == nullptr ? "" : found};
   };
-  const sql::Access& roles = roles_of(environment);
-  uint64_t role = environment.role;
-  if (count > least) {
-    const sql::Role* const named = sqlite3_value_type(arguments[0]) == SQLITE_INTEGER
-                                       ? roles.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[0]) - role_oids))
-                                       : roles.find(text(0));
-    if (named != nullptr) role = named->id;
-  }
+  const uint64_t role = role_asked_about(environment, count > least, arguments[0]);
   const auto schema = environment.whole_schema();
   const int at = count - least;
   std::string name = sqlite3_value_type(arguments[at]) == SQLITE_INTEGER
@@ -110,7 +138,8 @@ void has_privilege(sqlite3_context* context, int count, sqlite3_value** argument
   const sql::Table* const table = schema->find_table(sql::unquote(name));
   const sql::View* const view = schema->find_view(sql::unquote(name));
   if (role == sql::everybody || (table == nullptr && view == nullptr)) return sqlite3_result_int(context, 1);
-  const auto rights = sql::Rights::of(roles, schema->access ? schema->access : std::make_shared<const sql::Access>(), role);
+  const auto rights =
+      sql::Rights::of(roles_of(environment), schema->access ? schema->access : std::make_shared<const sql::Access>(), role);
   bool may = false;
   const std::string wanted = text(count - 1);
   for (const auto& [word, right] : right_words) {
@@ -160,6 +189,18 @@ codec::Value shown_access(const Environment& environment, const sql::Schema& sch
   return "{" + (whole ? owner + "=arwdDxt/" + owner + "," : "") + text + "}";
 }
 
+codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function) {
+  if (!schema.access) return {};
+  const std::string owner = quoted_role(role_name(environment, owner_oid(schema, function)));
+  std::string others;
+  for (const sql::Grant& grant : schema.access->grants)
+    if (grant.object == function && has(grant.rights, sql::Right::execute))
+      others += "," + item(named(environment, grant.role), has(grant.grantable, sql::Right::execute) ? "X*" : "X", owner);
+  const bool restricted = sql::is_restricted(*schema.access, function);
+  if (others.empty() && !restricted) return {};
+  return fmt::format("{{{}{}{}}}", restricted ? "" : item("", "X", owner) + ",", item(owner, "X", owner), others);
+}
+
 std::vector<CatalogRow> pg_default_acl(const Environment& environment, const sql::Schema& schema, sqlite3*) {
   using namespace catalog;
   std::vector<CatalogRow> out;
@@ -178,6 +219,8 @@ Result<void> add_access_functions(sqlite3* db, Environment* environment) {
   for (const char* const name : {"has_table_privilege", "has_sequence_privilege", "has_any_column_privilege"})
     rc |= sqlite3_create_function_v2(db, name, -1, SQLITE_UTF8, environment, has_privilege<false>, nullptr, nullptr, nullptr);
   rc |= sqlite3_create_function_v2(db, "has_column_privilege", -1, SQLITE_UTF8, environment, has_privilege<true>, nullptr,
+                                   nullptr, nullptr);
+  rc |= sqlite3_create_function_v2(db, "has_function_privilege", -1, SQLITE_UTF8, environment, has_function_privilege, nullptr,
                                    nullptr, nullptr);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));
 }

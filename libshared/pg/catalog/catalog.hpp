@@ -148,6 +148,9 @@ int64_t type_function_number(std::string_view name);
 std::vector<CatalogRow> type_dependencies(const sql::Schema& schema);
 /// Functions that clients have defined, what these are written in, and triggers (catalog_routines.cpp).
 std::vector<CatalogRow> pg_cast(const Environment& environment, const sql::Schema& schema, sqlite3* db);
+/// pg_proc.proacl of the view that holds a function.
+codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function);
+std::vector<CatalogRow> pg_aggregate(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 std::vector<CatalogRow> pg_proc(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 std::vector<CatalogRow> pg_language(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 std::vector<CatalogRow> pg_trigger(const Environment& environment, const sql::Schema& schema, sqlite3* db);

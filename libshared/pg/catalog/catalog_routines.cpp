@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/catalog/named_rows.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/query/signatures.hpp"
 #include "pg/translate/routine.hpp"
@@ -47,6 +48,20 @@ Value settings_of(const Routine& routine) {
   return out.empty() ? Value{} : text(array_text(out));
 }
 
+/// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
+int64_t trigger_bits(const TriggerCommand& trigger) {
+  int64_t bits = (trigger.each_row ? 1 : 0) + (trigger.timing == "BEFORE" ? 2 : trigger.timing == "INSTEAD OF" ? 64 : 0);
+  for (const std::string& event : trigger.events) bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : 16;
+  return bits;
+}
+
+std::string aggregate_result(const sql::Schema& schema, const Routine::Aggregate& aggregate) {
+  const auto finals = DropFunctionCommand::Name{aggregate.final, std::nullopt}.views_in(schema);
+  if (!finals.empty()) return Routine::of(*schema.find_view(finals.front()))->returns;
+  const auto built_in = queries::signatures_of(aggregate.final);
+  return built_in.empty() ? aggregate.state : queries::words_of(built_in.front().returns.front().second);
+}
+
 /// Fills in a row of pg_proc for a line of the table of functions, with so many of its arguments.
 void describe_built_in(const queries::Signature& signature, size_t count, CatalogRow& row) {
   using queries::Role;
@@ -75,7 +90,7 @@ std::string trigger_action(const sql::Schema& schema, const TriggerCommand& trig
   return "EXECUTE FUNCTION " + function + "(" + arguments + ")";
 }
 
-std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, sqlite3*) {
+std::vector<CatalogRow> pg_proc(const Environment& environment, const sql::Schema& schema, sqlite3*) {
   std::vector<CatalogRow> out;
   const auto add = [&](int64_t oid, std::string_view name, int64_t space, int64_t language, const Routine& routine) {
     std::string types;
@@ -98,7 +113,9 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
                    Value{routine.rows ? 1000.0 : 0.0},
                    number(routine.variadic ? type_of(type_number(schema, routine.arguments.back().type)).element : 0),
                    text("-"),
-                   text(routine.procedure ? "p" : "f"),
+                   text(routine.aggregate   ? "a"
+                        : routine.procedure ? "p"
+                                            : "f"),
                    boolean(routine.definer),
                    boolean(false),
                    boolean(routine.strict),
@@ -122,10 +139,17 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
                    Value{}});
   };
   for (const auto& [id, view] : schema.views) {
-    const auto routine = Routine::of(view);
+    constexpr size_t proowner = 3;
+    auto routine = Routine::of(view);
     if (!routine) continue;
+    if (routine->aggregate) routine->body = "aggregate_dummy", routine->returns = aggregate_result(schema, *routine->aggregate);
     add(oid_of(id), pg::place_of(schema, routine->name).name, namespace_oid(schema, routine->name),
-        routine->language == "sql" ? sql_language : plpgsql_language, *routine);
+        routine->aggregate           ? internal_language
+        : routine->language == "sql" ? sql_language
+                                     : plpgsql_language,
+        *routine);
+    out.back()[proowner] = number(owner_oid(schema, id));
+    out.back().back() = shown_function_access(environment, schema, id);
   }
   const auto built_in = [](std::string_view body, const char* returns) {
     Routine routine{};
@@ -145,6 +169,34 @@ std::vector<CatalogRow> pg_proc(const Environment&, const sql::Schema& schema, s
     }
   }
   return out;
+}
+
+std::vector<CatalogRow> pg_aggregate(const Environment&, const sql::Schema& schema, sqlite3*) {
+  NamedRows out{"pg_aggregate"};
+  const auto function = [&](const std::string& name) {
+    const bool is_users = !DropFunctionCommand::Name{name, std::nullopt}.views_in(schema).empty();
+    return text(name.empty() ? "-" : is_users ? qualified(schema, name) : name);
+  };
+  for (const auto& [id, view] : schema.views) {
+    const auto routine = Routine::of(view);
+    if (!routine || !routine->aggregate) continue;
+    const auto& [step, state, initial, final, final_extra] = *routine->aggregate;
+    out.add({{"aggfnoid", number(oid_of(id))},
+             {"aggkind", text("n")},
+             {"aggtransfn", function(step)},
+             {"aggfinalfn", function(final)},
+             {"aggfinalextra", boolean(final_extra)},
+             {"aggtranstype", number(type_number(schema, state))},
+             {"agginitval", initial ? text(*initial) : null()}});
+    for (const char* const none :
+         {"aggcombinefn", "aggserialfn", "aggdeserialfn", "aggmtransfn", "aggminvtransfn", "aggmfinalfn"})
+      out.set(none, text("-"));
+    for (const char* const zero :
+         {"aggnumdirectargs", "aggmfinalextra", "aggsortop", "aggtransspace", "aggmtranstype", "aggmtransspace"})
+      out.set(zero, number(0));
+    for (const char* const mode : {"aggfinalmodify", "aggmfinalmodify"}) out.set(mode, text("r"));
+  }
+  return out.take();
 }
 
 /// Those between types that are here, as PostgreSQL 15 has them: i(mplicit), a(ssignment), e(xplicit); by f(unction), i(n and out), b(inary).
@@ -223,13 +275,6 @@ std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses 
          (said->each_row ? " FOR EACH ROW " : " FOR EACH STATEMENT ") +
          (said->condition.empty() ? "" : "WHEN (" + trigger_condition(schema, found->second, *said, parentheses) + ") ") +
          trigger_action(schema, *said);
-}
-
-/// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
-int64_t trigger_bits(const TriggerCommand& trigger) {
-  int64_t bits = (trigger.each_row ? 1 : 0) + (trigger.timing == "BEFORE" ? 2 : trigger.timing == "INSTEAD OF" ? 64 : 0);
-  for (const std::string& event : trigger.events) bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : 16;
-  return bits;
 }
 
 /// One for all of its events.

@@ -561,6 +561,7 @@ std::span<const CatalogTable> object_catalogs() {
       CatalogTable{"pg_index", pg_index},
       CatalogTable{"pg_constraint", pg_constraint},
       CatalogTable{"pg_proc", pg_proc},
+      CatalogTable{"pg_aggregate", pg_aggregate},
       CatalogTable{"pg_cast", pg_cast},
       CatalogTable{"pg_language", pg_language},
       CatalogTable{"pg_trigger", pg_trigger},

@@ -376,6 +376,15 @@ void Settings::roll_back_to(std::string_view savepoint) {
   if (then != nullptr && *then != state_) return_to(**then);
 }
 
+void Settings::release(std::string_view savepoint) {
+  const auto* const then = savepoints_.roll_back_to(savepoint);
+  if (then != nullptr && *then != state_) {
+    touch();
+    state_->values.at("transaction_read_only") = (*then)->values.at("transaction_read_only");
+  }
+  savepoints_.release(savepoint);
+}
+
 void Settings::end(bool committed) {
   savepoints_.clear();
   const auto at_begin = std::exchange(at_begin_, nullptr);

@@ -86,7 +86,8 @@ class Settings {
   /// the first to name stays, without a value.
   bool begin();  // false: a transaction has begun before, and goes on
   void savepoint(std::string_view name) { savepoints_.set(name, state_); }
-  void release(std::string_view savepoint) { savepoints_.release(savepoint); }
+  /// As in PostgreSQL, transaction_read_only gets the value that it had at the savepoint.
+  void release(std::string_view savepoint);
   void roll_back_to(std::string_view savepoint);
   void end(bool committed);
 

@@ -81,6 +81,8 @@ SqlResult<void> name_types(const Node& node, const Reading& reading, sql::Edits&
 
 // routine_commands.cpp
 Read create_routine(const Node& node, const Reading& reading);
+Read create_aggregate(const Node& node, const Reading& reading);
+Read grant_on_routines(const Node& node, const Reading& reading);
 Read drop_routines(const Node& node, const Reading& reading);
 Read change_routine_owner(const Node& node, const Reading& reading);
 Read create_trigger(const Node& node, const Reading& reading);

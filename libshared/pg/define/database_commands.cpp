@@ -110,7 +110,8 @@ Read change_owner(const Node& node, const Reading& reading) {
   const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
   if (kind == "DATABASE")
     return DatabaseCommand{.name = text_of(node, "object"), .owner = role_name(node["newowner"]), .alters = true};
-  if (kind == "FUNCTION" || kind == "PROCEDURE" || kind == "ROUTINE") return change_routine_owner(node, reading);
+  if (kind == "FUNCTION" || kind == "PROCEDURE" || kind == "ROUTINE" || kind == "AGGREGATE")
+    return change_routine_owner(node, reading);
   if (kind != "SCHEMA" && kind != "TYPE" && kind != "DOMAIN") return unsupported("the owner of such an object");
   return NoCommand{"ALTER " + kind};
 }

@@ -23,10 +23,44 @@ namespace {
 
 constexpr uint64_t first_copied_index = uint64_t{1} << 26;  // above the ids of stored objects, below those that catalogs derive
 
+/// The expression of a CHECK that only holds the condition of a partial foreign key (sql::partial_key_suffix).
+constexpr std::string_view key_check = "(/* foreign key */ 1)";
+
 struct OwnCheck {
   std::string stored;      // its name in the parent
   std::string expression;  // in parentheses
 };
+
+/// What follows the name of the foreign key that belongs to this CHECK; empty: the parent has none.
+std::string key_of_check(const sql::Table& parent, const std::string& check) {
+  const sql::Schema none;
+  for (const sql::ForeignKey& key : sql::foreign_keys(none, parent))
+    if (key.name == check + std::string{sql::partial_key_suffix})
+      return std::string{sql::parse_statement(parent.sql).cut({key.text.first + 2, key.text.last})};
+  return {};
+}
+
+void add_drops(const sql::Table& parent, const std::string& check, std::vector<std::string>& out) {
+  const std::string drop = "ALTER TABLE " + sql::quote_name(parent.name) + " DROP CONSTRAINT ";
+  if (!key_of_check(parent, check).empty()) out.push_back(drop + sql::quote_name(check + std::string{sql::partial_key_suffix}));
+  out.push_back(drop + sql::quote_name(check));
+}
+
+/// The parent's CREATE TABLE without the foreign keys of its partitions.
+std::string without_partial_keys(const sql::Schema& schema, const sql::Table& parent) {
+  const sql::ParsedStatement s = sql::parse_statement(parent.sql);
+  sql::Edits edits{parent.sql};
+  for (const sql::ForeignKey& key : sql::foreign_keys(schema, parent))
+    if (!key.condition.empty()) edits.replace(s.tokens[key.text.first - 2].end(), s.tokens[key.text.last - 1].end(), "");
+  return edits.apply();
+}
+
+SqlResult<std::string> new_check_name(const sql::Table& parent, const Partition& partition, const std::string& name) {
+  if (!stored_check(parent, partition, name).empty())
+    return refuse("42710", fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, partition.name));
+  for (int number = 1;; ++number)
+    if (std::string stored = fmt::format("{}${}", number, name); !parent.sql.contains(sql::quote_name(stored))) return stored;
+}
 
 std::string check_begin(const Partition& partition) { return "CHECK (" + partition.condition + " IS NOT TRUE OR "; }
 
@@ -60,8 +94,8 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
     if (serves_partitions(s.cut(text))) remove(text);
     else if (s.is(text.first, "CHECK")) edits.insert(s.tokens[text.first].offset, "CONSTRAINT " + sql::quote_name(name) + " ");
   }
-  for (const sql::ForeignKey& key : with_foreign_keys ? std::vector<sql::ForeignKey>{} : sql::foreign_keys(schema, parent))
-    if (key.child == &parent) remove(key.text);
+  for (const sql::ForeignKey& key : sql::foreign_keys(schema, parent))
+    if (!with_foreign_keys || !key.condition.empty()) remove(key.text);
   size_t open = 0;
   while (!s.symbol(open, "(")) ++open;
   for (size_t i = open; i < s.tokens.size(); ++i)
@@ -71,7 +105,8 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
 
 std::string partition_text(const sql::Table& parent, const Partition& partition, std::string columns) {
   for (const auto& [stored, expression] : own_checks(parent, partition))
-    columns += fmt::format(", CONSTRAINT {} CHECK {}", sql::quote_name(partition_check_name(stored)), expression);
+    if (const std::string text = expression == key_check ? key_of_check(parent, stored) : "CHECK " + expression; !text.empty())
+      columns += fmt::format(", CONSTRAINT {} {}", sql::quote_name(partition_check_name(stored)), text);
   return "CREATE TABLE " + sql::quote_name(partition.name) + " (" + columns + ")";
 }
 
@@ -131,6 +166,7 @@ SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Sche
 
 void add_partition_tables(sql::Schema& schema) {
   std::vector<sql::Table> made;
+  std::vector<std::pair<uint64_t, std::string>> trimmed;
   uint64_t copied = first_copied_index;
   for (const auto& [id, parent] : schema.tables) {
     if (!PartitionKey::of(parent)) continue;
@@ -156,8 +192,10 @@ void add_partition_tables(sql::Schema& schema) {
       }
       for (sql::Index& index : own_indexes(parent, partition)) table.indexes.push_back(std::move(index));
     }
+    if (parent.sql.contains(sql::partial_key_suffix)) trimmed.emplace_back(id, without_partial_keys(schema, parent));
     std::erase_if(schema.tables.edit(id).indexes, [](const sql::Index& one) { return serves_partitions(one.where); });
   }
+  for (auto& [id, sql] : trimmed) schema.tables.edit(id).sql = std::move(sql);
   for (sql::Table& table : made) {
     const uint64_t id = table.id;
     schema.tables.emplace(id, std::move(table));
@@ -183,8 +221,13 @@ std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Pa
   const sql::Table& parent = *schema.find_table(partition.parent);
   std::vector<std::string> out;
   for (const sql::Index& index : own_indexes(parent, partition)) out.push_back("DROP INDEX " + sql::quote_name(index.name));
-  for (const OwnCheck& check : own_checks(parent, partition))
-    out.push_back("ALTER TABLE " + sql::quote_name(parent.name) + " DROP CONSTRAINT " + sql::quote_name(check.stored));
+  for (const OwnCheck& check : own_checks(parent, partition)) add_drops(parent, check.stored, out);
+  return out;
+}
+
+std::vector<std::string> drops_of_constraint(const sql::Table& parent, const Partition& partition, std::string_view name) {
+  std::vector<std::string> out;
+  if (const std::string check = stored_check(parent, partition, name); !check.empty()) add_drops(parent, check, out);
   return out;
 }
 
@@ -196,15 +239,19 @@ SqlResult<std::string> index_on_parent(std::string_view create, const Partition&
   return moved_index(create, s.name(on - 1), partition.parent, partition.mark(s.is(1, "UNIQUE")) + own);
 }
 
-SqlResult<std::string> check_on_parent(const sql::Table& parent, const Partition& partition, const std::string& name,
-                                       std::string_view expression) {
-  if (!stored_check(parent, partition, name).empty())
-    return refuse("42710", fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, partition.name));
-  int number = 1;
-  const auto stored = [&] { return sql::quote_name(std::to_string(number) + "$" + name); };
-  while (parent.sql.contains(stored())) ++number;
-  return fmt::format("ALTER TABLE {} ADD CONSTRAINT {} {}{})", sql::quote_name(parent.name), stored(), check_begin(partition),
-                     expression);
+SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& parent, const Partition& partition,
+                                                         const sql::AlterTable& added) {
+  const auto name = new_check_name(parent, partition, added.name);
+  if (!name) return std::unexpected(name.error());
+  const bool is_key = added.change == sql::AlterTable::Change::add_foreign_key;
+  if (is_key && added.text.contains(sql::full_match)) return refuse("0A000", "MATCH FULL is not supported for a partition");
+  const std::string add = "ALTER TABLE " + sql::quote_name(parent.name) + " ADD CONSTRAINT ";
+  std::vector out{
+      fmt::format("{}{} {}{})", add, sql::quote_name(*name), check_begin(partition), is_key ? key_check : added.text)};
+  if (is_key)
+    out.push_back(
+        fmt::format("{}{} FOREIGN KEY {}", add, sql::quote_name(*name + std::string{sql::partial_key_suffix}), added.text));
+  return out;
 }
 
 std::string stored_check(const sql::Table& parent, const Partition& partition, std::string_view name) {
@@ -215,7 +262,8 @@ std::string stored_check(const sql::Table& parent, const Partition& partition, s
 
 std::string_view partition_check_name(std::string_view stored) {
   const size_t end = stored.find_first_not_of("0123456789");
-  return end > 0 && end != std::string_view::npos && stored[end] == '$' ? stored.substr(end + 1) : stored;
+  if (stored.ends_with(sql::partial_key_suffix)) stored.remove_suffix(sql::partial_key_suffix.size());
+  return end > 0 && end < stored.size() && stored[end] == '$' ? stored.substr(end + 1) : stored;
 }
 
 }  // namespace ddb::pg

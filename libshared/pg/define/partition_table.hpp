@@ -1,4 +1,4 @@
-// A partition as the table that clients take it for: with the columns and keys of its parent, and its own indexes and CHECKs.
+// A partition as the table that clients take it for: with the columns and keys of its parent, and its own indexes and constraints.
 #pragma once
 
 #include <optional>
@@ -8,6 +8,7 @@
 
 #include "pg/define/partition.hpp"
 #include "pg/type/error.hpp"
+#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -21,14 +22,16 @@ std::vector<std::string> partition_as_table(const sql::Schema& schema, const Par
 SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Schema& schema,
                                      const std::optional<std::vector<std::string>>& path);
 
-/// Statements that remove its own indexes and CHECKs from the parent.
+/// Statements that remove its own indexes and constraints from the parent.
 std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Partition& partition);
 
 /// CREATE INDEX on a partition, as a partial index of the parent.
 SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition);
-/// The same for a CHECK, which gets a number before its name. `expression`: in parentheses.
-SqlResult<std::string> check_on_parent(const sql::Table& parent, const Partition& partition, const std::string& name,
-                                       std::string_view expression);
+/// The same for a CHECK or a foreign key, which gets a number before its name.
+SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& parent, const Partition& partition,
+                                                         const sql::AlterTable& added);
+/// The other way; empty: it has none of this name.
+std::vector<std::string> drops_of_constraint(const sql::Table& parent, const Partition& partition, std::string_view name);
 /// The name under which the parent has that CHECK; empty: there is none.
 std::string stored_check(const sql::Table& parent, const Partition& partition, std::string_view name);
 /// The other way; any other name stays.

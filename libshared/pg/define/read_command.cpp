@@ -70,6 +70,9 @@ constexpr auto command_kinds = std::to_array<CommandKind>({
     {"AlterRoleStmt", "", roles_or_rights},
     {"RenameStmt", "OBJECT_ROLE", roles_or_rights},
     {"DropRoleStmt", "", roles_or_rights},
+    {"GrantStmt", "OBJECT_FUNCTION", grant_on_routines},
+    {"GrantStmt", "OBJECT_PROCEDURE", grant_on_routines},
+    {"GrantStmt", "OBJECT_ROUTINE", grant_on_routines},
     {"GrantStmt", "", roles_or_rights},
     {"GrantRoleStmt", "", roles_or_rights},
     {"AlterDefaultPrivilegesStmt", "", roles_or_rights},
@@ -92,6 +95,8 @@ constexpr auto command_kinds = std::to_array<CommandKind>({
     {"RenameStmt", "OBJECT_DOMAIN", nullptr, "ALTER DOMAIN", other_domain_change},
 
     {"CreateFunctionStmt", "", create_routine},
+    {"DefineStmt", "OBJECT_AGGREGATE", create_aggregate},
+    {"DropStmt", "OBJECT_AGGREGATE", drop_routines},
     {"DropStmt", "OBJECT_FUNCTION", drop_routines},
     {"DropStmt", "OBJECT_PROCEDURE", drop_routines},
     {"DropStmt", "OBJECT_ROUTINE", drop_routines},
@@ -107,7 +112,7 @@ const CommandKind* kind_of_command(const Node& root) {
   static constexpr CommandKind of_table{"AlterTableStmt", "", roles_or_rights};
   if (root.is(of_table.node)) return alters_access(root) ? &of_table : nullptr;
   const auto is_about = [&](std::string_view object) {
-    return std::ranges::any_of(std::array{"removeType", "renameType", "objectType", "kind"},
+    return std::ranges::any_of(std::array{"removeType", "renameType", "objectType", "objtype", "kind"},
                                [&](const char* member) { return root[member].text() == object; });
   };
   const auto* const found = std::ranges::find_if(

@@ -39,6 +39,8 @@ class TableChanges {
   void add(const Unique& unique);
   /// UPDATE EXPRESSIONS: those of retranslation.hpp.
   void update_expressions();
+  /// `changes`: to be made by the same copy of the table as those of generated columns.
+  void replace(const std::vector<Retranslation>& definitions, const std::vector<std::string>& before, std::string changes);
   /// One in SQLite's words.
   void pass(const std::string& change);
   /// Those since the last call.
@@ -50,8 +52,6 @@ class TableChanges {
   void retype(const Text& text, const Node& node, Part part);
   /// The changes of types, with what has to be written again for them.
   void end_retyping();
-  /// `changes`: to be made by the same copy of the table as those of generated columns.
-  void replace(const std::vector<Retranslation>& definitions, const std::vector<std::string>& before, std::string changes);
   std::string check_name(const Node& expression);
   void validate(const std::string& name);
   // identity.cpp

@@ -32,6 +32,14 @@ class Retranslator {
         create_{sql::parse_statement(table.sql)},
         alter_{"ALTER TABLE " + sql::quote_name(table.name) + " "} {}
 
+  /// Indexes and generated columns, with the present definitions of the functions that they call.
+  std::vector<Retranslation> renewed(const std::optional<std::vector<std::string>>& path) {
+    renews_ = true, reading_.path = path;
+    std::vector<Retranslation> out = all();
+    std::erase_if(out, [](const Retranslation& one) { return one.kind != "index" && one.kind != "generated"; });
+    return out;
+  }
+
   std::vector<Retranslation> all() {
     for (const sql::Column& column : table_.columns) {
       if (partition_) break;  // its columns are its parent's
@@ -69,7 +77,7 @@ class Retranslator {
   /// nullopt: it stays. `own`: the column that it generates.
   std::optional<std::string> again(std::string_view sql, const Write& write, const sql::Column* own = nullptr) const {
     const auto kept = kept_words(sql, table_);
-    if (serves_partitions(sql) || (kept && retyped_ == nullptr)) return std::nullopt;
+    if (serves_partitions(sql) || (kept.has_value() != renews_ && retyped_ == nullptr)) return std::nullopt;
     if (retyped_ != nullptr) {
       auto columns = named_columns(sql, table_);
       if (own != nullptr) columns.push_back(own);
@@ -163,7 +171,8 @@ class Retranslator {
                       (partition_ ? alter_ + "DROP CONSTRAINT " : "DROP INDEX ") + sql::quote_name(one.name), edits.apply()});
   }
 
-  const Reading reading_;
+  Reading reading_;
+  bool renews_ = false;
   const define::Text text_{reading_};
   const sql::Table& table_;
   const sql::Table* const retyped_;
@@ -177,6 +186,11 @@ class Retranslator {
 
 std::vector<Retranslation> outdated_expressions(const sql::Schema& schema, const sql::Table& table) {
   return table.text ? std::vector<Retranslation>{} : Retranslator{schema, table, nullptr}.all();
+}
+
+std::vector<Retranslation> renewed_expressions(const sql::Schema& schema, const sql::Table& table,
+                                               const std::optional<std::vector<std::string>>& path) {
+  return Retranslator{schema, table, nullptr}.renewed(path);
 }
 
 std::vector<Retranslation> retyped_expressions(const sql::Schema& schema, const sql::Table& table, const sql::Table& retyped) {

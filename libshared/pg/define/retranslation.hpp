@@ -2,6 +2,7 @@
 // operators, which compute something else than a query does.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,10 @@ struct Retranslation {
 
 /// Those that read as PostgreSQL's would be stored otherwise today.
 std::vector<Retranslation> outdated_expressions(const sql::Schema& schema, const sql::Table& table);
+
+/// Indexes and generated columns that have a copy of a function that has been replaced. `path`: as Reading has it. Throws a queries::Refusal.
+std::vector<Retranslation> renewed_expressions(const sql::Schema& schema, const sql::Table& table,
+                                               const std::optional<std::vector<std::string>>& path);
 
 /// Those that change when the columns have the types of `retyped`. Outdated ones stay. Throws a queries::Refusal if one does not take these types.
 std::vector<Retranslation> retyped_expressions(const sql::Schema& schema, const sql::Table& table, const sql::Table& retyped);

@@ -3,7 +3,9 @@
 #include "pg/define/command_readers.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/folding.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::commands {
 
@@ -22,9 +24,15 @@ SqlResult<DropFunctionCommand::Name> named_routine(const Node& function, std::st
                                    function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}};
 }
 
-}  // namespace
-
-namespace {
+/// The stored name of the view that holds it. 42883, 42725.
+SqlResult<std::string> sole_routine(const Node& function, std::string_view kind, const Reading& reading) {
+  const auto named = named_routine(function, kind, reading);
+  if (!named) return std::unexpected(named.error());
+  const std::vector<std::string> found = named->views_in(reading.schema);
+  if (found.empty()) return refuse("42883", "function " + named->name + "(" + named->types.value_or("") + ") does not exist");
+  if (found.size() > 1) return refuse("42725", "function name \"" + named->name + "\" is not unique");
+  return found.front();
+}
 
 /// Of the name that begins at `offset`.
 void store_name(size_t offset, const std::string& stored, const Reading& reading, sql::Edits& edits) {
@@ -49,6 +57,51 @@ Read create_routine(const Node& node, const Reading& reading) {
   return RoutineCommand{FunctionCommand{*std::move(routine), says(node, "replace")}};
 }
 
+Read create_aggregate(const Node& node, const Reading& reading) {
+  node.skip();
+  const auto name = created_name(node["defnames"], reading);
+  if (!name) return std::unexpected(name.error());
+  const std::string text = folded(reading.text);
+  sql::Edits edits{text};
+  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), *name, reading, edits);
+  auto named = name_types(node["args"], reading, edits);
+  for (const Node& option : node["definition"]) {
+    const Node& value = option["arg"];
+    if (named && option["defname"].text().contains("type")) named = name_types(value, reading, edits);
+    else if (value["names"])
+      store_name(value.offset(), routine_name(value["names"], reading.schema, reading.path), reading, edits);
+  }
+  auto routine = named ? Routine::read(edits.apply()) : std::unexpected(named.error());
+  if (!routine) return std::unexpected(routine.error());
+  return RoutineCommand{FunctionCommand{*std::move(routine), says(node, "replace")}};
+}
+
+/// The SQL session knows a function by the name of its view.
+Read grant_on_routines(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = text_of(node, "objtype").substr(std::string_view{"OBJECT_"}.size()),
+                    tag = node["is_grant"] ? "GRANT" : "REVOKE";
+  std::string views;
+  for (const Node& object : node["objects"]) {
+    if (node["targtype"].text() != "ACL_TARGET_ALL_IN_SCHEMA") {
+      const auto found = sole_routine(object, kind, reading);
+      if (!found) return std::unexpected(found.error());
+      queries::append(views, sql::quote_name(*found));
+      continue;
+    }
+    if (const auto known = created_name(object.text(), "any", reading); !known) return std::unexpected(known.error());
+    for (const auto& [id, view] : reading.schema.views)
+      if (const auto one = Routine::of(view); one && place_of(reading.schema, one->name).schema == object.text() &&
+                                              (kind == "ROUTINE" || one->procedure == (kind == "PROCEDURE")))
+        queries::append(views, sql::quote_name(view.name));
+  }
+  if (views.empty()) return NoCommand{tag};
+  const DefinitionSource source = source_of(reading);
+  const size_t on = source.find(0, "ON"), roles = source.find(on, node["is_grant"] ? "TO" : "FROM");
+  return AccessCommand{.sql = source.text({0, on}) + "ON FUNCTION " + views + " " + source.text({roles, reading.text.size()}),
+                       .tag = tag};
+}
+
 Read drop_routines(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = text_of(node, "removeType").substr(std::string_view{"OBJECT_"}.size());
@@ -64,14 +117,11 @@ Read drop_routines(const Node& node, const Reading& reading) {
 /// A function has the owner of the view that holds it.
 Read change_routine_owner(const Node& node, const Reading& reading) {
   const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
-  const auto named = named_routine(node["object"], kind, reading);
-  if (!named) return std::unexpected(named.error());
-  const std::vector<std::string> found = named->views_in(reading.schema);
-  if (found.empty()) return refuse("42883", "function " + named->name + "(" + named->types.value_or("") + ") does not exist");
-  if (found.size() > 1) return refuse("42725", "function name \"" + named->name + "\" is not unique");
+  const auto found = sole_routine(node["object"], kind, reading);
+  if (!found) return std::unexpected(found.error());
   const std::string owner = text_of(node["newowner"], "rolename");
   return AccessCommand{
-      .sql = "ALTER VIEW " + sql::quote_name(found[0]) + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
+      .sql = "ALTER VIEW " + sql::quote_name(*found) + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
       .tag = "ALTER " + kind,
       .owner = owner};
 }
@@ -121,7 +171,7 @@ Read drop_trigger_or_rule(const Node& node, const Reading& reading) {
   return RoutineCommand{DropTriggerCommand{name, table, says(node, "missing_ok")}};
 }
 
-Read run_block(const Node& node, const Reading&) {
+Read run_block(const Node& node, const Reading& reading) {
   std::string_view body;
   for (const Node& option : node["args"]) {
     const std::string_view said = option["arg"].text();
@@ -130,7 +180,7 @@ Read run_block(const Node& node, const Reading&) {
       return unsupported("DO in the language " + std::string{said}, "write it in plpgsql");
   }
   if (body.empty()) return refuse("42601", "no inline code specified");
-  auto block = block_of(body);
+  auto block = block_of(reading.escapes ? with_escapes(body) : std::string{body});
   if (!block) return std::unexpected(block.error());
   return DoCommand{*std::move(block)};
 }

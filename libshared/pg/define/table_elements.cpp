@@ -12,6 +12,7 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
+#include "pg/type/domain_mark.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/deferred_unique.hpp"
@@ -60,6 +61,7 @@ struct Clause {
 /// A ColumnDef with all that its domain adds.
 struct NewColumn {
   std::string name;
+  std::string domain = {};
   std::string declared = {};
   std::string spelled = {};  // the first word of its type
   const Node* collation = nullptr;
@@ -124,6 +126,7 @@ class ElementWriter {
     if (column.collation == nullptr || !*column.collation) column.collation = &collation;
     const bool own = type["names"].at(0).text() == "pg_catalog" || type["arrayBounds"] || depth == depth_max;
     if (const auto domain = own ? std::nullopt : Domain::find(text.schema(), text.named(type["names"]))) {
+      if (depth == 0) column.domain = domain->name;
       const Parsed& below = domains_.emplace_back("CREATE TABLE t (c " + domain->of_column(column.name) + ")", text);
       declare(column, below.text(), below.root()["tableElts"].at(0), depth + 1);
     } else {
@@ -161,7 +164,7 @@ class ElementWriter {
     const std::string sequence = !options.name.empty() ? options.name
                                  : serial              ? sequence_name(table_.name, column.name)
                                                        : identity_sequence_name(column.name);
-    std::string out = plain_name(column.name) + " ";
+    std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : domain_mark(column.domain));
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"

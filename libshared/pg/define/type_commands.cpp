@@ -128,7 +128,7 @@ Read create_domain(const Node& node, const Reading& reading) {
 
 Read drop_domains(const Node& node, const Reading& reading) {
   node.skip();
-  DomainCommand out{.domains = {}, .if_exists = says(node, "missing_ok")};
+  DomainCommand out{.domains = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
   for (const Node& type : node["objects"]) out.domains.push_back({existing_name(type["names"], reading), {}});
   return out;
 }

@@ -8,8 +8,8 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/definer/names.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/defaults.hpp"
@@ -151,6 +151,11 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
         !constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole);
     if (!keyed) return std::unexpected(keyed.error());
     if (*keyed) continue;
+    const bool adds = sql.starts_with("ALTER TABLE " + sql::quote_name(command.table) + " ADD COLUMN ");
+    const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
+    const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
+    if (auto kept = rows != nullptr ? types_.follow_row_type(*rows, adds) : SqlResult<void>{}; !kept)
+      return std::unexpected(kept.error());
     std::vector<std::string> statements;
     if (!dropped.empty() && table != nullptr) statements = what_goes_with(*table, dropped);
     if (!makes.empty()) {

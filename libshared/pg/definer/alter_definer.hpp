@@ -7,13 +7,15 @@
 #include "pg/definer/partition_definer.hpp"
 #include "pg/definer/relation_definer.hpp"
 #include "pg/definer/routine_definer.hpp"
+#include "pg/definer/type_definer.hpp"
 
 namespace ddb::pg {
 
 class AlterDefiner : public Definer {
  public:
-  AlterDefiner(const Definer& base, RelationDefiner& relations, PartitionDefiner& partitions, RoutineDefiner& routines)
-      : Definer{base}, relations_{relations}, partitions_{partitions}, routines_{routines} {}
+  AlterDefiner(const Definer& base, RelationDefiner& relations, PartitionDefiner& partitions, RoutineDefiner& routines,
+               TypeDefiner& types)
+      : Definer{base}, relations_{relations}, partitions_{partitions}, routines_{routines}, types_{types} {}
 
   Tag alter(const AlterCommand& command, bool alone);
 
@@ -26,6 +28,7 @@ class AlterDefiner : public Definer {
   RelationDefiner& relations_;
   PartitionDefiner& partitions_;
   RoutineDefiner& routines_;
+  TypeDefiner& types_;
 };
 
 }  // namespace ddb::pg

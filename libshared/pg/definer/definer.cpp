@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
-#include "pg/definer/names.hpp"
+#include "pg/define/names.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -44,6 +44,16 @@ SqlResult<void> Definer::perform_all(const std::vector<std::string>& statements)
   return {};
 }
 
+SqlResult<void> Definer::run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements,
+                                   bool alone) {
+  if (cascade.empty()) return statements.empty() ? SqlResult<void>{} : run_together(statements, alone);
+  const bool own = is_own(alone);
+  auto done = transaction_.begin_implicit();
+  if (done) done = perform_all(cascade);
+  if (done) done = execute(statements);
+  return done && own ? transaction_.end_implicit() : done;
+}
+
 SqlResult<void> Definer::lock(const std::string& name, bool alone) {
   if (auto begun = alone ? SqlResult<void>{} : transaction_.begin_implicit(); !begun) return begun;
   const auto all = with_temporaries();
@@ -69,13 +79,13 @@ SqlResult<void> Definer::switch_triggers(const std::string& table, const Disable
 
 SqlResult<void> Definer::move_rows(const std::string& sql) {
   connection_->note_effect();
-  // Within a function the triggers cannot be turned off, which matters only if these tables have some.
   const auto fires = [&](const auto& entry) { return speaks_of(sql, entry.second.table); };
-  auto told = switches_.tell_session({.of_keys = false, .of_triggers = true});
-  if (!told && std::ranges::any_of(with_temporaries()->triggers, fires)) return told;
-  auto done = execute_own(sql);
-  (void)switches_.tell_session({});
-  return done;
+  const DisableTriggers before = switches_.told();
+  const bool has_triggers = std::ranges::any_of(with_temporaries()->triggers, fires);
+  if (auto told = switches_.tell_session({.of_keys = false, .of_triggers = has_triggers || before.of_triggers}); !told)
+    return told;
+  const auto done = execute_own(sql), restored = switches_.tell_session(before);
+  return done ? restored : done;
 }
 
 void Definer::after_commit(std::function<void()> action) {

@@ -54,6 +54,9 @@ class Definer {
   /// The same of texts in PostgreSQL's dialect.
   SqlResult<void> perform_all(const std::vector<std::string>& statements);
 
+  /// Both in one transaction: first `cascade`, in PostgreSQL's dialect, then `statements`, in SQLite's.
+  SqlResult<void> run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone);
+
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
   SqlResult<void> lock(const std::string& name, bool alone = false);
   /// ENABLE and DISABLE TRIGGER, for this session. 42P01, 42501.

@@ -18,7 +18,7 @@ struct Definers {
   TypeDefiner types{base};
   StepDefiner steps{base, partitions, policies, types};
   RoutineDefiner routines{base};
-  AlterDefiner tables{base, relations, partitions, routines};
+  AlterDefiner tables{base, relations, partitions, routines, types};
   MaterializedDefiner materialized{base, relations};
   SchemaDefiner schemas{base, partitions};
   ClusterDefiner cluster{base};

@@ -13,6 +13,7 @@
 #include "pg/type/values.hpp"
 #include "sql/catalog/add_primary_key.hpp"
 #include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -159,12 +160,12 @@ SqlResult<PartitionBound> PartitionDefiner::evaluated(const Partitioning& all, P
   return bound;
 }
 
-/// A foreign key cannot be limited to some rows, so it is accepted if all partitions have it. `name`: the new one; it may be a table yet.
+/// A foreign key that every partition brings with it is one of the parent, which checks it once. `name`: the new one; it may be a table yet.
 SqlResult<void> PartitionDefiner::share_foreign_keys(const sql::Schema& schema, const Partitioning& all,
                                                      const std::string& name) {
   std::vector<ConstraintView> parents, own;
   for (ConstraintView& one : constraints_of(schema)) {
-    if (one.is_check()) continue;
+    if (one.is_check() || one.name.ends_with(sql::partial_key_suffix)) continue;
     if (one.table == &all.table()) parents.push_back(std::move(one));
     else if (one.table == schema.find_table(name)) own.push_back(std::move(one));
   }
@@ -409,13 +410,12 @@ SqlResult<void> PartitionDefiner::alter_one(const Partition& partition, const Al
     return execute({"DROP VIEW " + sql::quote_name(partition.name), renamed.create_text()});
   }
   const auto altered = sql::parse_alter_table(sql);
-  if (altered && altered->change == Change::add_check) {
-    const auto check = check_on_parent(parent, partition, altered->name, altered->text);
-    return check ? execute({*check}) : std::unexpected(check.error());
+  if (altered && (altered->change == Change::add_check || altered->change == Change::add_foreign_key)) {
+    const auto added = constraint_on_parent(parent, partition, *altered);
+    return added ? execute(*added) : std::unexpected(added.error());
   }
   if (altered && altered->change == Change::drop_constraint) {
-    if (const std::string check = stored_check(parent, partition, altered->name); !check.empty())
-      return execute({"ALTER TABLE " + sql::quote_name(parent.name) + " DROP CONSTRAINT " + sql::quote_name(check)});
+    if (const auto drops = drops_of_constraint(parent, partition, altered->name); !drops.empty()) return execute(drops);
     const auto index = std::ranges::find(parent.indexes, altered->name, &sql::Index::name);
     if (index != parent.indexes.end() && partition.owns(*index)) return execute({"DROP INDEX " + sql::quote_name(index->name)});
     if (!action.column.empty()) return {};  // IF EXISTS

@@ -6,9 +6,9 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
-#include "pg/definer/names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -182,9 +182,9 @@ Tag RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
       const bool key = column.id == table->rowid_alias;
       const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
-      if (found && (key || found->sequence.owned))
-        statements.push_back("SELECT setval(" + sql::quote_text(sequence) + ", " + std::to_string(found->sequence.start) +
-                             ", 0)");
+      if (!found || (!key && !found->sequence.owned)) continue;
+      if (auto noted = transaction().restarts().note(sequence); !noted) return std::unexpected(noted.error());
+      statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
     }
   }
   if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
@@ -284,6 +284,9 @@ bool RelationDefiner::numbers_a_column(std::string_view sequence) {
 /// When Django gives such a column another type, it makes the sequence anew, to the same end.
 Tag RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
   const std::string& name = command.sequence;
+  const auto restarts = [](const std::string& one) { return one.starts_with("SELECT setval("); };
+  if (!command.creates && !is_own(alone) && std::ranges::any_of(command.script.statements, restarts))
+    if (auto noted = transaction().restarts().note(sql::quote_name(name)); !noted) return std::unexpected(noted.error());
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr) {

@@ -11,64 +11,22 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/define/readers.hpp"
+#include "pg/definer/function_dependents.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/routine/built_in_triggers.hpp"
 #include "pg/translate/block.hpp"
 #include "pg/translate/command.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/write/routines.hpp"
+#include "sql/catalog/schema_part.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 constexpr std::string_view temporary_prefix = "pg_temp.";
-
-/// Those that call a function, each once.
-std::vector<TriggerCommand> triggers_calling(const sql::Schema& schema, std::string_view function) {
-  std::vector<TriggerCommand> out;
-  for (const auto& [id, trigger] : schema.triggers) {
-    auto command = trigger_command(trigger);
-    if (!command || !sql::same_name(command->function, function)) continue;
-    command->table = trigger.table;  // which may have another name by now
-    const auto same = [&](const TriggerCommand& one) {
-      return one.name == command->name && sql::same_name(one.table, command->table);
-    };
-    if (std::ranges::none_of(out, same)) out.push_back(*std::move(command));
-  }
-  return out;
-}
-
-/// What calls a function.
-struct FunctionCallers {
-  std::vector<std::string> views;  // those that CASCADE can drop
-  std::string obstacle;            // a table, by a DEFAULT or a CHECK, or a view that has to stay; empty: there is none
-};
-
-/// `function`: its stored name. A view that another one may read is not dropped.
-FunctionCallers callers_of(const sql::Schema& schema, const std::string& function, bool cascades) {
-  const std::string name = sql::quote_text(function);
-  const auto calls = [&](const std::string& sql) {
-    return sql.contains(fmt::format("{}({}", sql::call_function, name)) ||
-           sql.contains(fmt::format("{}({}", sql::stable_call_function, name));
-  };
-  const auto may_be_read = [&](const sql::View& view) {
-    return std::ranges::any_of(schema.views, [&](const auto& other) {
-      return other.second.id != view.id && !other.second.name.contains('(') &&
-             sql::to_lower(other.second.sql).contains(sql::to_lower(view.name));
-    });
-  };
-  FunctionCallers callers;
-  for (const auto& [id, table] : schema.tables)
-    if (calls(table.sql)) return {{}, "table " + table.name};
-  for (const auto& [id, view] : schema.views) {
-    if (!calls(view.sql)) continue;
-    if (!cascades || !is_relation(view) || may_be_read(view)) return {{}, "view " + view.name};
-    callers.views.push_back(view.name);
-  }
-  return callers;
-}
 
 std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
   std::vector<std::string> out;
@@ -101,14 +59,54 @@ bool gives_rows(std::string_view statement) {
   return changes && sql::find_word(s, {0, s.tokens.size()}, "RETURNING") < s.tokens.size();
 }
 
+bool returns_value(const std::vector<BlockStep>& steps) {
+  return std::ranges::any_of(steps, [](const BlockStep& step) {
+    return (step.kind == BlockStep::Kind::finish && !step.text.empty()) || (step.block && returns_value(step.block->steps)) ||
+           std::ranges::any_of(step.branches, returns_value, &Branch::steps);
+  });
+}
+
+/// 42883: its functions do not take these types. With polymorphic ones only a call can tell.
+SqlResult<void> check_aggregate(const Routine& routine, const sql::Schema& schema) {
+  const Routine step = routine.transition();
+  if (std::ranges::any_of(step.arguments, queries::is_polymorphic, &Routine::Column::type)) return {};
+  const Routine::Aggregate& aggregate = *routine.aggregate;
+  std::string text = step.body;
+  if (!aggregate.final.empty())
+    text += ", " + queries::aggregate_part(aggregate.final, aggregate.final_extra ? step.arguments.size() : 1);
+  if (aggregate.initial) text += fmt::format(", {}::{}", sql::quote_text(*aggregate.initial), aggregate.state);
+  sql::Edits edits{text};
+  for (const Token& token : scan(text))
+    if (token.form == Form::numbered)
+      edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
+  auto read = read_query({.text = edits.apply(), .schema = schema});
+  return read ? SqlResult<void>{} : (read.error().position.reset(), std::unexpected(read.error()));
+}
+
+/// The statements that give a new view the owner and the grants of the one that it replaces.
+std::vector<std::string> kept_rights(const sql::Access& grants, const sql::Access& roles, uint64_t before,
+                                     const std::string& view, uint64_t self) {
+  std::vector<std::string> out;
+  for (const sql::Grant& grant : grants.grants) {
+    if (grant.object != before) continue;
+    if (has(grant.rights, sql::Right::restricted)) out.push_back("REVOKE EXECUTE ON FUNCTION " + view + " FROM PUBLIC");
+    if (const sql::Role* const role = has(grant.rights, sql::Right::execute) ? roles.find(grant.role) : nullptr)
+      out.push_back(fmt::format("GRANT EXECUTE ON FUNCTION {} TO {}{}", view, sql::quote_name(role->name),
+                                has(grant.grantable, sql::Right::execute) ? " WITH GRANT OPTION" : ""));
+  }
+  if (const sql::Role* const owner = grants.owner_of(before) != self ? roles.find(grants.owner_of(before)) : nullptr)
+    out.push_back(fmt::format("ALTER VIEW {} OWNER TO {}", view, sql::quote_name(owner->name)));
+  return out;
+}
+
 /// 42601: a body in PL/pgSQL cannot be parsed. 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
 /// its calls to find out.
 SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) {
-  if (const auto block = routine.language == "plpgsql" ? block_of(routine.body) : nullptr; !block) {
-    SqlError error = block.error();
-    error.position.reset();
-    return std::unexpected(std::move(error));
-  }
+  if (routine.aggregate) return check_aggregate(routine, schema);
+  auto block = routine.language == "plpgsql" ? block_of(routine.body) : nullptr;
+  if (!block) return block.error().position.reset(), std::unexpected(block.error());
+  if (*block && (routine.rows || routine.returns == "void" || !routine.columns.empty()) && returns_value((*block)->steps))
+    return refuse("42804", "RETURN cannot have a parameter in this function");
   if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return {};
   const uint32_t declared = type_of_cast(routine.returns), sole = declared == oid::record ? oid::unknown : declared;
   const auto wrong = [&](std::string detail) {
@@ -210,7 +208,7 @@ Tag RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
   if (removed == 0 && std::ranges::count(routines, name, &sql::View::name) > 0)
     return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
   routines.push_back({.name = name, .sql = routine.create_text()});
-  return routine.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+  return "CREATE " + routine.kind();
 }
 
 Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
@@ -223,21 +221,48 @@ Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
   const bool exists = stored != nullptr;
   if (exists && !command.replaces)
     return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
-  std::vector<std::string> statements;
-  if (exists) statements.push_back("DROP VIEW " + sql::quote_name(stored->name));
-  statements.push_back(routine.create_text());
-  const auto roles = state().roles();
-  const uint64_t owner = exists && schema->access ? schema->access->owner_of(stored->id) : sql::everybody;
-  if (const sql::Role* const kept = roles && owner != state().environment.role ? roles->find(owner) : nullptr)
-    statements.push_back(
-        fmt::format("ALTER VIEW {} OWNER TO {}", sql::quote_name(routine.stored_name()), sql::quote_name(kept->name)));
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
-  return routine.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+  const auto before = exists ? Routine::of(*stored) : std::nullopt;
+  if (before && before->aggregate.has_value() != routine.aggregate.has_value())
+    return refuse("42809", "cannot change routine kind");
+  std::vector statements{routine.create_text()};
+  if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
+  if (const auto roles = state().roles(); exists && roles && schema->access)
+    std::ranges::move(
+        kept_rights(*schema->access, *roles, stored->id, sql::quote_name(routine.stored_name()), state().environment.role),
+        std::back_inserter(statements));
+  const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
+  const bool own = is_own(alone);
+  auto done = run_together(statements, alone && !renews);
+  if (done && renews) done = renew_copies(routine);
+  if (done && renews && own) done = transaction().end_implicit();
+  return done ? Tag{"CREATE " + routine.kind()} : std::unexpected(done.error());
+}
+
+/// Indexes and generated columns have a copy of an immutable function, and of those that it calls.
+SqlResult<void> RoutineDefiner::renew_copies(const Routine& routine) {
+  const auto schema = with_temporaries();
+  for (const auto& [id, table] : schema->tables) {
+    if (id >= temporary_ids || table.text) continue;
+    define::TableChanges changes{*schema, table.name, false};
+    try {
+      changes.replace(renewed_expressions(*schema, table, schemas().search_path(*schema)), {}, {});
+    } catch (const queries::Refusal& refusal) {
+      const auto names_it = [&](const std::string& sql) { return sql::may_name(sql, place_of(*schema, routine.name).name); };
+      if (names_it(table.sql) || std::ranges::any_of(table.indexes, names_it, &sql::Index::sql))
+        notice(
+            Severity::warning, "01000",
+            fmt::format("table {} keeps the former definition of {}: {}", table.name, routine.name, refusal.error.error.message));
+    }
+    AlterCommand command = changes.take();
+    if (auto done = command.actions.empty() ? SqlResult<void>{} : perform(*Statement::of_command({}, std::move(command))); !done)
+      return done;
+  }
+  return {};
 }
 
 Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
   const auto schema = this->schema();
-  std::vector<std::string> statements;
+  std::vector<std::string> statements, cascade;
   for (const DropFunctionCommand::Name& named : command.names) {
     const auto& [name, types] = named;
     const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
@@ -251,29 +276,21 @@ Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alon
       notice(Severity::notice, "00000", "function " + name + "(" + types.value_or("") + ") does not exist, skipping");
       continue;
     }
-    const FunctionCallers callers = callers_of(*schema, found[0], command.cascades);
-    if (!callers.obstacle.empty())
-      return refuse(command.cascades ? "0A000" : "2BP01",
-                    "cannot drop function " + found[0] + " because other objects depend on it",
-                    callers.obstacle + " does: change or drop that first");
-    for (const std::string& view : callers.views) {
-      notice(Severity::notice, "00000", "drop cascades to view " + view);
-      statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(view));
-    }
-    const auto triggers = found[0].ends_with("()") ? triggers_calling(*schema, name) : std::vector<TriggerCommand>{};
-    if (!triggers.empty() && !command.cascades)
-      return refuse(
-          "2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
-          "trigger " + triggers[0].name + " on table " + triggers[0].table + " does: drop it first, or use DROP ... CASCADE");
-    if (triggers.size() == 1)
-      notice(Severity::notice, "00000", "drop cascades to trigger " + triggers[0].name + " on table " + triggers[0].table);
-    if (triggers.size() > 1) notice(Severity::notice, "00000", fmt::format("drop cascades to {} other objects", triggers.size()));
-    for (const TriggerCommand& one : triggers)
-      std::ranges::move(drops_of(*schema, one.name, one.table), std::back_inserter(statements));
-    statements.push_back("DROP VIEW " + sql::quote_name(found[0]));
+    const sql::View& view = *schema->find_view(found[0]);
+    if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
+      return refuse("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
+    const std::vector<Dependent> dependents = dependents_of(*schema, view);
+    if (!dependents.empty() && !command.cascades)
+      return refuse("2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
+                    dependents[0].what + " does: drop it first, or use DROP ... CASCADE");
+    if (!dependents.empty())
+      notice(Severity::notice, "00000",
+             "drop cascades to " +
+                 (dependents.size() == 1 ? dependents[0].what : fmt::format("{} other objects", dependents.size())));
+    std::ranges::transform(dependents, std::back_inserter(cascade), &Dependent::drop);
+    statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(found[0]));
   }
-  if (auto done = statements.empty() ? SqlResult<void>{} : run_together(statements, alone); !done)
-    return std::unexpected(done.error());
+  if (auto done = run_after(cascade, statements, alone); !done) return std::unexpected(done.error());
   return command.tag;
 }
 

@@ -23,6 +23,7 @@ class RoutineDefiner : public Definer {
   SqlResult<void> give_triggers(const std::vector<TriggerCommand>& triggers);
 
  private:
+  SqlResult<void> renew_copies(const Routine& routine);
   Tag define_temporary(const Routine& routine, bool replaces);
   SqlResult<std::vector<std::string>> trigger_statements(const TriggerCommand& command);
   Tag define_temporary(const sql::Table& table, const std::vector<std::string>& triggers);

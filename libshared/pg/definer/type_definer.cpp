@@ -5,11 +5,15 @@
 #include <algorithm>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range_type.hpp"
 #include "pg/type/types.hpp"
+#include "sql/catalog/schema_part.hpp"
 
 namespace ddb::pg {
 
@@ -37,6 +41,13 @@ bool lists_labels(const sql::Table& table) {
   return table.sql.contains(queries::label_order_mark) || std::ranges::any_of(table.indexes, [](const sql::Index& index) {
            return index.sql.contains(queries::label_order_mark);
          });
+}
+
+/// False: an earlier release has declared the columns.
+bool has_marked_column(const ConstraintView& constraint) {
+  const sql::Table& table = *constraint.table;
+  return std::ranges::any_of(constraint.columns,
+                             [&](size_t place) { return !domain_of(table, table.columns[place - 1].name).empty(); });
 }
 
 bool stores_type(const sql::Schema& schema, uint32_t type) {
@@ -162,8 +173,8 @@ SqlResult<void> TypeDefiner::step(const std::string& type, const ChangeAttribute
 }
 
 Tag TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
-  const auto schema = this->schema();
-  std::vector<std::string> statements;
+  const auto schema = with_temporaries();
+  std::vector<std::string> statements, columns;
   for (const Domain& one : command.domains) {
     const auto known = Domain::find(*schema, one.name);
     if (command.creates) {
@@ -177,15 +188,56 @@ Tag TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
       notice(Severity::notice, "00000", "type \"" + one.name + "\" does not exist, skipping");
       continue;
     }
+    const auto needed = [&](const sql::Table& table) {
+      return refuse("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
+                    "a column of table " + table.name + " does: drop it first");
+    };
+    const std::string mark = domain_mark(one.name);
     for (const ConstraintView& constraint : constraints_of(*schema))
-      if (constraint.name == one.constraint())
-        return refuse("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
-                      "a column of table " + constraint.table->name + " does: drop it first");
+      if (constraint.name == one.constraint() && !has_marked_column(constraint)) return needed(*constraint.table);
+    for (const auto& [id, table] : schema->tables) {
+      for (const sql::Column& column : table.sql.contains(mark) ? std::span{table.columns} : std::span<const sql::Column>{}) {
+        if (domain_of(table, column.name) != one.name) continue;
+        if (!command.cascades) return needed(table);
+        notice(Severity::notice, "00000", fmt::format("drop cascades to column {} of table {}", column.name, table.name));
+        columns.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", qualified_name(*schema, table.name),
+                                      sql::quote_name(column.name)));
+      }
+    }
     statements.push_back("DROP VIEW " + sql::quote_name(one.name));
   }
-  if (auto done = statements.empty() ? SqlResult<void>{} : run_together(statements, alone); !done)
-    return std::unexpected(done.error());
+  if (auto done = run_after(columns, statements, alone); !done) return std::unexpected(done.error());
   return command.creates ? "CREATE DOMAIN" : "DROP DOMAIN";
+}
+
+/// Stored values of a row type are texts with a place for each field.
+SqlResult<void> TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
+  const auto schema = with_temporaries();
+  const auto names_it = [&](const auto& other) {
+    return other.first != table.id && sql::may_name(other.second.sql, table.name) && !Partition::find(*schema, other.second.name);
+  };
+  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->views, names_it)) return {};
+  const auto type = made_type(*schema, table.name);
+  std::vector<std::pair<std::string, std::string>> columns;
+  bool is_nested = type && stores_type(*schema, type->type);
+  for (const auto& entry : schema->tables) {
+    for (const sql::Column& column : type&& names_it(entry) ? std::span{entry.second.columns} : std::span<const sql::Column>{}) {
+      const uint32_t own = type_written(*schema, column.type).oid;
+      if (own == type->type) columns.emplace_back(entry.second.name, column.name);
+      is_nested = is_nested || own == array_type_of(type->type).oid;
+    }
+  }
+  if (columns.empty() && !is_nested) return {};
+  if (!adds || is_nested)
+    return refuse("0A000", "cannot alter table \"" + table.name + "\" because a column uses its row type",
+                  "create another type, and convert the column");
+  if (auto begun = transaction().begin_implicit(); !begun) return begun;
+  for (const auto& [other, column] : columns)
+    if (auto padded = move_rows(fmt::format("UPDATE {0} SET {1} = substr({1}, 1, length({1}) - 1) || ',)' WHERE {1} NOT NULL",
+                                            sql::quote_name(other), sql::quote_name(column)));
+        !padded)
+      return padded;
+  return {};
 }
 
 }  // namespace ddb::pg

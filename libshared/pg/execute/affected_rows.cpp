@@ -35,21 +35,36 @@ struct AffectedRows::Function {
       return sqlite3_value_type(value) == SQLITE_NULL;
     };  // it conflicts with nothing
     if (self(context).looks_ || std::ranges::any_of(key, is_null)) return;
-    if (!self(context).keys_.insert(key_of(key)).second)
+    if (!self(context).now_.keys.insert(key_of(key)).second)
       sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);
   }
   static void inserts(sqlite3_context* context, int count, sqlite3_value** values) {
-    if (!self(context).looks_) self(context).keys_.insert(key_of({values, static_cast<size_t>(count)}));
+    if (!self(context).looks_) self(context).now_.keys.insert(key_of({values, static_cast<size_t>(count)}));
     sqlite3_result_int(context, 1);
   }
   static void inserted(sqlite3_context* context, int count, sqlite3_value** values) {
-    sqlite3_result_int(context, self(context).keys_.contains(key_of({values, static_cast<size_t>(count)})) ? 1 : 0);
+    sqlite3_result_int(context, self(context).now_.keys.contains(key_of({values, static_cast<size_t>(count)})) ? 1 : 0);
+  }
+  static void keep(sqlite3_context* context, int count, sqlite3_value** values) {
+    for (int i = 2; i + 1 < count && !self(context).looks_; i += 2)
+      self(context).now_.kept.insert_or_assign({key_of({values + 1, 1}), sqlite3_value_int64(values[i])},
+                                               codec::to_owned(sql::view_of(values[i + 1])));
+    if (count > 0) sqlite3_result_value(context, values[0]);
+  }
+  static void kept(sqlite3_context* context, int count, sqlite3_value** values) {
+    const auto& all = self(context).now_.kept;
+    const auto found = count < 2 ? all.end() : all.find({key_of({values, 1}), sqlite3_value_int64(values[1])});
+    if (found != all.end()) sql::set_result(context, codec::to_view(found->second));
+    else if (count > 2) sqlite3_result_value(context, values[2]);
+    else if (!self(context).looks_)
+      sqlite3_result_error(context, "RETURNING of another table's column is not supported for this change", -1);
   }
 };
 
 Result<void> AffectedRows::add_to(sqlite3* db) {
   for (const auto& [name, body] : {std::pair{"pg_affects", &Function::affects}, std::pair{"pg_inserts", &Function::inserts},
-                                   std::pair{"pg_inserted", &Function::inserted}})
+                                   std::pair{"pg_inserted", &Function::inserted}, std::pair{"pg_keep", &Function::keep},
+                                   std::pair{"pg_kept", &Function::kept}})
     if (sqlite3_create_function_v2(db, name, -1, SQLITE_UTF8, this, body, nullptr, nullptr, nullptr) != SQLITE_OK)
       return std::unexpected(sql::sqlite_error(db));
   return {};
@@ -57,9 +72,9 @@ Result<void> AffectedRows::add_to(sqlite3* db) {
 
 void AffectedRows::begin(sql::TriggerPass pass) {
   looks_ = pass == sql::TriggerPass::looks;
-  if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(keys_, {}));
+  if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(now_, {}));
   if (pass != sql::TriggerPass::ends) return;
-  keys_ = std::move(of_callers_.back());
+  now_ = std::move(of_callers_.back());
   of_callers_.pop_back();
 }
 

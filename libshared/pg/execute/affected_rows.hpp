@@ -1,11 +1,14 @@
-// The keys of the rows that an INSERT has come to so far.
+// What a change knows of the rows that it has come to so far. SQLite may run it as many statements.
 //
 // pg_affects(key...) fails when ON CONFLICT DO UPDATE comes to one for the second time (define/checked_change.hpp). pg_inserts(key...) notes one
-// and is true, and pg_inserted(key...) asks for it (query/returning.cpp).
+// and is true, and pg_inserted(key...) asks for it (query/returning.cpp). pg_keep(result, key, number, value, number, value...) keeps values of a
+// row for RETURNING, and pg_kept(key, number[, the result if there is none]) returns one.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
@@ -22,9 +25,13 @@ class AffectedRows {
 
  private:
   struct Function;
-  std::set<std::string> keys_;
-  std::vector<std::set<std::string>> of_callers_;  // of the statements that this one is nested in
-  bool looks_ = false;                             // the statement only finds out which rows it needs, and will run again
+  struct Known {
+    std::set<std::string> keys;
+    std::map<std::pair<std::string, int64_t>, codec::Value> kept;
+  };
+  Known now_;
+  std::vector<Known> of_callers_;  // of the statements that this one is nested in
+  bool looks_ = false;             // the statement only finds out which rows it needs, and will run again
 };
 
 }  // namespace ddb::pg

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "pg/execute/changing_with.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -88,6 +89,7 @@ Executor::Executor(SessionState& state, SqlConnection& connection, SchemaView& s
 }
 
 Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  if (statement.has_changing_with()) return run_changing(statement, parameters, rows, alone);
   const bool savepoints = is_savepoint(statement);
   if (savepoints && !transaction_.in_block()) return refuse("25P01", "savepoints are for transaction blocks");
   if (savepoints && !connection_->in_transaction())
@@ -128,7 +130,7 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
   return tag_of(*result);
 }
 
-Tag Executor::run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+Tag Executor::run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   const auto execute = [&](const std::string& sql, Receiver& to) {
     const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
     auto done = execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to);
@@ -136,7 +138,7 @@ Tag Executor::run_changing(const ModifyingCte& with, std::span<const sql::Parame
     return done;
   };
   const auto once = [&]() -> Tag {
-    const auto rest = with.rest([&](const std::string& sql) -> SqlResult<ChangedRows> {
+    const auto rest = after_changes(statement.written, [&](const std::string& sql) -> SqlResult<ChangedRows> {
       ReturnedRows returned;
       if (auto done = execute(sql, returned); !done) return std::unexpected(done.error());
       return std::move(returned.kept);
@@ -158,6 +160,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
                        rows);
   }
   const bool changes = changes_rows(statement);
+  const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
   auto ready = planner_.add_functions_for(statement);
   if (ready && changes) ready = planner_.check_target(statement);
   if (ready && !connection_->is_running()) ready = connection_.isolate();
@@ -180,6 +183,8 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
     return connection_->execute(statement.sql(), parameters, lines);
   }();
   if (!result) result.error() = told(statement, std::move(result.error()));
+  if (auto restored = of_caller ? switches_.tell_session(*of_caller) : SqlResult<void>{}; !restored && result)
+    return std::unexpected(restored.error());
   return result;
 }
 

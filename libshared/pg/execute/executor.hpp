@@ -22,8 +22,6 @@ class Executor {
 
   /// A statement that is SQL, in the transaction that it belongs to.
   Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
-  /// One with data-modifying CTEs.
-  Tag run_changing(const ModifyingCte& with, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   /// One statement of SQLite's. It begins no transaction block.
   SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                               Receiver& rows);
@@ -37,6 +35,7 @@ class Executor {
   Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);
 
  private:
+  Tag run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   Tag run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   Tag run_in_transaction(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   SqlError told(const Statement& statement, SqlError error);

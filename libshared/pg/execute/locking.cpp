@@ -256,10 +256,10 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
       if (auto chosen = choose_rows(query, statement.written.lock_mode, all, conditions); !chosen)
         return std::unexpected(chosen.error());
     }
-    const auto made = Statement::of(
-        statement.text, {.sql = queries::with_conditions(statement.sql(), conditions), .lock_mode = statement.written.lock_mode});
-    const auto changing = ModifyingCte::of(made->sql());
-    return changing ? executor_.run_changing(*changing, all, rows, false) : executor_.run_sql(*made, all, rows, false);
+    const auto made = Statement::of(statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),
+                                                     .lock_mode = statement.written.lock_mode,
+                                                     .changing_with = statement.written.changing_with});
+    return executor_.run_sql(*made, all, rows, false);
   };
   auto tag = executor_.atomically(alone, once, &rows);
   if (!tag) tag.error().position.reset();  // the client has not written the text that it is in

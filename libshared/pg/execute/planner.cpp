@@ -5,6 +5,7 @@
 #include "pg/define/checked_change.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/execute/changing_with.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
@@ -62,7 +63,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::
                .zone = state_.settings.zone(),
                .path = schemas_.search_path(*schema),
                .parameters = parameter_types,
-               .unix_microseconds = state_.surroundings.unix_microseconds()});
+               .unix_microseconds = state_.surroundings.unix_microseconds(),
+               .escapes = !state_.settings.parsed().standard_strings});
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
@@ -129,8 +131,8 @@ SqlResult<void> Planner::describe(Statement& statement) {
   if (auto readied = transaction_.ready_session(); !readied) return readied;
   if (auto added = add_functions_for(statement); !added) return added;
   std::string sql = statement.sql();
-  if (const auto changing = ModifyingCte::of(sql)) {
-    auto rest = changing->rest([&](const std::string& part) -> SqlResult<ChangedRows> {
+  if (statement.has_changing_with()) {
+    auto rest = after_changes(statement.written, [&](const std::string& part) -> SqlResult<ChangedRows> {
       auto described = describe_sql(part);
       if (!described) return std::unexpected(described.error());
       ChangedRows none;

@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 
-#include "pg/translate/modifying_cte.hpp"
 #include "pg/translate/statement.hpp"
 #include "sql/pausing_rows.hpp"
 
@@ -34,6 +33,11 @@ class NoRows final : public Receiver {
  public:
   Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
   Result<void> row(std::span<const sql::ValueView>) override { return {}; }
+};
+
+struct ChangedRows {
+  std::vector<std::string> columns;
+  std::vector<std::vector<codec::Value>> rows;
 };
 
 /// Keeps rows, up to portal_bytes_max.

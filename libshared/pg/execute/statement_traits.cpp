@@ -3,7 +3,6 @@
 #include <type_traits>
 
 #include "base/overloaded.hpp"
-#include "pg/translate/modifying_cte.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -27,7 +26,7 @@ uint64_t rows_in_tag(std::string_view tag) {
 }
 
 bool writes(const Statement& statement) {
-  if (ModifyingCte::of(statement.sql())) return true;
+  if (statement.has_changing_with()) return true;
   if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select ||
                              statement.kind == StatementKind::explain)) {
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());

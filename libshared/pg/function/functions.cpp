@@ -462,7 +462,7 @@ void is_visible_object(const Call& call) {
   call.give(int64_t{name.empty() ||
                     shown_name(*schema, name, search_path(call.environment(), *schema)) == place_of(*schema, name).name});
 }
-void function_number(const Call& call) { call.give(type_function_number(call.text(0))); }
+void function_number(const Call& call) { call.give(call.integer(0) != 0 ? call.integer(0) : type_function_number(call.text(0))); }
 /// A relation's name for its number, and its number for its name.
 void regclass(const Call& call) {
   if (call.null(0)) return;
@@ -763,7 +763,6 @@ constexpr std::array of_the_session{
     Function{"inet_server_addr", entry<nothing>},
     Function{"inet_client_addr", entry<nothing>},
     Function{"pg_postmaster_start_time", entry<now>},
-    Function{"has_function_privilege", entry<yes>},
     Function{"has_parameter_privilege", entry<yes>},
     Function{"obj_description", entry<comment<false>>},
     Function{"col_description", entry<comment<true>>},

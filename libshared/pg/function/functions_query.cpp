@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <map>
 
 #include "codec/json.hpp"
 #include "pg/function/aggregate.hpp"
@@ -52,33 +51,6 @@ void give_sole(SoleValue& kept, const Call& call) {
   if (kept) sqlite3_result_value(call.context(), kept.get());
 }
 constexpr std::array of_subqueries{AggregateOf<SoleValue>::make<keep_sole, give_sole>("pg_sole")};
-
-// RETURNING of a source other than the changed table.
-
-/// By the key of the changed row and a number. It lasts until the statement is reset.
-using KeptValues = std::map<std::pair<std::string, int64_t>, codec::Value>;
-constexpr int of_statement = -40'001;  // auxiliary data with a negative number is shared by all calls
-
-/// pg_keep(result, key, number, value, number, value, ...)
-void keep(const Call& call) {
-  if (sqlite3_get_auxdata(call.context(), of_statement) == nullptr)
-    sqlite3_set_auxdata(call.context(), of_statement, new KeptValues,
-                        [](void* values) { delete static_cast<KeptValues*>(values); });
-  auto* const kept = static_cast<KeptValues*>(sqlite3_get_auxdata(call.context(), of_statement));
-  if (kept == nullptr) return sqlite3_result_error_nomem(call.context());
-  for (int i = 2; i + 1 < call.count(); i += 2)
-    kept->insert_or_assign({call.text(1), call.integer(i)}, codec::to_owned(call.view(i + 1)));
-  call.give_value(call.view(0));
-}
-
-/// pg_kept(key, number[, the result if nothing is kept])
-void kept_value(const Call& call) {
-  const auto* const kept = static_cast<const KeptValues*>(sqlite3_get_auxdata(call.context(), of_statement));
-  const auto found = kept == nullptr ? KeptValues::const_iterator{} : kept->find({call.text(0), call.integer(1)});
-  if (kept != nullptr && found != kept->end()) call.give_value(codec::to_view(found->second));
-  else if (call.count() > 2) call.give_value(call.view(2));
-  else fail_with(call, "0A000", "RETURNING of another table's column is not supported for this change");
-}
 
 // Arrays. Those of catalogs that are written without braces count from 0.
 
@@ -271,8 +243,6 @@ void interval_of_parts(const Call& call) {
 constexpr std::array of_queries{
     Function{"pg_quantified", 3, entry<quantified>},
     Function{"pg_amount", 2, entry<amount>},
-    Function{"pg_keep", -1, entry<keep>}.needing(Needs::session),
-    Function{"pg_kept", -1, entry<kept_value>}.needing(Needs::session),
     Function{"pg_array_set", 4, entry<array_set>},
     Function{"pg_array_item", 3, strict<array_item>},
     Function{"pg_array_slice", 3, strict<array_part>},

@@ -4,6 +4,12 @@
 //
 // `how` has a + or - for each key, or < or > where NULLs come first in ascending or last in descending order. Before them, D drops values whose keys
 // are equal, d those whose texts are, and n starts a line for each. After them, "|" and a collation may follow for each key.
+//
+// An aggregate of CREATE AGGREGATE has pg_call(name, kinds, state, argument...) compute each next state:
+//
+//   pg_call_agg(name, kinds, first state, how, number of arguments, argument..., key...)
+//
+// Among its flags, s says that the step is strict, and w that it is a window's.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,6 +23,7 @@
 
 #include "codec/json.hpp"
 #include "codec/key.hpp"
+#include "codec/row.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
 #include "sql/row/query.hpp"
@@ -153,17 +160,21 @@ std::string joined_text(SortedKind shape, const Sorted& sorted) {
                                         : out;
 }
 
-template <SortedKind shape>
-void sorted_value(Sorted& sorted, const Call& call) {
-  if (sorted.elements.empty()) return;
+void sort_elements(Sorted& sorted, sqlite3* db) {
   auto& elements = sorted.elements;
-  sqlite3* const db = sqlite3_context_db_handle(call.context());
-  if (!elements.front().keys.empty())
+  if (!elements.empty() && !elements.front().keys.empty())
     std::ranges::stable_sort(elements, [&](const auto& a, const auto& b) { return sorted.compare(db, a, b) < 0; });
   if (sorted.flags.contains('D'))
     elements.erase(
         std::ranges::unique(elements, [&](const auto& a, const auto& b) { return sorted.compare(db, a, b) == 0; }).begin(),
         elements.end());
+}
+
+template <SortedKind shape>
+void sorted_value(Sorted& sorted, const Call& call) {
+  if (sorted.elements.empty()) return;
+  const auto& elements = sorted.elements;
+  sort_elements(sorted, sqlite3_context_db_handle(call.context()));
   if (shape == SortedKind::pick) return give_picked(call, elements);
   if (shape == SortedKind::mode) return give_most_frequent(call, sorted);
   if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, sorted)});
@@ -176,6 +187,83 @@ void sorted_value(Sorted& sorted, const Call& call) {
   for (const auto& element : elements) texts.push_back(element.text);
   call.give(shape == SortedKind::array ? array_text(texts) : array_json(texts));
 }
+
+/// It keeps rows only until they are sorted, or as long as they are in a window's frame.
+class Folding {
+ public:
+  static void step(Folding& self, const Call& call) {
+    if (!self.rows_.begun && !self.begin(call)) return;
+    std::vector<ValueView> arguments;
+    for (int i = 0; i < self.count_; ++i) arguments.push_back(call.view(first_argument + i));
+    Sorted::Element& row = self.rows_.elements.emplace_back(std::nullopt, codec::encode_row(0, arguments));
+    for (int i = first_argument + self.count_; i < call.count(); ++i)
+      row.keys.push_back(self.rows_.key_of(call, i, row.keys.size()));
+    if (!row.keys.empty() || self.rows_.flags.contains('w')) return;
+    self.fold(call);
+    self.rows_.elements.clear(), self.folded_ = 0;
+  }
+  /// As in PostgreSQL, the state is computed anew.
+  static void inverse(Folding& self, const Call&) { self.rows_.elements.pop_front(), self.restart(); }
+  static void value(Folding& self, const Call& call) {
+    sort_elements(self.rows_, sqlite3_context_db_handle(call.context()));
+    if (self.fold(call)) call.give_value(codec::to_view(self.state_));
+  }
+
+ private:
+  static constexpr int first_argument = 5;
+
+  bool begin(const Call& call) {
+    const int64_t count = call.integer(first_argument - 1);
+    if (count < 0 || count > call.count() - first_argument) return call.fail("pg_call_agg() lacks arguments"), false;
+    count_ = static_cast<int>(count), name_ = call.text(0), kinds_ = call.text(1), initial_ = codec::to_owned(call.view(2));
+    std::string marks = "?, ?, ?";
+    for (int i = 0; i < count_; ++i) marks += ", ?";
+    auto query = sql::Query::prepare(sqlite3_context_db_handle(call.context()), fmt::format("SELECT pg_call({})", marks));
+    if (!query) return call.fail(query.error().message), false;
+    query_ = *std::move(query);
+    rows_.begin(call.text(3));
+    return restart(), true;
+  }
+
+  void restart() { state_ = initial_, awaits_first_ = codec::is_null(initial_), folded_ = 0; }
+
+  /// False: a step has failed.
+  bool fold(const Call& call) {
+    for (; !failed_ && folded_ < rows_.elements.size(); ++folded_) {
+      codec::RowReader row;
+      std::vector<ValueView> values{std::string_view{name_}, std::string_view{kinds_}, codec::to_view(state_)};
+      for (uint32_t i = 0; (i > 0 || row.open(rows_.elements[folded_].second)) && i < row.cells(); ++i)
+        values.push_back(row.cell(i).value());
+      values.resize(3 + static_cast<size_t>(count_));
+      const auto is_null = [](const ValueView& one) { return codec::is_null(one); };
+      if (rows_.flags.contains('s')) {
+        if (std::ranges::any_of(std::span{values}.subspan(3), is_null)) continue;
+        if (std::exchange(awaits_first_, false) && count_ > 0) {
+          state_ = codec::to_owned(values[3]);
+          continue;
+        }
+        if (codec::is_null(state_)) continue;
+      }
+      const sql::ResetGuard guard{query_};
+      for (int i = 0; const ValueView& one : values) query_.bind(++i, one);
+      const int rc = query_.step();
+      failed_ = rc != SQLITE_ROW;
+      if (failed_)
+        call.fail(sqlite3_errmsg(sqlite3_context_db_handle(call.context()))), sqlite3_result_error_code(call.context(), rc);
+      else state_ = codec::to_owned(query_.column(0));
+    }
+    return !failed_;
+  }
+
+  Sorted rows_;  // `second` has the arguments
+  sql::Query query_;
+  std::string name_, kinds_;
+  int count_ = 0;
+  codec::Value initial_, state_;
+  size_t folded_ = 0;          // of the rows
+  bool awaits_first_ = false;  // of a strict step: the next argument becomes the state
+  bool failed_ = false;
+};
 
 template <SortedKind shape>
 constexpr Aggregate sorting(const char* name) {
@@ -190,7 +278,8 @@ constexpr std::array of_sorted{sorting<SortedKind::array>("pg_array_agg"),
                                sorting<SortedKind::text>("pg_string_agg"),
                                sorting<SortedKind::bytes>("pg_bytes_agg"),
                                sorting<SortedKind::pick>("pg_pick_agg"),
-                               sorting<SortedKind::mode>("pg_mode_agg")};
+                               sorting<SortedKind::mode>("pg_mode_agg"),
+                               AggregateOf<Folding>::make<Folding::step, Folding::value, Folding::inverse>("pg_call_agg", -1)};
 
 }  // namespace
 

@@ -52,6 +52,7 @@ Value Writer::aggregate(const Node& node, Scope& scope) {
 }
 
 Value Writer::aggregate_call(const Node& node, Scope& scope) {
+  if (auto own = user_aggregate(node, scope)) return *std::move(own);
   const std::string_view name = function_name(node);
   const bool distinct = bool{node["agg_distinct"]}, within = bool{node["agg_within_group"]};
   std::vector<Value> given = arguments(node, scope);
@@ -84,13 +85,9 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   if (function.ends_with("_agg")) {
     // SQLite cannot sort for an aggregate: see function/functions_sorted.cpp.
     const bool structured = name == "json_agg" && (is_record(first.type) || is_array(first.type));
-    std::string how = fmt::format("{}{}", distinct ? "D" : "", structured ? "n" : ""), collations;
-    for (const SortKey& key : keys) {
-      how += key.nulls_first ? (key.descending ? '-' : '<') : key.descending ? '>' : '+';
-      collations += "|" + sql::unquote(order_of(key.value.kind));
-    }
+    const std::string how = sorted_as(fmt::format("{}{}", distinct ? "D" : "", structured ? "n" : ""), keys);
     if (function == "pg_pick_agg") std::swap(arguments[0], arguments[1]);
-    list = fmt::format("{}, {}", sql::quote_text(how + collations), listed(arguments));
+    list = fmt::format("{}, {}", how, listed(arguments));
     for (const SortKey& key : keys) append(list, conversions_.resolved(key.value).sql);
   } else {
     if (!arguments.empty() && (distinct || name == "min" || name == "max"))
@@ -99,10 +96,7 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
                             : fmt::format("{}{}{}", distinct ? "DISTINCT " : "", listed(arguments),
                                           within && keys.front().descending ? ", 1" : "");
   }
-  std::string sql = fmt::format("{}({})", function, list);
-  if (const Node& filter = node["agg_filter"]) sql += fmt::format(" FILTER (WHERE {})", condition(filter, scope).sql);
-  if (const Node& over = node["over"]) sql += fmt::format(" OVER ({})", window(over, scope));
-  Value out = resolved.result(std::move(sql));
+  Value out = resolved.result(fmt::format("{}({}){}", function, list, filter_and_window(node, scope)));
   out.kind.nullable = name != "count" && name != "row_number" && !name.ends_with("rank");
   if (function == "sum") out.kind.exact = false;
   if (out.type() == oid::varchar)
@@ -112,6 +106,19 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
     return called("pg_numeric", out, oid::numeric, fmt::format(", {}", (first.modifier - 4) & 0x7ff));
   if (is_real(out.type()) && (name.starts_with("stddev") || name.starts_with("var") || out.type() == oid::float4))
     return called(fmt::format("pg_{}", type_of(out.type()).name), out, out.type());
+  return out;
+}
+
+std::string Writer::sorted_as(std::string how, const std::vector<SortKey>& keys) {
+  for (const SortKey& key : keys) how += key.nulls_first ? (key.descending ? '-' : '<') : key.descending ? '>' : '+';
+  for (const SortKey& key : keys) how += "|" + sql::unquote(order_of(key.value.kind));
+  return sql::quote_text(how);
+}
+
+std::string Writer::filter_and_window(const Node& call, Scope& scope) {
+  std::string out;
+  if (const Node& filter = call["agg_filter"]) out = fmt::format(" FILTER (WHERE {})", condition(filter, scope).sql);
+  if (const Node& over = call["over"]) out += fmt::format(" OVER ({})", window(over, scope));
   return out;
 }
 

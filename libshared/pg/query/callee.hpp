@@ -2,9 +2,11 @@
 //
 // A call is written as pg_call('name(types)', kinds, arguments...), which the session passes to ../routine. `kinds` is empty, or says what
 // polymorphic types and a column definition list have come to: see kinds_text(). An index or a generated column is also computed without a
-// session, so there it is pg_immutable('name(types)', definitions, kinds, arguments...). Both are a stored format.
+// session, so there it is pg_immutable('name(types)', definitions, kinds, arguments...). An aggregate is
+// pg_call_agg(), of ../function/functions_sorted.cpp. All are a stored format.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <span>
 #include <string>
@@ -25,6 +27,15 @@ struct Callee {
     std::string fallback = {};  // of DEFAULT; empty: it has to be given
   };
 
+  /// Of CREATE AGGREGATE. Functions have their stored names.
+  struct Aggregate {
+    std::string step;
+    std::string state;  // its type
+    std::optional<std::string> initial = {};
+    std::string final = {};    // empty: the state is the result
+    bool final_extra = false;  // it also gets a NULL for each argument
+  };
+
   std::string name = {};
   std::vector<Column> arguments = {};  // that are given: IN, INOUT, VARIADIC
   std::vector<Column> columns = {};    // RETURNS TABLE (...), OUT, INOUT
@@ -40,6 +51,8 @@ struct Callee {
   char volatility = 'v';                                           // as pg_proc has it: i, s or v
   bool definer = false;                                            // SECURITY DEFINER
   std::string modes = {};  // a letter for each argument and result column, as pg_proc.proargmodes has it: i, o, b, v, t
+  std::optional<Aggregate> aggregate = {};  // then `body` computes the next state from the state and the arguments
+  bool restricted = false;                  // not everybody may call it
 
   /// "trim_title(text)"
   std::string stored_name() const;
@@ -51,9 +64,14 @@ struct Declared {
   std::string domain = {};  // whose constraints it has, as stored; empty: none
 };
 
+/// What the polymorphic types of one call stand for: anyelement, anycompatible, anyrange and anycompatiblerange.
+using Polymorphs = std::array<Kind, 4>;
+
 /// Whether translated SQL may have effects, or another value each time.
 bool draws(std::string_view sql);
 bool is_polymorphic(std::string_view type);
+/// The expression that calls a function of an aggregate with $1 and so on. PostgreSQL's own for operators, such as int4pl, give way to those.
+std::string aggregate_part(const std::string& function, size_t arguments);
 /// Without what is true only of a table's column or of one value.
 Kind variable_kind(Kind kind);
 /// Kinds with their names and fields, as an array; and back.

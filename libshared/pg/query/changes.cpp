@@ -183,6 +183,8 @@ Select Writer::change(const Node& node, Scope* outer) {
   const sql::Table& table = changed_table(node, scope, conditions);
   const std::string name = sql_name(table.name), key = key_of_row(table, name);
   const std::string parts = with(node["withClause"], outer);
+  changed_ = name;
+  if (records_reads_ && !inserts) names_read_.insert(name);
   std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
   if (node["whereClause"]) conditions.push_back(condition(node["whereClause"], scope));
   const std::string where = conditions.empty() ? "" : " WHERE " + connected(conditions, Level::ands).sql;

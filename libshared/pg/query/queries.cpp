@@ -62,6 +62,7 @@ std::string Writer::with(const Node& clause, Scope* outer) {
   std::string out;
   const bool recursive = bool{clause["recursive"]};
   const bool changes = std::ranges::any_of(clause["ctes"], [](const Node& part) { return !part["ctequery"].is("SelectStmt"); });
+  records_reads_ = records_reads_ || changes;
   for (const Node* const next : in_order_of_use(clause["ctes"], recursive)) {
     const Node& part = *next;
     if (part["search_clause"] || part["cycle_clause"])
@@ -89,11 +90,35 @@ std::string Writer::with(const Node& clause, Scope* outer) {
                                                                     : "",
                                     select.text());
     append(out, common.definition);
-    // The rows of a part may be written out before another one changes them: see ModifyingCte.
+    if (changes)
+      with_parts_.push_back({{common.sql_name, common.changes ? changed_ : "", !names.empty()},
+                             draws(common.definition),
+                             std::exchange(names_read_, {})});
+    // The rows of a part may be written out before another one changes them.
     for (Column& column : common.columns) column.kind.is_copy = column.kind.is_copy || changes;
     commons_.push_back(std::move(common));
   }
   return out.empty() ? out : fmt::format("WITH {}{} ", recursive ? "RECURSIVE " : "", out);
+}
+
+/// After the whole statement. A query runs first if its rows may be wanted after a change of what it reads, or if it gives other values each
+/// time and several statements may read it.
+std::vector<WithPart> Writer::changing_with() const {
+  std::vector<WithPart> out;
+  for (const auto& [part, draws, names] : with_parts_) {
+    WithPart& own = out.emplace_back(part);
+    bool is_outdated = false, is_passed_on = false;
+    for (const ReadBy& later : std::span{with_parts_}.subspan(out.size())) {
+      const bool wants_it = later.names.contains(own.name);
+      own.runs_first = own.runs_first || (wants_it && (is_outdated || draws));
+      own.is_read_later = own.is_read_later || later.names.contains(own.changed);
+      is_passed_on = is_passed_on || (wants_it && later.part.changed.empty());
+      is_outdated = is_outdated || names.contains(later.part.changed);
+    }
+    own.runs_first = own.runs_first || !own.changed.empty() || (is_outdated && (is_passed_on || names_read_.contains(own.name)));
+    own.is_read_later = own.is_read_later || names_read_.contains(own.changed);
+  }
+  return out;
 }
 
 Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool recursive) {

@@ -30,6 +30,7 @@ std::string Writer::new_alias(std::string_view wanted) {
 Written Writer::statement(const Node& node) {
   const bool reads = node.is("SelectStmt");
   const bool calls = node.is("CallStmt");
+  if (context_.routines && !context_.view && !context_.schema.views.empty()) plan_calls(node);
   Select select = reads ? query(node, nullptr) : calls ? procedure_call(node) : change(node, nullptr);
   if (reads && variables_ != nullptr && variables_->rows_max > 0 && select.limit.empty() && !select.single &&
       select.shape == Select::Shape::plain)
@@ -53,7 +54,8 @@ Written Writer::statement(const Node& node) {
               .lock_mode = lock_mode_,
               .minds_locks = minds_locks_,
               .stars = std::move(stars_),
-              .is_call = calls};
+              .is_call = calls,
+              .changing_with = changing_with()};
   if (calls && select.body.empty()) return out;
   for (Target& target : select.targets) {
     if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;
@@ -89,12 +91,12 @@ Declared declared_type_of(std::string_view words, const Context& context) {
   return Writer{context, words.size()}.declared(words);
 }
 
-std::vector<Declared> signature_of(const Callee& callee, const Kind& element, const Context& context) {
+std::vector<Declared> signature_of(const Callee& callee, const Polymorphs& polymorphs, const Context& context) {
   Writer writer{context, callee.definition.size()};
   std::vector<Declared> out;
   for (const auto* const list : {&callee.arguments, &callee.columns})
-    for (const Callee::Column& one : *list) out.push_back(writer.instantiated(one.type, element));
-  out.push_back(writer.result_of(callee, element));
+    for (const Callee::Column& one : *list) out.push_back(writer.instantiated(one.type, polymorphs));
+  out.push_back(writer.result_of(callee, polymorphs));
   return out;
 }
 

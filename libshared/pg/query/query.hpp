@@ -19,6 +19,15 @@
 
 namespace ddb::pg::queries {
 
+/// A part of a WITH that has INSERT, UPDATE or DELETE among its parts. SQLite has none such, so they run as statements of their own.
+struct WithPart {
+  std::string name;            // in SQLite's words
+  std::string changed = {};    // its table; empty: it is a query
+  bool returns = true;         // it has columns
+  bool runs_first = false;     // its rows are computed before later parts run
+  bool is_read_later = false;  // its table is, and would show the change
+};
+
 struct Written {
   std::string sql;
   std::vector<NamedKind> columns = {};  // that it returns; of an unknown type where only their values tell one
@@ -29,8 +38,9 @@ struct Written {
   std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
   std::map<size_t, std::string> stars = {};
-  bool is_call = false;  // CALL: it has no rows if `columns` is empty
-  bool by_tree = true;   // else SQLite reads it as the client wrote it, and nothing is known of it
+  bool is_call = false;                      // CALL: it has no rows if `columns` is empty
+  bool by_tree = true;                       // else SQLite reads it as the client wrote it, and nothing is known of it
+  std::vector<WithPart> changing_with = {};  // in the order of `sql`; empty: no part changes rows
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.
@@ -42,8 +52,8 @@ Value write_part(const Node& node, size_t size, const Context& context, std::vec
                  const sql::Column* column = nullptr);
 /// These throw a Refusal, too. The type of a variable, such as t.a%TYPE.
 Declared declared_type_of(std::string_view words, const Context& context);
-/// Of each argument, then of each result column, and last of the result. `element`: what polymorphic types stand for.
-std::vector<Declared> signature_of(const Callee& callee, const Kind& element, const Context& context);
+/// Of each argument, then of each result column, and last of the result.
+std::vector<Declared> signature_of(const Callee& callee, const Polymorphs& polymorphs, const Context& context);
 /// The SQL that makes ?1 a value of that type, as PL/pgSQL assigns it.
 std::string write_assignment(const Kind& from, const Declared& to, const Context& context);
 /// Of a table's columns, read under this alias; empty: by their names alone.

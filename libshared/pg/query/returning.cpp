@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "pg/query/updatable_view.hpp"
@@ -19,12 +18,6 @@ namespace {
 
 /// Stands for a value that a column has only once the row is changed.
 constexpr std::string_view not_known_yet = "pg_not_known_yet()";
-
-bool is_volatile(std::string_view sql) {
-  static constexpr std::array<std::string_view, 6> calls{"pg_call(",      "random",           "nextval(",
-                                                         "uuid_generate", "clock_timestamp(", "setval("};
-  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
-}
 
 bool is_set_by_trigger(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   return std::ranges::any_of(schema.triggers_of(table.name), [&](const sql::Trigger* trigger) {
@@ -50,7 +43,7 @@ std::string Writer::returning(const Node& node, const sql::Table& table, const A
     const auto given = std::ranges::find(changes, name, &Assignments::value_type::first);
     const auto has_it = [&](const auto& one) { return one.first.starts_with('(') && one.first.contains(name); };
     if (given != changes.end()) known.sql = fmt::format("({})", given->second), known.kind.is_copy = true;
-    if (column.generated != sql::Generated::no || (given != changes.end() && is_volatile(given->second)) ||
+    if (column.generated != sql::Generated::no || (given != changes.end() && draws(given->second)) ||
         std::ranges::any_of(changes, has_it) || is_set_by_trigger(context_.schema, table, column))
       known.sql = not_known_yet;
   }

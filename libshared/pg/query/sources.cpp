@@ -149,6 +149,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     tables_read_.push_back(table);
     if (is_locked(node, scope) && sql::RowSecurity::of(context_.schema, table->name).enabled) stored += sql::locked_mark;
     stored = as_before_change(table, nullptr, std::move(stored), node.offset());
+    if (!is_locked(node, scope)) stored = unchanging(*table, std::move(stored));
   } else if (view != nullptr) {
     for (const auto& [column, kind] : context_.columns_of_view(*view)) {
       Value value = column_in(alias, column, kind).value();
@@ -185,6 +186,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   if (source.columns.empty() && !context_.awaits_tables)
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   if (has_no_columns(source.columns)) source.columns.clear();
+  if (records_reads_)
+    names_read_.insert(common != commons_.rend() ? common->sql_name : sql_name(table != nullptr ? table->name : own));
   add_source(std::move(source), node["alias"], scope);
   return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
 }

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "pg/query/signatures.hpp"
+#include "pg/query/value.hpp"
 #include "pg/type/enumeration.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -98,6 +99,7 @@ bool is_assignable(uint32_t from, uint32_t to) {
   if (is_search(from) || is_search(to)) return false;
   if (is_bits(from) || is_bits(to)) return is_bits(from) && is_bits(to);
   if (from == oid::money || to == oid::money) return to == oid::numeric || from == oid::numeric || is_integer(from);
+  if (to == oid::oid && queries::is_object_number(from)) return true;
   if (is_renamed(from) || is_renamed(to)) return false;
   if (number(from) || number(to)) return number(from) && number(to);
   if (json(from) || json(to)) return json(from) && json(to);

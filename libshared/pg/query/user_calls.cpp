@@ -10,6 +10,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/definitions.hpp"
+#include "pg/type/domain_mark.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/write/routines.hpp"
 
@@ -65,13 +66,29 @@ bool is_column_in(const Scope& scope, std::string_view table, std::string_view n
 
 bool is_polymorphic_array(std::string_view type) { return type == "anyarray" || type == "anycompatiblearray"; }
 
+/// In Polymorphs, of its element or of the range itself.
+size_t polymorph_of(std::string_view type, bool range = false) {
+  return (type.starts_with("anycompatible") ? 1 : 0) + (range ? 2 : 0);
+}
+
+/// The second argument of pg_call(). `more`: the fields of records.
+Value told_kinds(const Polymorphs& polymorphs, std::span<const NamedKind> more = {}) {
+  std::vector<NamedKind> told{{"", polymorphs.front()}};
+  for (size_t i = 1; i < polymorphs.size(); ++i)
+    if (polymorphs[i].type != oid::unknown) told.push_back({fmt::format("$any{}", i), polymorphs[i]});
+  told.insert(told.end(), more.begin(), more.end());
+  return text_constant(told.size() > 1 || polymorphs.front().type != oid::unknown ? kinds_text(told) : "");
+}
+
+bool is_aggregate(const Callee& callee) { return callee.aggregate.has_value(); }
+
 /// Whether an expression has only what can stand in any other: no query, aggregate, window or function that returns rows.
 bool is_plain_expression(const Node& node, const Context& context) {
   if (node.is("SubLink") || node["over"] || node["fields"].back().is("A_Star")) return false;
   if (node.is("FuncCall")) {
     const auto known = signatures_of(node["funcname"].back().text());
     if ((!known.empty() && known.front().role != Role::scalar) ||
-        std::ranges::any_of(context.routines(node["funcname"]), &Callee::rows))
+        std::ranges::any_of(context.routines(node["funcname"]), [](const Callee& one) { return one.rows || one.aggregate; }))
       return false;
   }
   return std::ranges::all_of(node, [&](const Node& child) { return is_plain_expression(child, context); });
@@ -112,7 +129,27 @@ bool draws(std::string_view sql) {
 
 bool is_polymorphic(std::string_view type) {
   return is_polymorphic_array(type) || type == "anyelement" || type == "anynonarray" || type == "anyenum" ||
-         type == "anycompatible" || type == "anycompatiblenonarray";
+         type == "anycompatible" || type == "anycompatiblenonarray" || type == "anyrange" || type == "anycompatiblerange";
+}
+
+std::string aggregate_part(const std::string& function, size_t arguments) {
+  static constexpr auto operators = std::to_array<std::pair<std::string_view, std::string_view>>({{"pl", "$1 + $2"},
+                                                                                                  {"_add", "$1 + $2"},
+                                                                                                  {"mul", "$1 * $2"},
+                                                                                                  {"_mul", "$1 * $2"},
+                                                                                                  {"cat", "$1 || $2"},
+                                                                                                  {"_concat", "$1 || $2"},
+                                                                                                  {"larger", "greatest($1, $2)"},
+                                                                                                  {"_larger", "greatest($1, $2)"},
+                                                                                                  {"smaller", "least($1, $2)"},
+                                                                                                  {"_smaller", "least($1, $2)"}});
+  for (const auto& [ending, words] : operators)
+    if (arguments == 2 && function.ends_with(ending) &&
+        std::ranges::count(types(), std::string_view{function}.substr(0, function.size() - ending.size()), &Type::name) > 0)
+      return std::string{words};
+  std::string list;
+  for (size_t i = 1; i <= arguments; ++i) append(list, fmt::format("${}", i));
+  return fmt::format("{}{}({})", function.contains('.') ? "" : "public.", sql::quote_name(function), list);
 }
 
 Kind variable_kind(Kind kind) {
@@ -155,8 +192,14 @@ std::optional<Value> Writer::users_expression(const Node& node, Scope& scope) {
   if (const Node& target = node["args"].at(0); variables_ != nullptr && node["funcname"].back().text() == "pg_assign")
     return node.skip(),
            with_element(target["indirection"], expression(target["arg"], scope), expression(node["args"].at(1), scope), scope);
+  if (const std::string domain = node["funcname"].back().text() == "pg_typeof" ? domain_in(node["args"].at(0), scope) : "";
+      !domain.empty())
+    return Value{.sql = fmt::format("iif({0} IS NULL, {1}, {1})", operand(checked(expression(node["args"].at(0), scope))),
+                                    sql::quote_text(domain)),
+                 .kind = {.type = oid::text, .nullable = false}};
   const auto candidates = context_.routines ? context_.routines(node["funcname"]) : std::vector<Callee>{};
   if (candidates.empty()) return std::nullopt;
+  if (is_user_aggregate(node, scope, candidates)) return aggregate(node, scope);
   if (std::ranges::all_of(candidates, &Callee::rows) && signatures_of(node["funcname"].back().text()).empty())
     return row_function(node, scope);
   const auto call = user_call(node, scope);
@@ -192,6 +235,19 @@ std::string Writer::domain_named(const Node& type) const {
   if (!context_.domain || type["arrayBounds"] || names.at(0).text() == "pg_catalog") return {};
   std::string name = context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
   return context_.domain(name).empty() ? std::string{} : name;
+}
+
+/// The domain that an expression has; empty: it has another type. Operators and functions return the type below.
+std::string Writer::domain_in(const Node& node, Scope& scope) {
+  if (node.is("TypeCast")) return domain_named(node["typeName"]);
+  if (node.is("CoalesceExpr")) {
+    std::string first = domain_in(node["args"].at(0), scope);
+    return std::ranges::all_of(node["args"], [&](const Node& one) { return domain_in(one, scope) == first; }) ? first : "";
+  }
+  const Kind kind = node.is("ColumnRef") ? expression(node, scope).kind : Kind{};
+  const auto table = context_.schema.tables.find(kind.table);
+  if (table == context_.schema.tables.end() || kind.place < 1) return {};
+  return domain_of(table->second, table->second.columns.at(static_cast<size_t>(kind.place) - 1).name);
 }
 
 Declared Writer::declared(const Node& type) {
@@ -243,6 +299,15 @@ Value Writer::with_values(const Node& node, Variables& values, size_t offset) {
   return placed_at_call(offset, [&] { return expression(node, scope); });
 }
 
+Value Writer::of_words(const std::string& words, std::vector<Value> values, size_t offset) {
+  const auto tree = kept_tree("SELECT " + words);
+  if (tree == nullptr) unsupported(words + " in the definition of this function", offset);
+  std::vector<std::pair<std::string, Value>> numbered;
+  for (Value& value : values) numbered.emplace_back("", std::move(value));
+  GivenValues given{"", std::move(numbered)};
+  return with_values(tree->root()["targetList"].at(0)["val"], given, offset);
+}
+
 /// `value` has the type below the domain.
 Value Writer::in_domain(Value value, const std::string& domain, size_t offset) {
   const Descent descent{*this};
@@ -286,8 +351,8 @@ Value Writer::assigned(Value value, const Declared& type) {
   return type.domain.empty() ? value : in_domain(std::move(value), type.domain, std::string_view::npos);
 }
 
-/// How well the arguments fit, by PostgreSQL's rules: higher is better. `element`: what polymorphic types stand for.
-std::optional<int> Writer::fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Kind& element) {
+/// How well the arguments fit, by PostgreSQL's rules: higher is better.
+std::optional<int> Writer::fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Polymorphs& polymorphs) {
   constexpr int exact = 10'000, preferred = 100, loose = -1'000'000;
   const auto places = places_for(callee, call);
   if (!places) return std::nullopt;
@@ -302,11 +367,14 @@ std::optional<int> Writer::fit_of(const Callee& callee, const Node& call, std::s
       if (has == oid::unknown) {
         fit += wanted.type == oid::text ? 6 : is_string(wanted.type) ? 4 : is_preferred(wanted.type) ? 2 : 0;
       } else if (is_polymorphic(type)) {
-        const bool of_array = is_polymorphic_array(type) && !spreads;
-        if (of_array ? !is_array(has)
-                     : (type.contains("nonarray") && is_array(has)) || (type == "anyenum" && !is_enumeration(has)))
+        const bool of_array = is_polymorphic_array(type) && !spreads, of_range = type.ends_with("range");
+        if (of_array   ? !is_array(has)
+            : of_range ? !is_range(has)
+                       : (type.contains("nonarray") && is_array(has)) || (type == "anyenum" && !is_enumeration(has)))
           return std::nullopt;
-        const Kind own = of_array ? element_kind(value.kind) : value.kind;
+        const Kind own = of_array ? element_kind(value.kind) : of_range ? Kind{.type = element_of_range(has)} : value.kind;
+        if (of_range) polymorphs[polymorph_of(type, true)] = {.type = has};
+        Kind& element = polymorphs[polymorph_of(type)];
         const auto shared = shared_type(element.type, own.type);
         if (!shared) return std::nullopt;
         if (*shared == own.type) element = {.type = own.type, .exact = own.type == oid::numeric, .fields = own.fields};
@@ -324,38 +392,38 @@ std::optional<int> Writer::fit_of(const Callee& callee, const Node& call, std::s
   return fit;
 }
 
-Declared Writer::instantiated(const std::string& type, const Kind& element) {
+Declared Writer::instantiated(const std::string& type, const Polymorphs& polymorphs) {
   if (!is_polymorphic(type)) {
     Declared out = declared(type);
     if (out.domain.empty()) out.kind.modifier = -1;  // PostgreSQL ignores it in a function's signature
     return out;
   }
+  Kind element = polymorphs[polymorph_of(type, type.ends_with("range"))];
+  if (element.type == oid::unknown && type.starts_with("anycompatible") && !type.ends_with("range")) element.type = oid::text;
   if (element.type == oid::unknown) stop("42804", "could not determine polymorphic type because input has type unknown");
   return {is_polymorphic_array(type) ? array_kind(element) : element};
 }
 
-Declared Writer::result_of(const Callee& callee, const Kind& element) {
-  if (callee.columns.empty()) return instantiated(callee.returns, element);
-  if (callee.columns.size() == 1 && !callee.procedure) return instantiated(callee.columns.front().type, element);
+Declared Writer::result_of(const Callee& callee, const Polymorphs& polymorphs) {
+  if (callee.columns.empty()) return instantiated(callee.returns, polymorphs);
+  if (callee.columns.size() == 1 && !callee.procedure) return instantiated(callee.columns.front().type, polymorphs);
   std::vector<NamedKind> fields;
   for (const Callee::Column& column : callee.columns)
     fields.push_back({column.name.empty() ? fmt::format("column{}", fields.size() + 1) : column.name,
-                      instantiated(column.type, element).kind});
+                      instantiated(column.type, polymorphs).kind});
   return {{.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))}};
 }
 
-std::vector<Value> Writer::arguments_for(const Callee& callee, const Node& call, std::vector<Value> given, const Kind& element) {
+std::vector<Value> Writer::arguments_for(const Callee& callee, const Node& call, std::vector<Value> given,
+                                         const Polymorphs& polymorphs) {
   const auto places = *places_for(callee, call);
   std::vector<Value> out;
   for (size_t i = 0; i < places.size(); ++i) {
     const Callee::Column& argument = callee.arguments[i];
-    const Declared type = instantiated(argument.type, element);
+    const Declared type = instantiated(argument.type, polymorphs);
     Value value = text_constant("{}", type.kind.type);
     if (places[i].empty() && !argument.fallback.empty()) {
-      const auto tree = kept_tree("SELECT " + argument.fallback);
-      GivenValues none{"", {}};
-      if (tree == nullptr) unsupported("the DEFAULT of this function", call.offset());
-      value = with_values(tree->root()["targetList"].at(0)["val"], none, call.offset());
+      value = of_words(argument.fallback, {}, call.offset());
     } else if (callee.variadic && i + 1 == places.size() && !call["func_variadic"]) {
       std::string items;
       for (const size_t place : places[i])
@@ -376,9 +444,9 @@ std::vector<Value> Writer::arguments_for(const Callee& callee, const Node& call,
 std::optional<Value> Writer::inlined(const Callee& callee, const std::vector<Value>& given, const Declared& result,
                                      size_t offset) {
   const bool is_fixed = context_.stored == Stored::immutably;
-  if (callee.language != "sql" || callee.rows || callee.definer || !callee.settings.empty() || callee.procedure ||
-      callee.returns == "void" || is_record(result.kind.type) || ((context_.view || in_definition_) && !is_fixed) ||
-      std::ranges::count(inlining_, callee.stored_name()) > 0)
+  if (callee.language != "sql" || callee.rows || callee.definer || (callee.restricted && !is_fixed) || !callee.settings.empty() ||
+      callee.procedure || callee.returns == "void" || is_record(result.kind.type) ||
+      ((context_.view || in_definition_) && !is_fixed) || std::ranges::count(inlining_, callee.stored_name()) > 0)
     return std::nullopt;
   if (std::ranges::any_of(given, [](const Value& one) { return draws(one.sql) || is_record(one.type()); })) return std::nullopt;
   const auto tree = kept_tree(callee.body);
@@ -420,11 +488,18 @@ std::string Writer::immutable_call(const Callee& callee, size_t offset) {
     return std::ranges::any_of(entry.second.indexes, [&](const sql::Index& index) { return index.sql.contains(head); });
   };
   if (callee.volatility != 'i') conversions_.note_mutable(offset);
-  const bool finds_index =
-      callee.volatility == 'i' && !context_.view && !in_definition_ && std::ranges::any_of(context_.schema.tables, is_indexed);
+  const bool finds_index = callee.volatility == 'i' && !callee.restricted && !context_.view && !in_definition_ &&
+                           std::ranges::any_of(context_.schema.tables, is_indexed);
   if (!conversions_.refuses_mutable() && !finds_index) return {};
-  Array definitions{callee.definition};
-  for (std::vector<std::string> bodies{callee.body}; !bodies.empty();) {
+  Array definitions;
+  for (Callee& one : with_callees(callee)) definitions.emplace_back(std::move(one.definition));
+  return head + sql::quote_text(array_text(definitions));
+}
+
+/// It, and all that it may call.
+std::vector<Callee> Writer::with_callees(Callee callee) const {
+  std::vector all{std::move(callee)};
+  for (std::vector<std::string> bodies{all.front().body}; !bodies.empty();) {
     const std::string body = std::move(bodies.back());
     bodies.pop_back();
     const Tokens tokens = scan(body);
@@ -436,19 +511,18 @@ std::string Writer::immutable_call(const Callee& callee, size_t offset) {
               : nullptr;
       const Node* const names = call == nullptr ? nullptr : &call->root()["targetList"].at(0)["val"]["funcname"];
       for (Callee& other : names != nullptr && *names ? context_.routines(*names) : std::vector<Callee>{})
-        if (std::ranges::count(definitions, other.definition) == 0)
-          definitions.emplace_back(other.definition), bodies.push_back(std::move(other.body));
+        if (std::ranges::count(all, other.definition, &Callee::definition) == 0)
+          bodies.push_back(all.emplace_back(std::move(other)).body);
     }
   }
-  return head + sql::quote_text(array_text(definitions));
+  return all;
 }
 
-/// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better. `columns`: the call's column definition list.
-std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope, const Node* columns, bool procedure) {
+/// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.
+std::optional<Writer::Choice> Writer::choose(const Node& node, Scope& scope, bool procedure) {
   const Node& names = node["funcname"];
   std::vector<Callee> candidates = context_.routines && names ? context_.routines(names) : std::vector<Callee>{};
-  if (candidates.empty() || node["agg_star"] || node["over"] || node["agg_order"] || node["agg_distinct"] || node["agg_filter"])
-    return std::nullopt;
+  if (candidates.empty()) return std::nullopt;
   (void)node["funcformat"], (void)node["func_variadic"];
   std::vector<Value> given;
   std::string types;
@@ -460,13 +534,13 @@ std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope
   Callee* best = nullptr;
   int best_fit = 0;
   bool ties = false;
-  Kind element;
+  Polymorphs polymorphs;
   for (Callee& callee : candidates) {
-    Kind own;
+    Polymorphs own;
     const auto fit = fit_of(callee, node, given, own);
     if (!fit || (best != nullptr && *fit < best_fit)) continue;
     ties = best != nullptr && *fit == best_fit;
-    best = &callee, best_fit = *fit, element = std::move(own);
+    best = &callee, best_fit = *fit, polymorphs = std::move(own);
   }
   const auto builtin = names.size() == 1 && !procedure ? signatures_of(names.back().text()) : std::span<const Signature>{};
   const auto is_exact = [&](const Signature& one) { return std::ranges::equal(one.takes, given, {}, {}, &Value::type); };
@@ -480,26 +554,95 @@ std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope
   if (best->procedure != procedure)
     stop("42809", called + (procedure ? " is not a procedure" : " is a procedure"), node.offset());
   if (best->returns == "trigger") stop("0A000", "trigger functions can only be called as triggers", node.offset());
-  Declared result = result_of(*best, element);
+  return Choice{std::move(*best), std::move(given), std::move(polymorphs)};
+}
+
+/// True also where one of PostgreSQL's aggregates may fit better.
+bool Writer::is_user_aggregate(const Node& call, Scope& scope, std::span<const Callee> candidates) {
+  if (std::ranges::none_of(candidates, is_aggregate)) return false;
+  const auto builtin = signatures_of(call["funcname"].back().text());
+  if (std::ranges::all_of(candidates, is_aggregate) && (builtin.empty() || builtin.front().role == Role::aggregate)) return true;
+  const bool in_aggregate = std::exchange(scope.in_aggregate, scope.in_aggregate || !call["over"]);
+  std::optional<Choice> choice;
+  try {
+    choice = choose(call, scope, false);
+  } catch (const Refusal&) {  // such as an aggregate among the arguments of a plain function
+    choice.reset();
+  }
+  scope.in_aggregate = in_aggregate;
+  return choice && choice->callee.aggregate;
+}
+
+/// The final function is a part of the statement, and gets the state that pg_call_agg() returns.
+std::optional<Value> Writer::user_aggregate(const Node& call, Scope& scope) {
+  const auto candidates = context_.routines ? context_.routines(call["funcname"]) : std::vector<Callee>{};
+  auto choice = std::ranges::any_of(candidates, is_aggregate) ? choose(call, scope, false) : std::nullopt;
+  if (!choice || !choice->callee.aggregate) return std::nullopt;
+  const auto& [callee, given, polymorphs] = *choice;
+  const Callee::Aggregate& aggregate = *callee.aggregate;
+  if (call["agg_within_group"] || (given.empty() && !call["agg_star"]))
+    stop("42809", fmt::format("aggregate {} cannot be called so", callee.stored_name()), call.offset());
+  if (call["over"] && (call["agg_order"] || call["agg_distinct"]))
+    unsupported("DISTINCT or ORDER BY in a window function", call.offset());
+  const Declared state = instantiated(aggregate.state, polymorphs);
+  std::vector<Value> arguments = arguments_for(callee, call, given, polymorphs);
+  std::vector<SortKey> keys = sort_keys(call["agg_order"], scope, nullptr);
+  for (size_t i = 0; call["agg_distinct"] && i < arguments.size(); ++i) keys.push_back({arguments[i]});
+
+  const auto tree = kept_tree(callee.body);
+  const Node& step = tree->root()["targetList"].at(0)["val"]["funcname"];
+  const auto steps = step ? context_.routines(step) : std::vector<Callee>{};
+  const auto is_strict = [&](const Callee& one) { return one.strict && one.arguments.size() == arguments.size() + 1; };
+  const bool takes_nulls =
+      aggregate.step.starts_with("array_") || aggregate.step.starts_with("concat") || aggregate.step == "format";
+  const bool strict = steps.empty() ? !takes_nulls : std::ranges::any_of(steps, is_strict);
+  const std::string initial =
+      aggregate.initial ? assigned(of_words(sql::quote_text(*aggregate.initial), {}, call.offset()), state).sql : "NULL";
+  std::string list = fmt::format(
+      "{}, {}, {}, {}, {}", sql::quote_text(callee.stored_name()), told_kinds(polymorphs).sql, initial,
+      sorted_as(fmt::format("{}{}{}", strict ? "s" : "", call["over"] ? "w" : "", call["agg_distinct"] ? "D" : ""), keys),
+      arguments.size());
+  for (const Value& argument : arguments) append(list, argument.sql);
+  for (const SortKey& key : keys) append(list, conversions_.resolved(key.value).sql);
+  const std::string rows = filter_and_window(call, scope);
+  Value out{.sql = fmt::format("pg_call_agg({}){}", list, rows), .kind = state.kind};
+  if (aggregate.initial) out.sql = fmt::format("iif(count(*){} = 0, {}, {})", rows, initial, out.sql);
+  if (aggregate.final.empty()) return out;
+  std::vector finals{std::move(out)};
+  for (size_t i = 0; aggregate.final_extra && i < arguments.size(); ++i)
+    finals.push_back({.sql = "NULL", .kind = variable_kind(arguments[i].kind)});
+  const std::string words = aggregate_part(aggregate.final, finals.size());
+  return of_words(words, std::move(finals), call.offset());
+}
+
+/// nullopt: as of choose(). `columns`: the call's column definition list.
+std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope, const Node* columns, bool procedure) {
+  if (!node["funcname"] || node["agg_star"] || node["over"] || node["agg_order"] || node["agg_distinct"] || node["agg_filter"])
+    return std::nullopt;
+  auto choice = choose(node, scope, procedure);
+  if (!choice) return std::nullopt;
+  auto& [callee, given, polymorphs] = *choice;
+  if (callee.aggregate) stop("42803", "aggregate functions are not allowed here", node.offset());
+  Declared result = result_of(callee, polymorphs);
   const bool is_open = result.kind.type == oid::record && !result.kind.fields, defined = columns != nullptr && *columns;
   if (columns != nullptr && is_open != defined)
     stop("42601",
          fmt::format("a column definition list is {} for functions returning \"record\"", is_open ? "required" : "only allowed"),
          node.offset());
-  std::vector<NamedKind> told{{"", element}};
+  std::vector<NamedKind> told;
   for (size_t i = 0; defined && i < columns->size(); ++i)
     told.push_back({std::string{columns->at(i)["colname"].text()}, declared(columns->at(i)["typeName"]).kind});
-  if (defined) columns->skip(), result.kind.fields = std::make_shared<const std::vector<NamedKind>>(told.begin() + 1, told.end());
-  given = arguments_for(*best, node, std::move(given), element);
-  if (auto value = inlined(*best, given, result, node.offset())) return UserCall{std::move(*best), *std::move(value)};
-  std::string head = immutable_call(*best, node.offset());
+  if (defined) columns->skip(), result.kind.fields = std::make_shared<const std::vector<NamedKind>>(told);
+  given = arguments_for(callee, node, std::move(given), polymorphs);
+  if (auto value = inlined(callee, given, result, node.offset())) return UserCall{std::move(callee), *std::move(value)};
+  std::string head = immutable_call(callee, node.offset());
   if (head.empty())
-    head = fmt::format("{}({}", best->volatility == 'v' ? sql::call_function : sql::stable_call_function,
-                       sql::quote_text(best->stored_name()));
+    head = fmt::format("{}({}", callee.volatility == 'v' ? sql::call_function : sql::stable_call_function,
+                       sql::quote_text(callee.stored_name()));
   for (size_t i = 0; i < given.size(); ++i)  // only the call knows the fields of an anonymous record
     if (given[i].type() == oid::record && given[i].kind.fields) told.push_back({fmt::format("${}", i + 1), given[i].kind});
-  given.insert(given.begin(), text_constant(told.size() > 1 || element.type != oid::unknown ? kinds_text(told) : ""));
-  return UserCall{std::move(*best), {.sql = fmt::format("{}, {})", head, listed(given)), .kind = std::move(result.kind)}};
+  given.insert(given.begin(), told_kinds(polymorphs, told));
+  return UserCall{std::move(callee), {.sql = fmt::format("{}, {})", head, listed(given)), .kind = std::move(result.kind)}};
 }
 
 /// Its value is an array if it returns rows.
@@ -509,16 +652,16 @@ std::optional<Writer::Rows> Writer::user_rows(const Node& call, Scope& scope, co
   if (!found) return std::nullopt;
   const auto& [callee, value] = *found;
   const std::string name = callee.columns.size() == 1 ? callee.columns.front().name : "";
-  // In a subquery it runs once, and not for each row of a join. The only source of a query may also change the schema.
-  const bool is_alone = scope.references == references && columns != nullptr && depth_ == 2 && scope.sources.empty() &&
-                        !context_.view && !in_definition_;
-  const std::string once =
-      fmt::format("{}(SELECT {}){}", is_alone && callee.volatility == 'v' ? "pg_ahead(" : "",
-                  callee.rows ? value.sql : as_element(value).sql, is_alone && callee.volatility == 'v' ? ")" : "");
+  const bool is_free = scope.references == references;
+  const auto once_of = [&](const std::string& sql) {
+    return is_free && columns != nullptr ? once_in_from(call, sql) : "(SELECT " + sql + ")";
+  };
+  const std::string once = once_of(callee.rows ? value.sql : as_element(value).sql);
   if (callee.rows) return Rows{.columns = {{name, value.kind}}, .arrays = {columns != nullptr ? once : value.sql}};
-  return Rows{.columns = {{name, value.kind}},
-              .arrays = {fmt::format("pg_array({})", once)},
-              .series = scope.references == references ? fmt::format("(SELECT {} AS value)", value.sql) : ""};
+  return Rows{
+      .columns = {{name, value.kind}},
+      .arrays = {fmt::format("pg_array({})", once)},
+      .series = is_free ? fmt::format("(SELECT {} AS value)", ahead_.contains(&call) ? once_of(value.sql) : value.sql) : ""};
 }
 
 /// CALL: its OUT arguments are one row.

@@ -29,8 +29,8 @@ class Writer {
   Value part(const Node& node, std::vector<Source> rows, const sql::Column* column);
   // user_calls.cpp: as the functions of query.hpp.
   Declared declared(std::string_view words);
-  Declared instantiated(const std::string& type, const Kind& element);
-  Declared result_of(const Callee& callee, const Kind& element);
+  Declared instantiated(const std::string& type, const Polymorphs& polymorphs);
+  Declared result_of(const Callee& callee, const Polymorphs& polymorphs);
   Value assigned(Value value, const Declared& type);
 
  private:
@@ -176,21 +176,45 @@ class Writer {
     Callee callee;
     Value value;  // of a function that returns rows: an array, with the kind of its elements
   };
+  struct Choice {
+    Callee callee;
+    std::vector<Value> given;
+    Polymorphs polymorphs;
+  };
+  std::optional<Choice> choose(const Node& call, Scope& scope, bool procedure);
+  std::vector<Callee> with_callees(Callee callee) const;
+  /// Of an expression that a definition holds, with these for $1 and so on.
+  Value of_words(const std::string& words, std::vector<Value> values, size_t offset);
+  bool is_user_aggregate(const Node& call, Scope& scope, std::span<const Callee> candidates);
+  std::optional<Value> user_aggregate(const Node& call, Scope& scope);
   std::optional<Value> users_expression(const Node& node, Scope& scope);
   std::optional<Value> variable(const Node& node, Scope& scope);
   Value with_values(const Node& node, Variables& values, size_t offset);
   Declared declared(const Node& type);
   std::string domain_named(const Node& type) const;
+  std::string domain_in(const Node& node, Scope& scope);
   Value in_domain(Value value, const std::string& domain, size_t offset);
   std::optional<UserCall> user_call(const Node& node, Scope& scope, const Node* columns = nullptr, bool procedure = false);
-  std::optional<int> fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Kind& element);
-  std::vector<Value> arguments_for(const Callee& callee, const Node& call, std::vector<Value> given, const Kind& element);
+  std::optional<int> fit_of(const Callee& callee, const Node& call, std::span<const Value> given, Polymorphs& polymorphs);
+  std::vector<Value> arguments_for(const Callee& callee, const Node& call, std::vector<Value> given,
+                                   const Polymorphs& polymorphs);
   std::optional<Value> inlined(const Callee& callee, const std::vector<Value>& given, const Declared& result, size_t offset);
   std::string immutable_call(const Callee& callee, size_t offset);
   std::optional<Rows> user_rows(const Node& call, Scope& scope, const Node* columns);
   Select procedure_call(const Node& node);
 
+  // ahead.cpp
+  void plan_calls(const Node& statement);
+  void add_volatile_calls(const Node& node);
+  void add_gates(const Node& condition, std::vector<Value>& gates);
+  std::string once_in_from(const Node& call, const std::string& sql);
+  Value ahead(Value value) const;
+  std::string unchanging(const sql::Table& table, std::string stored) const;
+
   // aggregates.cpp
+  std::string filter_and_window(const Node& call, Scope& scope);
+  /// `how`: its flags. Adds the orders of the keys, as function/functions_sorted.cpp takes them.
+  static std::string sorted_as(std::string how, const std::vector<SortKey>& keys);
   Value aggregate(const Node& node, Scope& scope);
   Value aggregate_call(const Node& node, Scope& scope);
   std::string window(const Node& definition, Scope& scope);
@@ -222,6 +246,7 @@ class Writer {
   // queries.cpp
   Select query(const Node& node, Scope* outer);
   std::string with(const Node& clause, Scope* outer);
+  std::vector<WithPart> changing_with() const;
   Select common_query(const Node& node, Common& common, Scope* outer, bool recursive);
   Select values(const Node& node, Scope* outer);
   Select set_operation(const Node& node, Scope* outer);
@@ -277,10 +302,22 @@ class Writer {
   std::multiset<std::string> aliases_;  // in lower case
   std::set<std::string> common_names_;
   std::vector<const sql::Table*> tables_read_;  // nullptr: a view
+  struct ReadBy {
+    WithPart part;
+    bool draws = false;
+    std::set<std::string> names = {};
+  };
+  std::vector<ReadBy> with_parts_;    // of a WITH that changes rows
+  std::set<std::string> names_read_;  // relations and parts of WITH in SQLite's words, since the last of those
+  std::string changed_;               // the table of the last change, the same way
   std::list<sql::Table> changed_views_;
   Returning* returning_ = nullptr;
   Variables* variables_ = context_.variables;
-  std::vector<std::string> inlining_;  // the functions whose bodies are being read
+  std::vector<std::string> inlining_;   // the functions whose bodies are being read
+  std::vector<Callee> volatile_calls_;  // the users' functions that the statement may call, and that may write
+  const Node* where_ = nullptr;         // of the statement itself
+  std::set<const Node*> ahead_;         // what is computed before the statement
+  bool records_reads_ = false;
   bool in_definition_ = false;
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;

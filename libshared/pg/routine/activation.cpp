@@ -63,7 +63,7 @@ Value Activation::call(std::span<const codec::ValueView> arguments) {
   }
   const Flow flow = run(*function_->block);
   if (routine_.rows) return array_text(rows_);
-  if (routine_.returns == "void") return std::string{};
+  if (routine_.returns == "void") return is_sql ? Value{} : std::string{};
   if (!is_sql && !outputs_.empty()) give(outputs());
   else if (!is_sql && flow != Flow::over) stop("2F005", "control reached end of function without RETURN");
   return result_ ? values().packed(*result_) : Value{};
@@ -85,7 +85,10 @@ bool Activation::prepare(const std::shared_ptr<const Cache::Trigger>& trigger, c
 
 bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) {
   static constexpr std::array operations{"INSERT", "UPDATE", "DELETE"};
-  for (const Variable& variable : trigger.variables) scope_.add(variable);
+  std::vector<sql::Parameter> key;
+  for (const size_t place : trigger.key) key.push_back({{}, (firing.new_row.empty() ? firing.old_row : firing.new_row)[place]});
+  const int64_t relation = key.empty() ? 0 : std::get<int64_t>(rows_of(host_, *trigger.partition, key, nullptr).rows.at(0).at(0));
+  for (const Variable& variable : trigger.variables.at(static_cast<size_t>(relation))) scope_.add(variable);
   scope_[declare("tg_op", {}, {{.type = oid::text}})].datum.value = operations.at(static_cast<size_t>(firing.event));
   if (run(*function_->block) != Flow::over) stop("2F005", "control reached end of trigger procedure without RETURN");
   if (!result_ || result_->is_null()) return false;

@@ -10,7 +10,8 @@ namespace ddb::pg::routines {
 
 const std::string& ClientHost::settings() {
   if (std::exchange(version_, state_.settings.version()) != state_.settings.version())
-    path_and_zone_ = *state_.settings.get("search_path") + '\n' + *state_.settings.get("TimeZone") + '\n';
+    path_and_zone_ = *state_.settings.get("search_path") + '\n' + *state_.settings.get("TimeZone") +
+                     (state_.settings.parsed().standard_strings ? "\n" : "\\\n");
   return settings_.assign(path_and_zone_).append(state_.environment.user);
 }
 
@@ -19,7 +20,8 @@ Reading ClientHost::reading(const sql::Schema& schema) {
           .schema = schema,
           .zone = state_.settings.zone(),
           .path = schemas_.search_path(schema),
-          .unix_microseconds = state_.surroundings.unix_microseconds()};
+          .unix_microseconds = state_.surroundings.unix_microseconds(),
+          .escapes = !state_.settings.parsed().standard_strings};
 }
 
 Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
@@ -29,7 +31,7 @@ Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> pa
   if (std::holds_alternative<CopyCommand>(statement.command)) return refuse("0A000", "cannot COPY to/from client in a function");
   if (auto may = performer_.ready_to_run(statement); !may) return std::unexpected(may.error());
   const bool reads_or_changes = statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement));
-  const bool is_plain = reads_or_changes && !statement.locks() && !ModifyingCte::of(statement.sql());
+  const bool is_plain = reads_or_changes && !statement.locks() && !statement.has_changing_with();
   if (is_plain) return executor_.run_sql(statement, parameters, rows, true);
   if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   if (!reads_or_changes) connection_->note_effect();  // K13: the session cannot do it again
@@ -50,9 +52,10 @@ SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::P
 SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
   const char* const verb = what == Savepoint::set ? "SAVEPOINT " : what == Savepoint::release ? "RELEASE " : "ROLLBACK TO ";
   if (const auto done = connection_->execute(verb + name); !done) return std::unexpected(done.error());
-  if (what == Savepoint::set) state_.settings.savepoint(name);
-  if (what == Savepoint::release) state_.settings.release(name);
-  if (what == Savepoint::roll_back) state_.settings.roll_back_to(name), schemas_.doubt_temporaries();
+  if (what == Savepoint::set) state_.settings.savepoint(name), transaction_.restarts().savepoint(name);
+  if (what == Savepoint::release) state_.settings.release(name), transaction_.restarts().release(name);
+  if (what == Savepoint::roll_back)
+    state_.settings.roll_back_to(name), transaction_.restarts().roll_back_to(name), schemas_.doubt_temporaries();
   return {};
 }
 

@@ -6,12 +6,59 @@
 #include <array>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/routine/activation.hpp"
 #include "pg/routine/built_in_triggers.hpp"
+#include "pg/routine/rules.hpp"
+#include "pg/translate/escaped_strings.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/types.hpp"
+#include "sql/catalog/schema_part.hpp"
+#include "sql/row/rows.hpp"
 
 namespace ddb::pg::routines {
+
+namespace {
+
+std::vector<Variable> trigger_variables(const TriggerCommand& command, Place place, uint64_t relation) {
+  std::vector<Variable> out;
+  const auto add = [&](const char* name, uint32_t type, Value value) {
+    out.push_back({.name = name, .type = {{.type = type}}, .datum = {{.type = type}, std::move(value)}});
+  };
+  const Array arguments{command.arguments.begin(), command.arguments.end()};
+  add("tg_name", oid::name, command.name);
+  add("tg_when", oid::text, command.timing);
+  add("tg_level", oid::text, command.each_row ? "ROW" : "STATEMENT");
+  add("tg_relid", oid::oid, static_cast<int64_t>(oid_of(relation)));
+  add("tg_relname", oid::name, std::string{place.name});
+  add("tg_table_name", oid::name, std::string{place.name});
+  add("tg_table_schema", oid::name, std::string{place.schema});
+  add("tg_nargs", oid::int4, std::ssize(arguments));
+  add("tg_argv", oid::text_array, arguments.empty() ? Value{} : placed_at(std::array{int64_t{0}}, array_text(arguments)));
+  return out;
+}
+
+/// To the function of a trigger for rows, the table is the row's partition.
+void add_partitions(Cache::Trigger& trigger, const sql::Schema& schema, const sql::Table& table) {
+  const std::string& body = trigger.function->routine.body;
+  const auto key = PartitionKey::of(table);
+  if (!key || !trigger.command.each_row || (!sql::may_name(body, "tg_table_") && !sql::may_name(body, "tg_rel"))) return;
+  std::string cases = "WHEN 0 THEN 0", columns;
+  for (const Partition& one : partitions_of(schema, table.name)) {
+    cases += fmt::format(" WHEN {} THEN {}", one.condition, trigger.variables.size());
+    trigger.variables.push_back(trigger_variables(trigger.command, place_of(schema, one.name), one.id));
+  }
+  for (const std::string& name : key->columns) {
+    const sql::Column& column = *table.find_column(name);
+    trigger.key.push_back(table.position(column.id));
+    queries::append(columns, fmt::format("?{} COLLATE {} AS {}", trigger.key.size(), sql::collation_name(column.collation),
+                                         sql::quote_name(name)));
+  }
+  trigger.partition = Statement::of_sql(fmt::format("SELECT CASE {} ELSE 0 END FROM (SELECT {})", cases, columns));
+}
+
+}  // namespace
 
 /// One call among nested ones.
 class Interpreter::Level {
@@ -57,15 +104,21 @@ std::shared_ptr<const Function> Interpreter::function(Cache& cache, const std::s
   const sql::View* const view = cache.values.schema().find_view(name);
   auto routine = view == nullptr ? std::nullopt : Routine::of(*view);
   if (!routine) stop("42883", "function " + name + " does not exist");
+  if (routine->aggregate) routine = routine->transition();
+  if (cache.values.reading({}).escapes) routine->body = with_escapes(routine->body);
   const Place place = place_of(cache.values.schema(), routine->name);
   auto out =
       std::make_shared<Function>(Function{*routine, view->id, std::string{place.schema}, std::string{place.name}, nullptr, {}});
   out->block =
       routine->language == "sql" ? block_of_statements(routine->body, routine->returns != "void") : must(block_of(routine->body));
   std::vector<NamedKind> told = queries::kinds_of(kinds);
+  queries::Polymorphs polymorphs;
+  for (size_t i = 0; i < told.size(); ++i)
+    if (i == 0 || told[i].name.starts_with("$any")) polymorphs[i == 0 ? 0 : told[i].name.back() & 3] = told[i].kind;
+  std::erase_if(told, [](const NamedKind& one) { return one.name.starts_with("$any"); });
   if (routine->returns != "trigger")
     must(cache.values.reading(out->space).with_context([&](const queries::Context& context) {
-      out->types = queries::signature_of(*routine, told.empty() ? Kind{} : told.front().kind, context);
+      out->types = queries::signature_of(*routine, polymorphs, context);
     }));
   std::vector<NamedKind> defined;
   for (size_t i = 1; i < told.size() && !out->types.empty(); ++i) {
@@ -113,20 +166,21 @@ SqlResult<void> Interpreter::run(const std::shared_ptr<const Block>& block) {
   });
 }
 
+void Interpreter::use_schema(sqlite3*, const sql::Schema& schema) { rules_ = interpreted_rules(schema); }
+
 std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& trigger) {
+  if (rules_.contains(trigger.sql)) return Traits{};
   const auto command = trigger_command(trigger);
-  return command ? std::optional{Traits{command->each_row, command->deferrable, command->deferred}} : std::nullopt;
+  if (!command) return std::nullopt;
+  return Traits{command->each_row, command->deferrable, command->deferred, command->function + "()"};
 }
 
 std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored) {
   if (const auto known = cache.triggers.find(stored.sql); known != cache.triggers.end()) return known->second;
   const sql::Schema& schema = cache.values.schema();
-  auto out = std::make_shared<Cache::Trigger>(Cache::Trigger{trigger_command(stored).value(), nullptr, {}, {}});
+  auto out =
+      std::make_shared<Cache::Trigger>(Cache::Trigger{trigger_command(stored).value_or(TriggerCommand{}), nullptr, {}, {}});
   const TriggerCommand& command = out->command;
-  const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
-  out->function = built_in
-                      ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
-                      : function(cache, command.function + "()", {});
   const sql::Table* const table = schema.find_table(stored.table);
   const sql::View* const view = schema.find_view(stored.table);
   if (table != nullptr) {
@@ -137,20 +191,16 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   } else {
     out->row = cache.values.declared(sql::quote_name(stored.table), {}).kind;
   }
-  const auto add = [&](const char* name, uint32_t type, Value value) {
-    out->variables.push_back({.name = name, .type = {{.type = type}}, .datum = {{.type = type}, std::move(value)}});
-  };
-  const Place place = place_of(schema, stored.table);
-  const Array arguments{command.arguments.begin(), command.arguments.end()};
-  add("tg_name", oid::name, command.name);
-  add("tg_when", oid::text, command.timing);
-  add("tg_level", oid::text, command.each_row ? "ROW" : "STATEMENT");
-  add("tg_relid", oid::oid, static_cast<int64_t>(oid_of(table != nullptr ? table->id : view != nullptr ? view->id : 0)));
-  add("tg_relname", oid::name, std::string{place.name});
-  add("tg_table_name", oid::name, std::string{place.name});
-  add("tg_table_schema", oid::name, std::string{place.schema});
-  add("tg_nargs", oid::int4, std::ssize(arguments));
-  add("tg_argv", oid::text_array, arguments.empty() ? Value{} : placed_at(std::array{int64_t{0}}, array_text(arguments)));
+  if (command.function.empty()) return cache.triggers[stored.sql] = std::move(out);
+  const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
+  out->function = built_in
+                      ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
+                      : function(cache, command.function + "()", {});
+  out->variables = {trigger_variables(command, place_of(schema, stored.table),
+                                      table != nullptr  ? table->id
+                                      : view != nullptr ? view->id
+                                                        : 0)};
+  if (table != nullptr) add_partitions(*out, schema, *table);
   return cache.triggers[stored.sql] = std::move(out);
 }
 
@@ -159,6 +209,7 @@ SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {
     const Level level{*this, true};
     const auto held = cache();
     const auto fired = trigger(*held, firing.trigger);
+    if (fired->function == nullptr) return fire_rule(host_, firing, fired->row);
     Activation activation{*this, fired->function};
     if (!activation.prepare(fired, firing)) return true;
     bool goes_on = false;

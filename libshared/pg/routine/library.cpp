@@ -39,7 +39,7 @@ class PlainHost : public Host {
   }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
     auto statement = is_query(reading.text) ? query_statement(reading, Tree::of(reading.text)) : nullptr;
-    if (!statement || (*statement != nullptr && !(*statement)->written.minds_locks && !ModifyingCte::of((*statement)->sql())))
+    if (!statement || (*statement != nullptr && !(*statement)->written.minds_locks && !(*statement)->has_changing_with()))
       return statement;
     return needs_client(std::string{reading.text.substr(0, reading.text.find('\n'))});
   }
@@ -69,6 +69,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   void use_schema(sqlite3* db, const sql::Schema& schema) override {
     db_ = db;
+    interpreter_.use_schema(db, schema);
     for (const auto& [id, view] : schema.views)
       if (sql::calls_routine(view.sql)) prepare_for(view.sql);
   }

@@ -85,6 +85,7 @@ void Transaction::forget_transaction(bool committed) {
   ran_version_.reset();
   enter(Phase::idle);
   on_end_();
+  restarts_.end_transaction(committed);
   (void)state_.locks.end_transaction();
   before_commit_.clear();
   after_commit_.clear();
@@ -93,6 +94,12 @@ void Transaction::forget_transaction(bool committed) {
   if (!committed) schemas_.roll_back();
   switches_.end_transaction(committed);
   (void)connection_.isolate();  // no transaction is open: it cannot refuse
+}
+
+void Transaction::abandon() {
+  if (!is_open()) return;
+  connection_->rollback();
+  restarts_.end_transaction(false);
 }
 
 void Transaction::fail() {
@@ -170,10 +177,12 @@ Tag Transaction::end(const EndCommand& command) {
 void Transaction::follow_savepoint(const Statement& statement) {
   const std::string name = sql::parse_statement(statement.sql()).head.transaction.savepoint;
   if (statement.kind == sql::StatementKind::savepoint)
-    return state_.locks.tables().savepoint(name), state_.settings.savepoint(name);
-  if (statement.kind == sql::StatementKind::release) return state_.locks.tables().release(name), state_.settings.release(name);
+    return state_.locks.tables().savepoint(name), state_.settings.savepoint(name), restarts_.savepoint(name);
+  if (statement.kind == sql::StatementKind::release)
+    return state_.locks.tables().release(name), state_.settings.release(name), restarts_.release(name);
   (void)state_.locks.tables().roll_back_to(name);
   state_.settings.roll_back_to(name);
+  restarts_.roll_back_to(name);
   enter(Phase::block);
   schemas_.doubt_temporaries();
 }

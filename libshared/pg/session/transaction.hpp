@@ -19,6 +19,7 @@
 #include "pg/session/key_forms.hpp"
 #include "pg/session/notifications.hpp"
 #include "pg/session/schema_view.hpp"
+#include "pg/session/sequence_restarts.hpp"
 #include "pg/session/trigger_switches.hpp"
 #include "pg/translate/statement.hpp"
 
@@ -64,6 +65,10 @@ class Transaction {
   /// A statement has failed: the block has too, and the implicit transaction is rolled back.
   void fail();
 
+  /// The client has gone.
+  void abandon();
+  SequenceRestarts& restarts() { return restarts_; }
+
   /// Runs this SQL just before the commit.
   void before_commit(std::string sql) { before_commit_.push_back(std::move(sql)); }
   /// Calls this once the commit has succeeded, before locks are released.
@@ -88,6 +93,7 @@ class Transaction {
   TriggerSwitches& switches_;
   Notifications& notifications_;
   Notices& notices_;
+  SequenceRestarts restarts_{connection_};
   Phase phase_ = Phase::idle;
   std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
   std::vector<std::string> before_commit_;

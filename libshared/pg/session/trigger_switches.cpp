@@ -28,11 +28,11 @@ SqlResult<void> TriggerSwitches::mind(std::string_view table) {
   const DisableTriggers wanted = replica_                 ? DisableTriggers{true, true}
                                  : found == tables_.end() ? DisableTriggers{}
                                                           : found->second;
-  if (wanted.of_keys == told_.of_keys && wanted.of_triggers == told_.of_triggers) return {};
   return tell_session(wanted);
 }
 
 SqlResult<void> TriggerSwitches::tell_session(DisableTriggers wanted) {
+  if (wanted.of_keys == told_.of_keys && wanted.of_triggers == told_.of_triggers) return {};
   if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers); !minded)
     return std::unexpected(sql::to_sql_error(minded.error()));
   told_ = wanted;

@@ -23,6 +23,7 @@ class TriggerSwitches {
   SqlResult<void> mind(std::string_view table);
   /// Holds until the next mind().
   SqlResult<void> tell_session(DisableTriggers wanted);
+  DisableTriggers told() const { return told_; }
 
  private:
   const Settings& settings_;

@@ -30,6 +30,7 @@ struct DomainCommand {
   std::vector<Domain> domains;  // to be dropped: without definitions
   bool creates = false;
   bool if_exists = false;
+  bool cascades = false;  // to columns
 };
 
 }  // namespace ddb::pg

@@ -7,6 +7,7 @@
 
 #include "pg/parse/scan.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/long_list.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
@@ -82,7 +83,12 @@ class QueryReader {
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
             .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
             .describe = reading.describe,
-            .routines = [&reading](const Node& names) { return routines_named(names, reading.schema, reading.path); },
+            .routines =
+                [&reading](const Node& names) {
+                  auto found = routines_named(names, reading.schema, reading.path);
+                  for (size_t i = 0; reading.escapes && i < found.size(); ++i) found[i].body = with_escapes(found[i].body);
+                  return found;
+                },
             .domain =
                 [&reading](const std::string& name) { return Domain::find(reading.schema, name).value_or(Domain{}).definition; },
             .variables = reading.variables};
@@ -182,6 +188,7 @@ class QueryReader {
                            : is_among(at(1), {"ROUTE"}) ? "EXPLAIN ROUTE "
                                                         : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
+    written->changing_with.clear();
     return written;
   }
 

@@ -25,6 +25,7 @@ struct Reading {
   std::optional<std::vector<std::string>> path = {};
   std::span<const uint32_t> parameters = {};  // the types that the client has declared
   int64_t unix_microseconds = 0;              // for DEFAULT 'now'
+  bool escapes = false;                       // standard_conforming_strings is off, also for the bodies of functions
   std::string_view alias_prefix = {};         // as queries::Context has it
   queries::Describe describe = {};            // the same
   bool awaits_tables = false;                 // the same

@@ -12,6 +12,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
+#include "sql/access/rights.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -59,7 +60,8 @@ SqlResult<StoredText> StoredText::of(std::string text, std::string_view node) {
     if (reach(again) > reach(tree) + 2) text = std::move(quoted), tree = std::move(again), back = SIZE_MAX;
   }
   if (!tree) return tree.error().position.reset(), std::unexpected(tree.error());
-  if (!tree->root().is(node)) return refuse("42601", "syntax error in the definition of a function or a trigger");
+  if (!tree->root().is(node) && (node != "CreateFunctionStmt" || !tree->root().is("DefineStmt")))
+    return refuse("42601", "syntax error in the definition of a function or a trigger");
   return StoredText{std::move(text), *std::move(tree)};
 }
 
@@ -75,9 +77,9 @@ std::string shown_argument(const Routine::Column& one, char mode, bool procedure
          (one.fallback.empty() ? "" : " DEFAULT " + one.fallback + (literal ? "::" + shown_columns({{"", one.type}}) : ""));
 }
 
-void read_parameters(const StoredText& stored, Routine& out) {
+void read_parameters(const StoredText& stored, const Node& parameters, Routine& out) {
   const DefinitionSource source = stored.source();
-  for (const Node& parameter : stored.tree.root()["parameters"]) {
+  for (const Node& parameter : parameters) {
     const std::string_view said = parameter["mode"].text();
     const char mode = said.ends_with("INOUT")      ? 'b'
                       : said.ends_with("OUT")      ? 'o'
@@ -114,6 +116,40 @@ void read_options(const Node& options, Routine& out) {
   }
 }
 
+/// Options for moving frames, parallel plans and sizes only make PostgreSQL faster.
+SqlResult<Routine> read_aggregate(const StoredText& stored, Routine out) {
+  const Node& node = stored.tree.root();
+  const DefinitionSource source = stored.source();
+  out.name = spelled_name(node["defnames"]), out.language = "sql", out.volatility = 'i';
+  if (!node["oldstyle"] && source.find(source.list_at(0).at(0).begin, "ORDER") < source.behind_list(0))
+    return refuse("0A000", "ordered-set aggregates are not supported");
+  read_parameters(stored, node["args"].at(0), out);
+  Routine::Aggregate& aggregate = out.aggregate.emplace(Routine::Aggregate{});
+  for (const Node& option : node["definition"]) {
+    const std::string_view name = option["defname"].text();
+    const Node& value = option["arg"];
+    const auto words = [&] {
+      if (value.is("String") || !value) return std::string{value.text()};
+      return source.text(source.items(token_behind(stored.text, option.offset(), 2)).at(0));
+    };
+    const auto function = [&] { return value["names"] ? spelled_name(value["names"]) : words(); };
+    if (name == "sfunc" || name == "sfunc1") aggregate.step = function();
+    if (name == "finalfunc") aggregate.final = function();
+    if (name == "stype" || name == "stype1") aggregate.state = sql::to_lower(words());
+    if (name == "initcond" || name == "initcond1") aggregate.initial = words();
+    if (name == "finalfunc_extra") aggregate.final_extra = !sql::equal_nocase(words(), "false");
+    if (name != "basetype" || sql::equal_nocase(sql::unquote(words()), "any")) continue;
+    out.declared = out.arguments = {{"", sql::to_lower(words())}};
+    out.modes = "i", out.shown = shown_columns(out.arguments);
+  }
+  if (aggregate.step.empty() || aggregate.state.empty()) return refuse("42P13", "aggregate sfunc and stype must be specified");
+  if (aggregate.state == "internal") return refuse("0A000", "aggregates with a state of type internal are not supported");
+  if (!out.columns.empty()) return refuse("0A000", "aggregates cannot have output arguments");
+  out.returns = aggregate.state;
+  out.body = "SELECT " + queries::aggregate_part(aggregate.step, out.arguments.size() + 1);
+  return out;
+}
+
 constexpr std::string_view not_run_words = "raise_error('this trigger calls a stored function, which cannot run here')";
 
 /// The places of the names behind NEW. and OLD.
@@ -134,7 +170,8 @@ SqlResult<Routine> Routine::read(std::string definition) {
   out.name = spelled_name(node["funcname"]);
   out.procedure = static_cast<bool>(node["is_procedure"]);
   out.definition = std::move(definition);
-  read_parameters(*stored, out);
+  if (node.is("DefineStmt")) return read_aggregate(*stored, std::move(out));
+  read_parameters(*stored, node["parameters"], out);
   read_options(node["options"], out);
   out.rows = static_cast<bool>(node["returnType"]["setof"]);
   if (node["returnType"]) out.returns = out.table ? "" : written_type(node["returnType"], stored->text);
@@ -205,6 +242,14 @@ std::string Routine::signature() const {
   return shown_columns(types);
 }
 
+Routine Routine::transition() const {
+  Routine out = *this;
+  out.arguments.insert(out.arguments.begin(), {"", aggregate->state});
+  out.declared = out.arguments, out.modes.insert(0, "i"), out.volatility = 'v';
+  out.aggregate.reset();
+  return out;
+}
+
 std::string Routine::create_text() const {
   return "CREATE VIEW " + sql::quote_name(stored_name()) + " (" + std::string{text_column} + ") AS SELECT " +
          (definer ? std::string{definer_mark} : "") + sql::quote_text(definition);
@@ -233,7 +278,10 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
   const std::string name = routine_name(names, schema, path);
   for (const auto& [id, view] : schema.views) {
     if (!view.name.ends_with(')') || !sql::same_name(std::string_view{view.name}.substr(0, view.name.find('(')), name)) continue;
-    if (auto found = Routine::of(view)) out.push_back(static_cast<queries::Callee&&>(*found));
+    auto found = Routine::of(view);
+    if (!found) continue;
+    found->restricted = schema.access && sql::is_restricted(*schema.access, id);
+    out.push_back(static_cast<queries::Callee&&>(*found));
   }
   return out;
 }

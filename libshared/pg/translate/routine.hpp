@@ -20,9 +20,13 @@ struct Routine : queries::Callee {
   bool table = false;            // RETURNS TABLE
   std::vector<Column> declared;  // all arguments and result columns, as `modes` has them
 
-  /// Of CREATE FUNCTION or PROCEDURE, whose names are the stored ones. 42601, 42P13, 0A000.
+  /// Of CREATE FUNCTION, PROCEDURE or AGGREGATE, whose names are the stored ones. 42601, 42P13, 0A000.
   static SqlResult<Routine> read(std::string definition);
 
+  /// FUNCTION, PROCEDURE or AGGREGATE.
+  std::string kind() const { return aggregate ? "AGGREGATE" : procedure ? "PROCEDURE" : "FUNCTION"; }
+  /// Of an aggregate: the function that takes the state and the arguments, and returns the next state.
+  Routine transition() const;
   std::string create_text() const;
   /// "integer, text": the same for all spellings of its arguments' types.
   std::string signature() const;
@@ -55,7 +59,7 @@ struct DropFunctionCommand {
     /// The names of the views that hold such functions.
     std::vector<std::string> views_in(const sql::Schema& schema) const;
   };
-  std::string tag;  // DROP FUNCTION, PROCEDURE or ROUTINE
+  std::string tag;  // DROP FUNCTION, PROCEDURE, ROUTINE or AGGREGATE
   std::vector<Name> names;
   bool if_exists = false;
   bool cascades = false;

@@ -45,6 +45,15 @@ bool Rights::may(Right right, uint64_t object, uint32_t column) const {
          });
 }
 
+bool is_restricted(const Access& grants, uint64_t function) {
+  return std::ranges::any_of(
+      grants.grants, [&](const Grant& grant) { return grant.object == function && has(grant.rights, Right::restricted); });
+}
+
+bool Rights::may_execute(uint64_t function) const {
+  return everything() || !is_restricted(*grants_, function) || may(Right::execute, function);
+}
+
 bool Rights::may_some(Right right, uint64_t object) const {
   return owns(object) || granted(object, [&](const Grant& grant) { return has(grant.rights, right); });
 }

@@ -9,6 +9,9 @@
 
 namespace ddb::sql {
 
+/// Not everybody may call this function.
+bool is_restricted(const Access& grants, uint64_t function);
+
 class Rights {
  public:
   /// `roles`: of the main database; `grants`: of the one that is worked in. nullopt: there is no such role.
@@ -28,6 +31,7 @@ class Rights {
   bool owns(uint64_t object) const;
   /// `column`: all_columns asks for the whole object.
   bool may(Right right, uint64_t object, uint32_t column = all_columns) const;
+  bool may_execute(uint64_t function) const;
   /// On the object, or some column of it.
   bool may_some(Right right, uint64_t object) const;
   /// Anything at all: else it does not even see that there is such a table.

@@ -18,7 +18,7 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, Right>, 11> right_names{{{"SELECT", Right::select},
+constexpr std::array<std::pair<std::string_view, Right>, 12> right_names{{{"SELECT", Right::select},
                                                                           {"INSERT", Right::insert},
                                                                           {"UPDATE", Right::update},
                                                                           {"DELETE", Right::erase},
@@ -28,13 +28,15 @@ constexpr std::array<std::pair<std::string_view, Right>, 11> right_names{{{"SELE
                                                                           {"CREATE", Right::create},
                                                                           {"USAGE", Right::usage},
                                                                           {"CONNECT", Right::connect},
-                                                                          {"TEMPORARY", Right::temporary}}};
+                                                                          {"TEMPORARY", Right::temporary},
+                                                                          {"EXECUTE", Right::execute}}};
 
 constexpr Rightset of_tables =
     Right::select | Right::insert | Right::update | Right::erase | Right::truncate | Right::references | Right::trigger;
 constexpr Rightset of_columns = Right::select | Right::insert | Right::update | Right::references;
 constexpr Rightset of_sequences = Right::select | Right::update | Right::usage;
 constexpr Rightset of_databases = Right::create | Right::connect | Right::temporary;
+constexpr auto of_functions = static_cast<Rightset>(Right::execute);
 constexpr Rightset of_schemas = Right::create | Right::usage;
 
 /// Adds to a grant, or takes away from it; what is empty goes.
@@ -444,7 +446,7 @@ class Statement : TokenCursor {
             .view = view == room_.schema.views.end() ? nullptr : &view->second};
   }
 
-  /// ALL TABLES IN SCHEMA a, b; DATABASE d; SCHEMA s; [TABLE | SEQUENCE] a, b
+  /// ALL TABLES IN SCHEMA a, b; DATABASE d; SCHEMA s; FUNCTION "f(integer)"; [TABLE | SEQUENCE] a, b
   Result<std::vector<Target>> targets() {
     std::vector<Target> all;
     if (word("ALL") && (word(1, "TABLES") || word(1, "SEQUENCES"))) {
@@ -471,13 +473,16 @@ class Statement : TokenCursor {
       while (accept_symbol(","));
       return all;
     }
-    for (const char* const other : {"FUNCTION", "PROCEDURE", "ROUTINE", "TYPE", "DOMAIN", "LANGUAGE"})
+    for (const char* const other : {"TYPE", "DOMAIN", "LANGUAGE"})
       if (word(other)) return refuse("0A000", "rights on a {} are not supported: everybody may use it", to_lower(other));
-    if (!accept("TABLE")) accept("SEQUENCE");
+    const bool functions = accept("FUNCTION") || accept("PROCEDURE") || accept("ROUTINE");
+    if (!functions && !accept("TABLE")) accept("SEQUENCE");
     do {
       auto one = object();
       if (!one) return std::unexpected(one.error());
-      all.push_back(target_of(*one));
+      if (functions && (one->table != nullptr || !one->name.ends_with(')')))
+        return refuse("42809", "{} is not a function: write its stored name, such as \"f(integer)\"", one->name);
+      all.push_back(functions ? Target{one->id, "function", one->name, of_functions} : target_of(*one));
     } while (accept_symbol(","));
     return all;
   }
@@ -532,9 +537,12 @@ class Statement : TokenCursor {
     const auto one = [&](Rightset rights, uint32_t column) -> Result<void> {
       if (!room_.rights.may_grant(rights, target.id, column))
         return refuse("42501", "permission denied for {} {}", target.kind, target.name);
+      const bool restricts = rights == of_functions && role == everybody;  // which takes an entry, and not the right
+      if (restricts && (option || option_alone)) return refuse("0LP01", "grant options can only be granted to roles");
+      if (restricts) rights = static_cast<Rightset>(Right::restricted);
       change(access_.grants,
              Grant{.object = target.id, .column = column, .role = role, .rights = rights, .grantable = option ? rights : 0},
-             gives, option_alone,
+             gives != restricts, option_alone,
              [](const Grant& a, const Grant& b) { return a.object == b.object && a.column == b.column && a.role == b.role; });
       return {};
     };
@@ -741,6 +749,12 @@ void own(Access& access, const Schema& schema, const std::vector<uint64_t>& obje
         access.grants.push_back(
             {.object = object, .column = all_columns, .role = grant.role, .rights = grant.rights, .grantable = grant.grantable});
   }
+}
+
+SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function) {
+  const View* const view = rights.everything() ? nullptr : schema.find_view(function);
+  if (view == nullptr || rights.may_execute(view->id)) return {};
+  return std::unexpected(SqlError{denied("function", function, Right::execute), "42501", std::nullopt});
 }
 
 std::string folded_name(const ParsedStatement& s, size_t token) {

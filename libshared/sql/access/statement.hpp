@@ -6,6 +6,7 @@
 
 #include "base/result.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/parse/answer.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -43,5 +44,8 @@ std::string folded_name(const ParsedStatement& s, size_t token);
 /// "permission denied for table t", and what is missing.
 Error denied(std::string_view kind, std::string_view name, Right right);
 std::string_view to_string(Right right);
+
+/// 42501. `function`: its stored name.
+SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function);
 
 }  // namespace ddb::sql

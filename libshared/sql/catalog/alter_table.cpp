@@ -236,7 +236,9 @@ void replace_type(const ParsedStatement& create, std::string_view column, const 
   const TokenSpan definition = column_definition(create, column);
   const size_t first = definition.first + 1, last = behind_type(create, definition);
   if (last == first) edits.insert(create.tokens[last - 1].end(), " " + type);
-  else edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
+  else if (!create.cut({first - 1, first + 1}).contains("/* domain "))
+    edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
+  else edits.replace(create.tokens[first - 1].end(), create.tokens[last - 1].end(), " " + type);  // pg/type/domain_mark.hpp
   const size_t order = find_word(create, definition, "COLLATE");
   const bool of_type = create.is(order + 1, "decimal") || (create.is(first, "citext") && create.is(order + 1, "NOCASE"));
   if (order < definition.last && of_type)

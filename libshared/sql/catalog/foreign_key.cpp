@@ -29,10 +29,20 @@ class TableParser {
       definition({first, i});
       first = i + 1;
     }
+    for (ForeignKey& key : keys_)
+      if (key.name.ends_with(partial_key_suffix))
+        key.condition = condition_of(key.name.substr(0, key.name.size() - partial_key_suffix.size()));
     return std::move(keys_);
   }
 
  private:
+  std::string condition_of(const std::string& check) const {
+    for (size_t i = 0; i + 4 < s_.tokens.size(); ++i)
+      if (s_.is(i, "CONSTRAINT") && s_.is(i + 2, "CHECK") && s_.symbol(i + 4, "(") && s_.name(i + 1) == check)
+        return std::string{s_.cut({i + 4, skip_parentheses(s_, i + 4, s_.tokens.size())})};
+    return {};
+  }
+
   /// A column with its constraints, or a table constraint. (Constraints need no comma between them.)
   void definition(TokenSpan span) {
     std::vector<size_t> columns;
@@ -156,6 +166,8 @@ std::unexpected<Error> key_mismatch(const ForeignKey& key) {
               "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own");
 }
 
+std::string and_condition(const ForeignKey& key) { return key.condition.empty() ? "" : " AND " + key.condition; }
+
 std::string set_list(const ForeignKey& key, KeyAction action) {
   std::string out;
   for (const size_t column : key.child_columns) {
@@ -187,7 +199,7 @@ std::vector<uint32_t> ids_of(const Table& table, const std::vector<size_t>& posi
 }
 
 bool same_columns(const ForeignKey& a, const ForeignKey& b) {
-  return a.child->id == b.child->id && a.parent->id == b.parent->id &&
+  return a.condition == b.condition && a.child->id == b.child->id && a.parent->id == b.parent->id &&
          ids_of(*a.child, a.child_columns) == ids_of(*b.child, b.child_columns) &&
          ids_of(*a.parent, a.parent_columns) == ids_of(*b.parent, b.parent_columns);
 }
@@ -248,7 +260,9 @@ std::string parent_of_child(const ForeignKey& key) {
   return "EXISTS (SELECT 1 FROM main." + quote_name(key.parent->name) + " AS p WHERE " + where + ")";
 }
 
-std::string child_rows(const ForeignKey& key) { return "main." + quote_name(key.child->name) + " AS c WHERE " + (key.full ? begun(key) : whole(key)); }
+std::string child_rows(const ForeignKey& key) {
+  return "main." + quote_name(key.child->name) + " AS c WHERE " + (key.full ? begun(key) : whole(key)) + and_condition(key);
+}
 
 }  // namespace
 

@@ -17,6 +17,10 @@ enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, ca
 /// SQLite reads MATCH FULL and ignores it. With this comment it holds: the columns of a child's key are all NULL, or none is.
 constexpr std::string_view full_match = " MATCH /* enforced */ FULL";
 
+/// A key whose name ends so holds only for some rows of its child, such as those of a partition. They fulfil the condition in
+/// CHECK ((condition) IS NOT TRUE OR ...), which has its name without this ending. SQLite renames the columns there.
+constexpr std::string_view partial_key_suffix = "$partial";
+
 struct ForeignKey {
   const Table* child = nullptr;
   std::vector<size_t> child_columns;  // positions in Table::columns
@@ -32,6 +36,7 @@ struct ForeignKey {
   TokenSpan text;           // of the constraint in the child's SQL, its name included
   bool beyond = false;      // of the other schema (keys_beyond), whose tables are read by other names
   bool full = false;        // see full_match
+  std::string condition;    // of a partial key, in parentheses; empty: it holds for all rows
 };
 
 /// All constraints of a schema, which must outlive them.
@@ -62,6 +67,8 @@ struct KeyDuties {
 /// SQLite. Where keys are on only because nobody has said otherwise, it must not: scripts made for SQLite rebuild tables that way.
 KeyDuties key_duties(const Schema& schema, const ParsedStatement& ddl, bool asked_for);
 
+/// What a condition on rows of the child has to end with; empty unless the key is partial.
+std::string and_condition(const ForeignKey& key);
 /// The list of an UPDATE that does SET NULL, or SET DEFAULT, to a child.
 std::string set_list(const ForeignKey& key, KeyAction action);
 /// The parent's columns are no key.

@@ -78,7 +78,7 @@ std::string refers(const ForeignKey& key, const std::vector<ValueView>& values) 
     if (!out.empty()) out += " AND ";
     out.append(quote_name(child.name)).append(" = ").append(value);
   }
-  return out;
+  return out + and_condition(key);
 }
 
 std::string read_name(const ForeignKey& key, const Table& table) {
@@ -206,7 +206,7 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
   if (roles == by_table_[beyond].end()) return;
   for (const KeyId& id : roles->second.as_child) {
     const ForeignKey& key = keys_.at(id);
-    if (before != nullptr && !restricted_.empty()) {
+    if (before != nullptr && !restricted_.empty() && key.condition.empty()) {
       const auto left = pick(*before, key.child_columns);
       if (!any_null(left) && (after == nullptr || !same(left, pick(*after, key.child_columns))))
         leave_parent(id, key, *before, left);
@@ -215,7 +215,9 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     auto values = pick(*after, key.child_columns);
     if (key.full && any_null(values) && !std::ranges::all_of(values, [](const ValueView& v) { return codec::is_null(v); }))
       broken_ = half_null(key);
-    if (any_null(values) || (before != nullptr && same(values, pick(*before, key.child_columns)))) continue;
+    // Other columns decide whether a partial key holds for the row. FK1 is checked with its condition.
+    if (any_null(values) || (before != nullptr && key.condition.empty() && same(values, pick(*before, key.child_columns))))
+      continue;
     if (key.parent == nullptr || key.mismatch) {
       if (!lacking_) lacking_ = id;
       demand(id, std::move(values));
@@ -298,6 +300,7 @@ void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::
   const auto is_known = [&](size_t column) { return std::ranges::find(columns, column) != columns.end(); };
   for (const KeyId& id : by_table_[0].at(table).as_child) {
     const ForeignKey& key = keys_.at(id);
+    if (!key.condition.empty()) continue;
     if (key.deferred || (key.deferrable && defers_) || !std::ranges::all_of(key.child_columns, is_known)) continue;
     const auto values = pick(row, key.child_columns);
     auto parent = any_null(values) ? std::nullopt : parent_key(key, values);

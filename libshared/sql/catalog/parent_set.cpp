@@ -153,7 +153,7 @@ void ParentSet::spare(const std::vector<Value>& child) { spared_.insert(encoded(
 
 std::string ParentSet::where() const {
   const std::string first = quote_name(key_->child->columns[key_->child_columns.front()].name);
-  std::string among = first + " IN (SELECT k FROM " + quote_name(table_) + ")";
+  std::string among = first + " IN (SELECT k FROM " + quote_name(table_) + ")" + and_condition(*key_);
   if (key_->child_columns.size() == 1 && spared_.empty()) return among;
   const std::string child = spared_.empty() ? "" : ", " + identity_names(*key_->child);
   return among + " AND " + quote_name(function_) + "(0" + joined(*key_) + child + ")";

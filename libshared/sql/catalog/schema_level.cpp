@@ -82,12 +82,12 @@ bool takes_level_10(const Table& table) {
   return std::ranges::any_of(table.indexes, [](const Index& index) { return index.tokens > Tokens::trigrams; });
 }
 
-/// Whoever writes a row has to call it.
-bool calls_stored_function(const Table& table) {
+/// Whoever writes a row has to call a stored function, or to know that a foreign key is partial.
+bool takes_level_12(const Table& table) {
   const auto calls = [](const std::string& sql) {
     return sql.contains("pg_immutable('") || sql.contains("pg_call('") || sql.contains("pg_call_stable('");
   };
-  return calls(table.sql) || std::ranges::any_of(table.indexes, calls, &Index::sql);
+  return calls(table.sql) || table.sql.contains(partial_key_suffix) || std::ranges::any_of(table.indexes, calls, &Index::sql);
 }
 
 }  // namespace
@@ -96,10 +96,8 @@ SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
-  const auto opens_level_12 = [](const OpenMigration& open) {
-    return std::ranges::any_of(open.next.tables, calls_stored_function);
-  };
-  if (any(calls_stored_function) || std::ranges::any_of(schema.open, opens_level_12)) return {12, "0.3.0"};
+  const auto opens_level_12 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_12); };
+  if (any(takes_level_12) || std::ranges::any_of(schema.open, opens_level_12)) return {12, "0.3.0"};
   if (any([](const Table& table) { return !grouped_copies(table).empty(); })) return {11, "0.3.0"};
   if (needs_newer_sqlite(schema)) return {10, "0.3.0"};
   const auto opens_level_10 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_10); };

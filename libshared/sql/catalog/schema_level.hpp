@@ -40,7 +40,7 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record.
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
 ///  11  a table is in a group, or is joining or leaving one: an earlier program would find it empty
-///  12  a table or an index calls a function of a user (write/routines.hpp): as in 6
+///  12  a table or an index calls a function of a user (write/routines.hpp), or a foreign key is partial: as in 6
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -24,6 +24,8 @@ enum class Right : uint32_t {
   usage = 256,   // of a sequence
   connect = 512,
   temporary = 1024,
+  execute = 2048,     // of the view that holds a function
+  restricted = 4096,  // as a grant to everybody: the right to execute, which everybody has at first, is revoked
 };
 using Rightset = uint32_t;
 constexpr Rightset operator|(Right a, Right b) { return static_cast<Rightset>(a) | static_cast<Rightset>(b); }

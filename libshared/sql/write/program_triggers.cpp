@@ -75,6 +75,12 @@ void ProgramTriggers::add(const Trigger& trigger, Sets& sets) const {
   set->all.insert(std::ranges::upper_bound(set->all, trigger.name, {}, name_of), std::move(one));
 }
 
+std::string ProgramTriggers::function_of(std::string_view create) const {
+  const auto traits =
+      routines_ == nullptr ? std::nullopt : routines_->traits_of({.name = {}, .table = {}, .sql = std::string{create}});
+  return traits ? traits->function : std::string{};
+}
+
 std::shared_ptr<const TriggerSet> ProgramTriggers::of(std::string_view relation, bool temporary) const {
   const Sets& sets = temporary ? temporary_ : stored_;
   const auto found = sets.empty() ? sets.end() : sets.find(to_lower(relation));

@@ -70,6 +70,8 @@ class ProgramTriggers {
   /// While on, none fires: TRUNCATE deletes no rows, as they see it.
   void mute(bool on) { muted_ = on; }
   bool runs(const Trigger& trigger) const { return routines_ != nullptr && routines_->traits_of(trigger); }
+  /// The stored name of the function that this CREATE TRIGGER has the interpreter call; empty: none.
+  std::string function_of(std::string_view create) const;
   /// nullptr: it has none.
   std::shared_ptr<const TriggerSet> of(std::string_view relation, bool temporary) const;
 

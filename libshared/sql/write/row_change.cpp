@@ -6,10 +6,12 @@
 
 #include <algorithm>
 
+#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql {
 
@@ -76,13 +78,14 @@ std::string default_expression(const std::string& declared) {
 
 /// As the connection has them: a stage's DEFAULTs may be in the session's own words.
 Result<void> read_columns_of(RowChange& change, const std::string& schema, const std::string& name, sqlite3* db) {
-  constexpr int name_at = 1, default_at = 4, key_at = 5, hidden_at = 6;
+  constexpr int name_at = 1, type_at = 2, default_at = 4, key_at = 5, hidden_at = 6;
   const auto query = Query::prepare(db, fmt::format("PRAGMA {}table_xinfo({})", schema, quote_text(name)));
   if (!query) return std::unexpected(query.error());
   while (query->step() == SQLITE_ROW) {
     const std::string fallback = query->text(default_at);
     change.columns.push_back({.name = query->text(name_at),
                               .type = {},
+                              .affinity = affinity_of_type(query->text(type_at)),
                               .default_sql = fallback.empty() ? "" : default_expression(fallback),
                               .missing = {},
                               .generated = query->integer(hidden_at) != 0 ? Generated::stored : Generated::no});
@@ -125,7 +128,7 @@ void plan_inserted_rows(RowChange& change, const ParsedStatement& s, const Table
 
 void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
   const DmlHead& d = s.head.dml;
-  const std::string alias = quote_name(d.alias.empty() ? d.table : d.alias);
+  const std::string& alias = change.alias;
   std::vector<std::string> values = found_values(change, alias);
   for (Assignment& one : d.set.empty() ? std::vector<Assignment>{} : cut.assignments(d.set)) {
     change.given.push_back(place_in(change, one.column, table));
@@ -140,6 +143,43 @@ void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* t
                   d.from.empty() ? "" : ", ", cut(d.from), d.where.empty() ? "" : " WHERE ", cut(d.where), cut(d.order_limit));
 }
 
+bool may_write(std::string_view sql) { return sql.contains(fmt::format("{}(", call_function)); }
+
+std::vector<std::string> column_names(const RowChange& change) {
+  std::vector<std::string> out;
+  for (const Column& column : change.columns) out.push_back(quote_name(column.name));
+  return out;
+}
+
+void plan_returning(RowChange& change, const ParsedStatement& s, NumberedText& cut) {
+  change.returning = cut(s.head.dml.returning);
+  if (change.target != RowChange::Target::view && !may_write(change.returning)) return;
+  const std::string all = fmt::format("{}", fmt::join(column_names(change), ", "));
+  std::vector<std::string> results;
+  for (const TokenSpan result : split_row(s, s.head.dml.returning))
+    results.push_back(s.symbol(result.first, "*") ? all : cut(result));
+  change.late_returning = fmt::format("{}", fmt::join(results, ", "));
+  change.returning = fmt::format("{}, {}", all, change.rowid.empty() ? "NULL" : quote_name(change.rowid));
+}
+
+/// A row by places as a subquery, whose columns compare as the relation's do. `number`: of the last parameter before it.
+std::string row_source(const RowChange& change, std::span<const Value> row, size_t number) {
+  std::vector<std::string> values;
+  for (size_t i = 0; i < change.columns.size(); ++i) {
+    const Column& column = change.columns[i];
+    const bool is_number = std::holds_alternative<int64_t>(row[i]) || std::holds_alternative<double>(row[i]);
+    const bool is_text = column.affinity == Affinity::text && std::holds_alternative<std::string>(row[i]);
+    std::string value = fmt::format("?{}", ++number);
+    if (is_text || (is_number && column.affinity >= Affinity::numeric))
+      value = fmt::format("CAST({} AS {})", value, is_text ? "TEXT" : "NUMERIC");
+    values.push_back(fmt::format("{} COLLATE {} AS {}", value, collation_name(column.collation), quote_name(column.name)));
+  }
+  for (const char* const name : {"oid", "_rowid_", "rowid"})
+    if (!change.rowid.empty() && place_in(change, name, nullptr) == change.columns.size())
+      values.push_back(fmt::format("?{} AS {}", number + 1, name));
+  return fmt::format("(SELECT {})", fmt::join(values, ", "));
+}
+
 SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
   const DmlHead& d = s.head.dml;
   const TokenSpan set = upserted_span(s);
@@ -152,15 +192,21 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
         {Code::refused, "several DO UPDATE are not supported beside stored functions or their triggers", "write one", {}},
         "0A000",
         std::nullopt});
-  std::vector<std::string> values = found_values(change, quote_name(d.alias.empty() ? d.table : d.alias));
+  std::vector<std::string> values = found_values(change, change.alias), assigned;
   const std::vector<Assignment> assignments = cut.assignments(set);
   for (const Assignment& one : assignments) {
     change.upserted.push_back(place_in(change, one.column, table));
-    values.push_back(one.value);
+    assigned.push_back(one.value);
   }
+  std::string condition = set.last < next ? cut({set.last + 1, next}) : "true";
+  if (may_write(cut({set.first, next}))) {
+    change.late_update = kept_values(std::exchange(assigned, {}));
+    change.late_condition = std::exchange(condition, "true");
+    for (const std::string& column : column_names(change)) assigned.push_back("excluded." + column);
+  }
+  values.insert(values.end(), assigned.begin(), assigned.end());
   change.upsert = fmt::format(" {} {} = NULL WHERE CASE WHEN {} THEN {} END {}", cut({d.upsert.first, set.first}),
-                              quote_name(assignments.front().column), set.last < next ? cut({set.last + 1, next}) : "true",
-                              kept_values(values), cut({next, d.upsert.last}));
+                              quote_name(assignments.front().column), condition, kept_values(values), cut({next, d.upsert.last}));
   return {};
 }
 
@@ -183,11 +229,13 @@ SqlResult<RowChange> RowChange::of(const ParsedStatement& s, Target target, cons
                 .event = s.head.kind == StatementKind::insert   ? Event::insert
                          : s.head.kind == StatementKind::update ? Event::update
                                                                 : Event::erase,
-                .relation = d.table};
+                .relation = d.table,
+                .alias = quote_name(d.alias.empty() ? d.table : d.alias)};
   const std::string schema = target == Target::table ? "main." : target == Target::temporary ? "temp." : "";
   if (auto read = read_columns_of(out, schema, table != nullptr ? stage_name(table->name) : d.table, db); !read)
     return std::unexpected(to_sql_error(read.error()));
   if (table != nullptr) out.table = table->id, out.version = table->version, out.rowid = rowid_name(*table);
+  for (size_t i = 0; table != nullptr && i < table->columns.size(); ++i) out.columns[i].collation = table->columns[i].collation;
   for (const char* const name : {"oid", "_rowid_", "rowid"}) {
     if (target != Target::temporary || place_in(out, name, nullptr) < out.columns.size()) continue;
     if (Query::prepare(db, fmt::format("SELECT {} FROM temp.{}", name, quote_name(d.table)))) out.rowid = name;
@@ -207,9 +255,9 @@ SqlResult<RowChange> RowChange::of(const ParsedStatement& s, Target target, cons
     return std::unexpected(planned.error());
   out.policy = s.is(d.verb, "REPLACE") ? " OR REPLACE" : s.is(d.verb + 1, "OR") ? " " + cut({d.verb + 1, d.verb + 3}) : "";
   out.name = cut({d.target.first, std::max(d.target.last, d.alias_clause.last)});
-  if (!d.returning.empty()) out.returning = cut(d.returning);
+  if (!d.returning.empty()) plan_returning(out, s, cut);
   if (!d.returning.empty() || !d.upsert.empty()) out.with = cut(d.with) + " ";
-  if ((out.with + out.upsert + out.returning).contains('?')) out.parameters = parameter_names(s).size();
+  if ((out.with + cut(d.upsert) + cut(d.returning)).contains('?')) out.parameters = parameter_names(s).size();
   return out;
 }
 
@@ -236,11 +284,16 @@ std::string RowChange::delete_text() const {
                      returning.empty() ? "" : " RETURNING ", returning);
 }
 
-std::string RowChange::returning_text() const {
-  std::vector<std::string> values;
-  for (const Column& column : columns)
-    values.push_back(fmt::format("?{} AS {}", parameters + values.size() + 1, quote_name(column.name)));
-  return fmt::format("{}SELECT {} FROM (SELECT {}) AS {}", with, returning, fmt::join(values, ", "), quote_name(relation));
+std::string RowChange::returning_query(std::span<const Value> row) const {
+  return fmt::format("{}SELECT {} FROM {} AS {}", with, late_returning, row_source(*this, row, parameters), quote_name(relation));
+}
+
+/// A name without a table is the stored row's, so that is the inner source.
+std::string RowChange::update_query(std::span<const Value> rows) const {
+  const size_t width = columns.size() + 1;
+  return fmt::format("{}SELECT (SELECT {} FROM {} AS {} WHERE {}) FROM {} AS excluded", with, late_update,
+                     row_source(*this, rows, parameters), alias, late_condition,
+                     row_source(*this, rows.subspan(width), parameters + width));
 }
 
 Assigned assigned_by(const ParsedStatement& s) {

@@ -23,11 +23,14 @@ struct RowChange {
   static SqlResult<RowChange> of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db);
 
   /// Statements for one row. Their parameters are those of the original up to `parameters`, then one for each place, then those of
-  /// `identity`. For a view they only compute RETURNING.
+  /// `identity`.
   std::string insert_text(std::span<const size_t> places) const;
   std::string update_text(std::span<const size_t> places) const;
   std::string delete_text() const;
-  std::string returning_text() const;
+  /// Queries of `late_returning` and of `late_update`. Their parameters are those of the original, then these values: a row by places,
+  /// and for the second one the proposed row behind it. The second passes the new values to "$keep"().
+  std::string returning_query(std::span<const Value> row) const;
+  std::string update_query(std::span<const Value> rows) const;
   /// The number of values in a row of `source`, or of a conflict, before the assigned ones.
   size_t found_width() const { return identity.size() + columns.size(); }
 
@@ -47,7 +50,8 @@ struct RowChange {
   /// A query of one row: the DEFAULTs of `defaulted`.
   std::string defaults = {};
   std::vector<size_t> defaulted = {};
-  /// What DO UPDATE assigns. It writes nothing, but passes the row in the way and the new values to "$keep"().
+  /// What DO UPDATE assigns. It writes nothing, but passes the row in the way to "$keep"(), and then the new values or, if there is a
+  /// `late_update`, the proposed row.
   std::vector<size_t> upserted = {};
 
   std::string with = {};
@@ -55,6 +59,11 @@ struct RowChange {
   std::string name = {};    // with its schema and alias
   std::string upsert = {};
   std::string returning = {};
+  /// What may call a function that writes runs between the statements (RT2). Then `returning` gives the row by places.
+  std::string late_returning = {};  // also of a view
+  std::string late_update = {};     // the new values of DO UPDATE
+  std::string late_condition = {};  // its WHERE
+  std::string alias = {};
   size_t parameters = 0;
 };
 

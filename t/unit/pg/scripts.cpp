@@ -46,6 +46,12 @@ TEST_CASE("script: policies choose and check rows, and no error tells of a hidde
 TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_script("returning"); }
 TEST_CASE("script: functions are called where and as often as PostgreSQL calls them (RT1)") { run_script("calls"); }
 TEST_CASE("script: triggers run for every writer, in PostgreSQL's order (RT2, RT3)") { run_script("triggers"); }
+TEST_CASE("script: functions write in RETURNING, DO UPDATE and rules, and define beside a query (RT1, RT2)") {
+  run_script("within");
+}
+TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
+TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
+TEST_CASE("script: what depends on functions, domains, row types, sequences and partitions") { run_script("dependents"); }
 TEST_CASE("script: commands, and definitions of types and routines") { run_script("commands"); }
 TEST_CASE("script: tables, indexes and sequences mean what their trees say") { run_script("tables"); }
 TEST_CASE("script: regular expressions and SIMILAR TO") { run_script("patterns"); }

@@ -1,0 +1,68 @@
+#include "pg/execute/changing_with.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <utility>
+
+#include "sql/parse/head.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+std::string literal_of(const codec::Value& value) {
+  if (const auto* integer = std::get_if<int64_t>(&value)) return fmt::format("{}", *integer);
+  if (const auto* text = std::get_if<std::string>(&value)) return sql::quote_text(*text);
+  if (const auto* real = std::get_if<double>(&value))
+    return std::isfinite(*real) ? fmt::format("{:.17e}", *real) : fmt::format("pg_float8('{}')", *real);
+  return codec::is_null(codec::to_view(value)) ? "NULL" : sql::shown(value);
+}
+
+/// Returns a query that yields these rows.
+std::string written(const ChangedRows& rows) {
+  std::string out = rows.rows.empty() || rows.columns.empty() ? "SELECT NULL" : "VALUES ";
+  if (out != "VALUES ") {
+    for (size_t i = 1; i < rows.columns.size(); ++i) out += ", NULL";
+    return out + " WHERE 0";
+  }
+  for (size_t row = 0; row < rows.rows.size(); ++row) {
+    out += row == 0 ? "(" : ", (";
+    for (size_t i = 0; i < rows.rows[row].size(); ++i) out += (i == 0 ? "" : ", ") + literal_of(rows.rows[row][i]);
+    out += ")";
+  }
+  return out;
+}
+
+}  // namespace
+
+SqlResult<std::string> after_changes(const queries::Written& statement,
+                                     const std::function<SqlResult<ChangedRows>(const std::string&)>& run) {
+  const sql::ParsedStatement s = sql::parse_statement(statement.sql);
+  std::string with;  // the parts so far
+  size_t at = 0;
+  for (const queries::WithPart& part : statement.changing_with) {
+    size_t open = sql::find_word(s, {at, s.tokens.size()}, "AS");
+    while (!s.symbol(open, "(")) ++open;
+    const size_t behind = sql::skip_parentheses(s, open, s.tokens.size());
+    const std::string head{s.cut({std::exchange(at, behind), open})};  // from WITH or a comma on
+    std::string body{s.cut({open + 1, behind - 1})};
+    if (part.runs_first) {
+      if (part.is_read_later && !part.returns) body += " RETURNING 1";  // to tell whether it changes anything
+      const auto rows = run(part.changed.empty() ? fmt::format("{}{} ({}) SELECT * FROM {}", with, head, body, part.name)
+                            : with.empty()       ? body
+                                                 : fmt::format("{} {}", with, body));
+      if (!rows) return std::unexpected(rows.error());
+      if (part.is_read_later && !rows->rows.empty())
+        return refuse("0A000",
+                      "reading " + sql::unquote(part.changed) + " beside a part of WITH that changes it is not supported",
+                      "read it in a part before that one");
+      body = written(*rows);
+    }
+    with += fmt::format("{} ({})", head, body);
+  }
+  return fmt::format("{} {}", with, s.cut({at, s.tokens.size()}));
+}
+
+}  // namespace ddb::pg

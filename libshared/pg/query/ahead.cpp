@@ -1,0 +1,104 @@
+// Statements that call a user's function that may write.
+//
+// The function cannot change the schema while SQLite has a cursor open. So pg_ahead() marks what PostgreSQL is certain to compute, and only
+// once, for the session to compute it before the rest: functions in FROM, and the subqueries of a SELECT without FROM.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/writer.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/catalog/schema_part.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+bool has_subquery(const Node& node) { return node.is("SubLink") || std::ranges::any_of(node, has_subquery); }
+
+void add_function_sources(const Node& source, std::set<const Node*>& out) {
+  if (source.is("JoinExpr")) add_function_sources(source["larg"], out), add_function_sources(source["rarg"], out);
+  if (!source.is("RangeFunction")) return;
+  for (const Node& item : source["functions"]) out.insert(&item.at(0));
+}
+
+/// Those with one value that no CASE, COALESCE, AND or OR may pass by.
+void add_certain_subqueries(const Node& node, std::set<const Node*>& out) {
+  if (node.is("SubLink")) out.insert(&node);
+  if (node.is("TypeCast") || node.is("NamedArgExpr")) add_certain_subqueries(node["arg"], out);
+  if (node.is("A_Expr") && node["kind"].text() == "AEXPR_OP" && !node["lexpr"].is("RowExpr"))
+    add_certain_subqueries(node["lexpr"], out), add_certain_subqueries(node["rexpr"], out);
+  if (!node.is("FuncCall") || node["agg_filter"]) return;
+  for (const Node& argument : node["args"]) add_certain_subqueries(argument, out);
+}
+
+}  // namespace
+
+void Writer::add_volatile_calls(const Node& node) {
+  if (node.is("FuncCall"))
+    for (Callee& callee : context_.routines(node["funcname"]))
+      if (callee.volatility == 'v') volatile_calls_.push_back(std::move(callee));
+  for (const Node& child : node) add_volatile_calls(child);
+}
+
+/// The parts of a condition that name no column. If one is false, PostgreSQL reads no source.
+void Writer::add_gates(const Node& node, std::vector<Value>& gates) {
+  if (node.is("BoolExpr") && node["boolop"].text() == "AND_EXPR") {
+    for (const Node& part : node["args"]) add_gates(part, gates);
+    return;
+  }
+  try {
+    Scope none;
+    const Value gate = condition(node, none);
+    if (draws(gate.sql)) return;
+    gates.push_back(gate);
+    if (has_subquery(node)) ahead_.insert(&node);
+  } catch (const Refusal&) {
+    return;  // it needs the sources
+  }
+}
+
+/// Of a call in FROM that needs no row of another source. Outside a subquery it would run for each row of a join.
+std::string Writer::once_in_from(const Node& call, const std::string& sql) {
+  if (!ahead_.contains(&call) || !sql.contains("pg_call(")) return fmt::format("(SELECT {})", sql);
+  // Without the sources, a column would be taken for the argument of its name.
+  const bool columns_win = variables_ != nullptr && variables_->conflicts == Variables::Conflicts::use_column;
+  if (*where_ && columns_win) return fmt::format("(SELECT {})", sql);
+  std::vector<Value> gates;
+  if (*where_) add_gates(*where_, gates);
+  return gates.empty() ? fmt::format("pg_ahead({})", sql)
+                       : fmt::format("pg_ahead(CASE WHEN {} THEN {} END)", connected(gates, Level::ands).sql, sql);
+}
+
+void Writer::plan_calls(const Node& statement) {
+  add_volatile_calls(statement);
+  if (volatile_calls_.empty() || statement.is("CallStmt")) return;
+  const Node& node = statement.is("InsertStmt") ? statement["selectStmt"] : statement;
+  const Node &sources = node[node.is("DeleteStmt") ? "usingClause" : "fromClause"], &where = node["whereClause"];
+  where_ = &where;
+  for (const Node& source : sources) add_function_sources(source, ahead_);
+  if (sources || !node.is("SelectStmt")) return;
+  if (has_subquery(where)) ahead_.insert(&where);
+  for (size_t i = 0; !where && i < node["targetList"].size(); ++i)
+    add_certain_subqueries(node["targetList"].at(i)["val"], ahead_);
+}
+
+/// Of a subquery or a condition. Calls keep their order.
+Value Writer::ahead(Value value) const {
+  if (value.sql.contains("pg_call(") || value.is_row()) return value;
+  value = checked(std::move(value));
+  value.kind.is_copy = true;
+  return {.sql = fmt::format("pg_ahead({})", value.sql), .kind = std::move(value.kind)};
+}
+
+/// RT1. A temporary table has no snapshot, so the statement reads a copy if one of its functions may write there.
+std::string Writer::unchanging(const sql::Table& table, std::string stored) const {
+  const auto may_write = [&](const Callee& one) {
+    return sql::may_name(one.body, table.name) || sql::may_name(one.body, "execute");
+  };
+  const auto leads_there = [&](const Callee& called) { return std::ranges::any_of(with_callees(called), may_write); };
+  if (table.id < temporary_ids || std::ranges::none_of(volatile_calls_, leads_there)) return stored;
+  return fmt::format("(WITH pg_copy AS MATERIALIZED (SELECT * FROM {}) SELECT * FROM pg_copy)", stored);
+}
+
+}  // namespace ddb::pg::queries

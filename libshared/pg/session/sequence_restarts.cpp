@@ -1,0 +1,49 @@
+#include "pg/session/sequence_restarts.hpp"
+
+#include <fmt/format.h>
+
+#include "sql/catalog/sequence.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+struct LastValue final : sql::RowSink {
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override { return value = codec::to_owned(values[0]), Result<void>{}; }
+  codec::Value value;
+};
+
+}  // namespace
+
+SqlResult<void> SequenceRestarts::note(const std::string& sequence) {
+  const auto schema = connection_->present_schema();
+  const auto found = sql::find_sequence(*schema, sequence);
+  if (!found) return {};
+  const std::string name = sql::quote_text(sequence);
+  LastValue last;
+  if (auto read = connection_->execute(fmt::format("SELECT sequence_last_value({})", name), {}, last); !read)
+    return std::unexpected(read.error());
+  // Numbers that others have drawn meanwhile stay drawn.
+  if (const auto* const value = std::get_if<int64_t>(&last.value))
+    undo_.push_back(fmt::format("SELECT setval({0}, {1}({2}, coalesce(sequence_last_value({0}), {2})))", name,
+                                found->sequence.increment > 0 ? "max" : "min", *value));
+  return {};
+}
+
+void SequenceRestarts::roll_back_to(std::string_view name) {
+  if (const size_t* const kept = savepoints_.roll_back_to(name)) undo_to(*kept);
+}
+
+void SequenceRestarts::end_transaction(bool committed) {
+  savepoints_.clear();
+  if (committed) undo_.clear();
+  undo_to(0);
+}
+
+/// A failure is no matter for the rollback: the sequence may have gone with it.
+void SequenceRestarts::undo_to(size_t kept) {
+  for (; undo_.size() > kept; undo_.pop_back()) (void)connection_->execute(undo_.back());
+}
+
+}  // namespace ddb::pg
