@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -82,6 +82,7 @@ needs_hrana  := $(needs_gateway) hrana
 needs_shell  := $(needs_gateway) shell
 needs_backup := $(needs_shell) $(needs_range) $(needs_lmdb) oracle server backup
 needs_status := $(needs_backup) status
+needs_console := $(needs_status) hrana console
 needs_sqlite := $(needs_shell) sqlite
 needs_pg     := $(needs_gateway) pg
 
@@ -281,7 +282,7 @@ install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
 
 # In the archive, these tools are one file (tools/multi-call).
-MULTI_CALL := backup changes dump migrate split sqlite status
+MULTI_CALL := backup changes console dump migrate split sqlite status
 $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
 	$(Q)objcopy --redefine-sym main=$(basename $*)_main $< $@
 

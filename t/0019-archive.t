@@ -28,7 +28,7 @@ test_expect_success 'its programs load nothing but glibc from the system' '
 '
 
 test_expect_success 'each program answers to its name, also by a symbolic link' '
-	for name in backup bench changes dump migrate node oracle route split sqlite status; do
+	for name in backup bench changes console dump migrate node oracle route split sqlite status; do
 		ln -sf "$ddb/bin/ddb-$name" link && ./link --version | grep "^ddb-$name " || return
 	done && cp "$ddb/bin/ddb-dump" "$ddb/bin/renamed" && test_expect_code 64 renamed
 '

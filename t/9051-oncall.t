@@ -44,7 +44,8 @@ test_expect_success 'a cluster, and a look at it' '
 '
 
 test_expect_success 'a machine is down, and comes back' '
-	cluster_kill node-1 && cluster_kill oracle-1 && ! is_well && sql "UPDATE item SET name = 10 WHERE id = 1" && job back && test_within 30 is_well
+	cluster_kill node-1 && cluster_kill oracle-1 && ! is_well && sql "UPDATE item SET name = 10 WHERE id = 1" && job back && test_within 30 is_well &&
+	job events && grep "node 1	started	.*after a kill" said && grep "oracle 1	started	.*after a kill" said
 '
 
 test_expect_success 'upgrade' '
@@ -57,7 +58,7 @@ test_expect_success 'be warned: there is no backup' '
 '
 
 test_expect_success 'back up' '
-	job backup && job incr && { job alert; ! grep -v disk said; }
+	job backup && job incr && job report && grep "any moment from" night.html && { job alert; ! grep -v disk said; }
 '
 
 # A cascade, a trigger, a sequence and an owner: what a careless way back would set off or lose.

@@ -1,4 +1,4 @@
-// Seven tools as one file with seven hard links, for the archive: they share most of their code, and would add 30 MB to it.
+// Eight tools as one file with eight hard links, for the archive: they share most of their code, and would add 30 MB to it.
 // The Makefile renames the main() of each.
 #include <fmt/format.h>
 #include <sys/auxv.h>
@@ -9,7 +9,7 @@
 
 extern "C" {
 using Main = int(int, char**);
-Main backup_main, changes_main, dump_main, migrate_main, split_main, sqlite_main, status_main;
+Main backup_main, changes_main, console_main, dump_main, migrate_main, split_main, sqlite_main, status_main;
 }
 
 int main(int argc, char** argv) {
@@ -19,6 +19,7 @@ int main(int argc, char** argv) {
   const auto name = std::filesystem::canonical(reinterpret_cast<const char*>(getauxval(AT_EXECFN)), ignored).filename();
   if (name == "ddb-backup") return backup_main(argc, argv);
   if (name == "ddb-changes") return changes_main(argc, argv);
+  if (name == "ddb-console") return console_main(argc, argv);
   if (name == "ddb-dump") return dump_main(argc, argv);
   if (name == "ddb-migrate") return migrate_main(argc, argv);
   if (name == "ddb-split") return split_main(argc, argv);
