@@ -22,7 +22,7 @@ constexpr uint64_t progress_rows = 10'000;
 constexpr std::array row_tables{env::Table::data, env::Table::lock, env::Table::txn};
 
 /// What a directory of a store has; a socket is of the process that served there.
-constexpr std::array<BytesView, 8> known_names{"flush", "founding", "lock", "log", "reserve", "snapshots", "socket", "state"};
+constexpr std::array<BytesView, 10> known_names{"events", "events.old", "flush", "founding", "lock", "log", "reserve", "snapshots", "socket", "state"};
 
 /// Snapshot files at rest: for reading alone.
 class FilesAtRest final : public env::SnapshotFiles {
