@@ -169,7 +169,7 @@ class Examining {
       if (const auto founding = read_founding(directory_); !founding) tell("founding", founding.error());
     }
     for (const std::string& name : names_in("")) {
-      if ((name == "flush" && !flushing) || name == "flush.new" || name == "founding.new" || name == "probe") {
+      if ((name == "flush" && !flushing) || name == "flush.new" || name == "founding.new" || name == "probe" || name == "shrink") {
         note(name, "it is not needed: the next start deletes it");
       } else if (std::ranges::find(known_names, BytesView{name}) == known_names.end()) {
         note(name, "it does not belong here");
