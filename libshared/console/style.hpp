@@ -109,7 +109,6 @@ tr.warn td:first-child { box-shadow: inset 3px 0 var(--c) }
   .figure b { font-size: 17px }
   .nodes { grid-template-columns: repeat(auto-fill, minmax(150px, 1fr)) }
   th, td { padding: 4px }
-  #events td + td { white-space: normal }
 }
 )css";
 
