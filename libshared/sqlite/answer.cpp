@@ -68,7 +68,7 @@ Result<void> Answer::spill() {
   if (auto written = file_->append(newest_.values); !written) return written;
   first_rows_.push_back(std::exchange(newest_.first_row, rows_));
   newest_.values.clear();
-  newest_bytes_ = 0;
+  spilled_bytes_ += std::exchange(newest_bytes_, 0);
   return {};
 }
 
@@ -98,7 +98,7 @@ bool Answer::begins_like(const Answer& other, size_t rows) const {
 
 void Answer::drop_rows() {
   newest_.first_row = rows_;
-  newest_bytes_ = 0;
+  newest_bytes_ = spilled_bytes_ = 0;
   newest_.values.clear();
   read_ = {};
   file_.reset();

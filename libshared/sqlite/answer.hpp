@@ -28,8 +28,8 @@ class Answer final : public sql::RowSink {
 
   const std::vector<sql::ColumnInfo>& columns() const { return columns_; }
   size_t rows() const { return rows_; }
-  /// That the newest block takes in memory.
-  size_t bytes() const { return newest_bytes_; }
+  /// That the rows since drop_rows() would take in memory.
+  size_t bytes() const { return spilled_bytes_ + newest_bytes_; }
   /// Brings a row into memory, if there is such a row. Errors: as RowFile.
   Result<void> reach(size_t row) const;
   /// Of the row that was reached last, or any row of an answer below `block_bytes`.
@@ -56,6 +56,7 @@ class Answer final : public sql::RowSink {
   std::vector<sql::ColumnInfo> columns_;
   Block newest_;
   size_t newest_bytes_ = 0;
+  size_t spilled_bytes_ = 0;
   mutable Block read_;
   std::shared_ptr<RowFile> file_;
   std::vector<size_t> first_rows_;  // of its blocks

@@ -45,6 +45,7 @@ bool may_change_file(const sql::ParsedStatement& s) {
   const size_t explained = s.is(1, "QUERY") ? 3 : 1;
   if (s.head.kind == explain && explained < s.tokens.size())
     return may_change_file(sql::parse_statement(s.text.substr(s.tokens[explained].offset)));
+  if (s.is(0, "ATTACH") || s.is(0, "DETACH")) return false;
   return may_write(s.head) || begins_with_lock(s) || s.head.kind == analyze || s.head.kind == other ||
          (s.head.kind == pragma && s.head.pragma.name == "journal_mode");
 }

@@ -281,8 +281,8 @@ class Connection {
   sql::SqlResult<void> take_write_lock(Duration wait);
   void break_transaction();
   void end_statement(Effect effect, const Answer& answer);
-  /// With the loop lock: the query that waits in the session computes its next rows, or all.
-  void go_on(OpenQuery& query, bool all);
+  /// With the loop lock: the query that waits in the session computes its next batch.
+  void go_on(OpenQuery& query);
   sql::SqlResult<void> resume();
   Ran give_up(std::string_view sql);
   Duration patience_left(Instant began) const;

@@ -107,11 +107,11 @@ void Connection::end_statement(Effect effect, const Answer& answer) {
   seat_.database->catalog().statistics().note_examined(examined - std::exchange(rows_examined_, examined), interrupts.asked());
 }
 
-void Connection::go_on(OpenQuery& query, bool all) {
+void Connection::go_on(OpenQuery& query) {
   write_lock_->begin_statement();
   {
     const ValueLimits limited{inner_, limits};
-    query.fetch(all);
+    query.fetch();
   }
   if (failed_within) query.fail(*std::exchange(failed_within, std::nullopt));
   if (in_transaction_) history_.follow(query.answer());

@@ -70,19 +70,19 @@ bool begins_like_generator(std::string_view sql) {
   return sql::equal_nocase(sql.substr(first.offset, first.size), "WITH");
 }
 
-bool is_worth_moving(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions) {
+QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions) {
   std::vector<std::string_view> texts{sql};
-  bool is_endless = false;
+  QueryTraits traits;
   for (size_t i = 0; i < texts.size(); ++i) {
     const sql::ParsedStatement s = sql::parse_statement(texts[i]);
-    if (uses_session_state(s) || calls_any(s, {0, s.tokens.size()}, functions)) return false;
-    is_endless = is_endless || may_be_endless(s);
+    if (uses_session_state(s) || calls_any(s, {0, s.tokens.size()}, functions)) traits.is_portable = false;
+    if (may_be_endless(s)) traits.may_be_endless = true;
     for (const sql::SourceName& source : sql::sources_of(s)) {
       const sql::View* const view = schema.find_view(s.name(source.name));
       if (view != nullptr && std::ranges::count(texts, view->sql) == 0) texts.emplace_back(view->sql);
     }
   }
-  return is_endless;
+  return traits;
 }
 
 /// REGEXP, MATCH, LIKE and GLOB call functions without parentheses.

@@ -18,8 +18,13 @@ bool is_generator(const sql::ParsedStatement& s);
 /// Quick, and true of every generator.
 bool begins_like_generator(std::string_view sql);
 
-/// The query or one of its views may be endless, and none of them means something else in a new session. `functions`: of the program.
-bool is_worth_moving(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions);
+/// Of a query together with its views.
+struct QueryTraits {
+  bool may_be_endless = false;
+  bool is_portable = true;  // it means the same in a new session, temporary objects aside
+};
+/// `functions`: of the program.
+QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions);
 
 /// `functions` are in lower case.
 bool calls_any(const sql::ParsedStatement& s, sql::TokenSpan span, const std::set<std::string>& functions);

@@ -34,8 +34,8 @@ sql::SqlResult<void> OpenQueries::advance(Answer& answer, size_t row) {
     answer.drop_rows();
     const auto fetched = connection_.with_inner([&](sqlite3*) {
       const bool was_busy = std::exchange(connection_.busy_, true);
-      if (query.has_moved()) query.fetch(false);
-      else connection_.go_on(query, false);
+      if (query.has_moved()) query.fetch();
+      else connection_.go_on(query);
       connection_.busy_ = was_busy;
       forget_ended();
     });
@@ -64,7 +64,11 @@ void OpenQueries::forget_ended() {
 void OpenQueries::free_session() {
   const auto query = std::exchange(waiting_, nullptr);
   if (!query) return;
-  if (!move_aside(*query)) return connection_.go_on(*query, true);
+  const QueryTraits traits = traits_of(query->sql(), *connection_.seat_.session->present_schema(), connection_.function_names);
+  if (!traits.may_be_endless || !traits.is_portable || !move_aside(*query)) {
+    query->take_rest(traits.may_be_endless);
+    return connection_.go_on(*query);
+  }
   moved_.push_back(query);
   connection_.end_statement(Effect::queries, {});
 }
@@ -75,7 +79,6 @@ bool OpenQueries::move_aside(OpenQuery& query) {
   if (connection_.in_transaction_ || !connection_.limits.empty()) return false;
   if (own.sqlite3_db_filename(connection_.inner(), "temp") != nullptr && names_temporary(connection_.inner(), query.sql()))
     return false;
-  if (!is_worth_moving(query.sql(), *own_seat.session->present_schema(), connection_.function_names)) return false;
   const auto opened = std::make_shared<sql::Session*>();
   sql::SessionOptions options;
   options.yield = [&connection = connection_, opened] {

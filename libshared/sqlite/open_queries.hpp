@@ -2,7 +2,7 @@
 // there makes way when the program runs another statement:
 //
 //   waits --it may be endless, and can be repeated--> moved: waits in a session of its own, at the same snapshot
-//   waits --otherwise-------------------------------> complete: its other rows are in its Answer
+//   waits --otherwise-------------------------------> complete: its other rows are in its Answer, up to a bound if it may be endless
 //
 // Either way its rows are those of its first step, whatever the connection changes later, which is one of the outcomes that SQLite allows.
 #pragma once

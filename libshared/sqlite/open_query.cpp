@@ -20,6 +20,10 @@ class OpenQuery::Rows final : public sql::PausingRows {
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override { return to_->columns(columns); }
   Result<void> row(std::span<const sql::ValueView> values) override {
     if (count_++ == 0) first_at_ = net::Loop::now();
+    if (is_bounded && to_->bytes() > rest_bytes_max) {
+      return ddb::fail(Code::refused, "a recursive query gave more than 1 GB of rows before another statement could run",
+                       "give it a LIMIT, or reset it first");
+    }
     return to_->row(values);
   }
   bool full() override {
@@ -33,11 +37,13 @@ class OpenQuery::Rows final : public sql::PausingRows {
     if (why != nullptr) error = *why;
   }
 
+  bool is_bounded = false;
   bool has_ended = false;
   std::optional<sql::SqlError> error;
 
  private:
   static constexpr size_t batch_bytes_max = 1 << 20;
+  static constexpr size_t rest_bytes_max = 1 << 30;
   static constexpr Duration batch_time_max = std::chrono::milliseconds{50};
 
   Answer* to_ = nullptr;
@@ -69,9 +75,13 @@ sql::SqlResult<sql::StatementResult> OpenQuery::start(sql::Session& session, std
   return sql::StatementResult{.kind = sql::StatementKind::select, .tag = "SELECT", .rows = answer_.rows()};
 }
 
-void OpenQuery::fetch(bool all) {
+void OpenQuery::take_rest(bool may_be_endless) {
+  rows_->take_all();
+  rows_->is_bounded = may_be_endless;
+}
+
+void OpenQuery::fetch() {
   rows_->begin_batch(answer_, batch_);
-  if (all) rows_->take_all();
   session_->go_on();
   note_end();
 }

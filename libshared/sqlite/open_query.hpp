@@ -30,8 +30,10 @@ class OpenQuery {
                                              std::span<const sql::Parameter> parameters);
   /// From the next start() on it computes all rows at once, unless its batches are exact.
   void prefer_all() { prefers_all_ = batch_.ends_early; }
-  /// Of a query that waits: the next batch, or all that is left.
-  void fetch(bool all);
+  /// Of a query that waits: the next batch.
+  void fetch();
+  /// The next batch is to be the last one. That of a query that may be endless ends with an error after a gigabyte.
+  void take_rest(bool may_be_endless);
   /// No more rows are wanted.
   void stop();
   /// The same, and error() is this one.

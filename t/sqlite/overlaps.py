@@ -1,5 +1,7 @@
 """Writers that overlap, and other cases that a file does not have: overlaps.py ADOPTED-FILE"""
 
+import os
+import resource
 import sqlite3
 import subprocess
 import sys
@@ -22,6 +24,17 @@ class Overlaps(unittest.TestCase):
             self.one.execute("COMMIT")
         self.assertEqual(caught.exception.sqlite_errorname, "SQLITE_BUSY_SNAPSHOT")
         self.one.execute("ROLLBACK")
+
+    @unittest.skipUnless(os.environ.get("OVERLAPS_LARGE"), "it writes a gigabyte: set OVERLAPS_LARGE")
+    def test_an_endless_query_in_a_transaction_makes_way_after_a_gigabyte(self) -> None:
+        resource.setrlimit(resource.RLIMIT_FSIZE, (2 << 30, 2 << 30))  # a fault is not to fill the disk
+        self.one.executescript("CREATE TABLE seed (i); BEGIN; INSERT INTO seed VALUES (1)")
+        rows = self.one.execute(
+            "WITH c(i) AS (SELECT i FROM seed UNION ALL SELECT i + 1 FROM c) SELECT i, zeroblob(1 << 22) FROM c"
+        )
+        self.one.execute("COMMIT")
+        self.assertEqual([next(rows)[0] for _ in range(200)], list(range(1, 201)))
+        self.assertRaisesRegex(sqlite3.OperationalError, "give it a LIMIT", sum, (row[0] for row in rows))
 
     def test_a_repeated_transaction_keeps_its_rowids(self):
         self.one.executescript("CREATE TABLE job (id INTEGER PRIMARY KEY, done); BEGIN; SELECT * FROM job WHERE done")

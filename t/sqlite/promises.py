@@ -257,9 +257,10 @@ class Statements(Case):
     def test_which_statements_only_read(self) -> None:
         db = self.c_database()
         db.execute("CREATE TABLE judged (a)")
-        for sql in "BEGIN", "EXPLAIN SELECT 1", "BEGIN IMMEDIATE", "EXPLAIN QUERY PLAN DELETE FROM judged", "PRAGMA journal_mode":
+        readers = "BEGIN", "EXPLAIN SELECT 1", "ATTACH ':memory:' AS m"
+        for sql in *readers, "BEGIN IMMEDIATE", "EXPLAIN QUERY PLAN DELETE FROM judged", "PRAGMA journal_mode":
             statement = db.prepare(sql)
-            self.assertEqual(capi.lib.sqlite3_stmt_readonly(statement), sql in ("BEGIN", "EXPLAIN SELECT 1"), sql)
+            self.assertEqual(capi.lib.sqlite3_stmt_readonly(statement), sql in readers, sql)
             capi.lib.sqlite3_finalize(statement)
 
     def test_a_syntax_error_comes_at_prepare(self):
