@@ -154,7 +154,7 @@ Html heat_chart(const status::HeatGrid& grid, int64_t now) {
   const auto hottest = std::ranges::max_element(grid.bands, {}, [](const auto& band) { return band.heat.back(); });
   Html legend{R"(<span class="scale">0 {} {} requests/s to a range</span>)", scale, cli::short_number(grid.most)};
   if (hottest->heat.back() > 0 && grid.bands.size() > 1)
-    legend.add("<span>busiest now: keys from <b>{}</b>, {}/s</span>", band_name(*hottest),
+    legend.add("<span>busiest now: the band from <b>{}</b>, {}/s</span>", band_name(*hottest),
                cli::short_number(hottest->heat.back()));
   const size_t pixels = std::clamp<size_t>(grid.bands.size() * 22, 44, 260);
   return Html{R"(<div class="chart heat" style="--height:{}px"><div class="keys">{}</div>{}{}</div><p class="legend">{}</p>)",

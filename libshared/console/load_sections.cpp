@@ -72,15 +72,16 @@ Html statements_section(const Snapshot& snapshot) {
   if (!snapshot.statements) return framed(note(snapshot.statements.error().message));
   const auto& all = *snapshot.statements;
   if (all.empty()) return framed(note("the gateways have run none"));
-  Table table{{"total time", "n"}, {"", "o"},         {"calls", "n"},    {"mean", "n o"},
-              {"max", "n o"},      {"errors", "n o"}, {"statement", "w"}};
+  Table table{{"total time", "n"}, {"", "o"},     {"calls", "n"},    {"mean", "n o"},   {"max", "n o"},
+              {"errors", "n o"},   {"user", "o"}, {"database", "o"}, {"statement", "w"}};
   for (size_t i = 0; i < std::min(all.size(), statements_shown); ++i) {
     const gateway::StatementTotals& one = all[i];
     const Duration total{one.total};
     table.row("", total < std::chrono::minutes{1} ? latency(total) : brief_time(total),
               bar({{"fill", static_cast<double>(one.total)}}, static_cast<double>(all.front().total)),
               cli::short_number(static_cast<double>(one.calls)), latency(Duration{static_cast<int64_t>(one.mean())}),
-              latency(Duration{one.most}), cli::short_number(static_cast<double>(one.errors)), statement(one.text));
+              latency(Duration{one.most}), cli::short_number(static_cast<double>(one.errors)), one.user, one.database,
+              statement(one.text));
   }
   return framed(table.html());
 }

@@ -15,6 +15,7 @@ namespace {
 constexpr Duration load_interval = std::chrono::seconds{10};
 constexpr Duration slow_interval = std::chrono::seconds{30};
 constexpr Duration request_patience = std::chrono::seconds{3};
+constexpr Duration row_wait_min = std::chrono::seconds{1};  // a busy cluster always has shorter ones
 constexpr Duration events_age = std::chrono::hours{24};
 constexpr size_t observer_stack_bytes = 1 << 20;
 
@@ -57,7 +58,7 @@ void Observer::ask_cluster(Snapshot& snapshot, bool with_load, bool with_space) 
   } else {
     fibers.spawn([&] {
       const auto locks = [&](uint32_t most) { return client::row_locks(client, fibers, {}, most, true); };
-      snapshot.sessions = status::list_sessions(gateways, cluster.meta(), locks);
+      snapshot.sessions = status::list_sessions(gateways, cluster.meta(), locks, row_wait_min);
     });
     fibers.spawn([&] {
       auto heard = gateways.statements();

@@ -11,6 +11,10 @@ inline constexpr const char* style_sheet = R"css(
 .good { --c: #1f9d61 } .warn { --c: #e39a0c } .bad { --c: #d32f3c } .fill { --c: #3572e0 } .more { --c: #9a5be0 } .rest { --c: #9aa4b5 }
 .h1 { --c: #fdc86a55 } .h2 { --c: #fdc86aaa } .h3 { --c: #fdb04c } .h4 { --c: #fb8f3c }
 .h5 { --c: #f5672e } .h6 { --c: #e43d26 } .h7 { --c: #c41a29 } .h8 { --c: #96052b }
+@media (prefers-color-scheme: dark) {
+  .h1 { --c: #3a2230 } .h2 { --c: #662538 } .h3 { --c: #962b3a } .h4 { --c: #c43c33 }
+  .h5 { --c: #e7632d } .h6 { --c: #f8912f } .h7 { --c: #fcc04e } .h8 { --c: #fdee9c }
+}
 
 * { box-sizing: border-box; margin: 0 }
 body { background: var(--ground); color: var(--ink); font: 14px/1.45 system-ui, sans-serif; font-variant-numeric: tabular-nums }
@@ -27,6 +31,7 @@ nav { display: flex; gap: 12px; align-items: baseline; color: var(--soft) }
 nav b { font-size: 20px; font-weight: 800; color: var(--ink) }
 nav time { margin-left: auto }
 section, .figure { background: var(--card); border: 1px solid var(--rule); border-radius: 8px; padding: 12px 16px }
+section { overflow-x: auto }
 section > * + * { margin-top: 8px }
 header { display: flex; flex-wrap: wrap; gap: 0 12px; justify-content: space-between; align-items: baseline }
 header code { color: var(--soft); font-size: 11.5px }
@@ -95,6 +100,7 @@ td { border-top: 1px solid var(--rule) }
 td .bar { display: inline-flex; width: 70px }
 .n { text-align: right }
 .w { width: 100%; white-space: normal }
+#sessions samp { display: block }
 tr.warn { background: #e39a0c1c }
 tr.warn td:first-child { box-shadow: inset 3px 0 var(--c) }
 

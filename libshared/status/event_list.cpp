@@ -51,8 +51,8 @@ constexpr std::array wordings{
     Wording{"disk_fast", "its disk is fast again; the slowest write took {slowest}"},
     Wording{"stood_still", "did not run for {for}"},
     Wording{"split_off", "splits made {N replica}", 60},
-    Wording{"replica_building", "began to copy[ {N replica}]", 60},
-    Wording{"replica_built", "finished copying[ {N replica}]", 60},
+    Wording{"replica_building", "began to copy the data[ of {N replica}]", 60},
+    Wording{"replica_built", "finished copying the data[ of {N replica}]", 60},
     Wording{"replica_dropped", "dropped[ {N replica}] after a move or a merge", 60},
 };
 

@@ -43,7 +43,8 @@ void add_row_waits(std::vector<Session>& sessions, const std::vector<proto::RowL
 
 }  // namespace
 
-Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& meta, const AwaitedLocks& awaited_locks) {
+Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& meta, const AwaitedLocks& awaited_locks,
+                                  Duration wait_min) {
   auto heard = gateways.sessions();
   if (!heard.asked) return std::unexpected(heard.asked.error());
   std::ranges::sort(heard.rows, {}, [](const Activity& one) {
@@ -51,7 +52,10 @@ Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& met
   });
   SessionList list{.silent = std::move(heard.silent)};
   for (const Activity& one : heard.rows) list.sessions.push_back({one, lock_name(one)});
-  if (std::ranges::count(heard.rows, Awaits::row, &Activity::awaits) == 0) return list;
+  const auto waits_long = [&](const Activity& one) {
+    return one.awaits == Awaits::row && std::max(Duration{one.seen_at - one.statement_at}, Duration{}) >= wait_min;
+  };
+  if (std::ranges::none_of(heard.rows, waits_long)) return list;
   const auto locks = awaited_locks(awaited_locks_max);
   if (locks) add_row_waits(list.sessions, *locks, meta);
   else list.row_locks = fail(locks.error().code, "cannot tell who has locked rows: " + locks.error().message, locks.error().hint);

@@ -24,7 +24,9 @@ struct SessionList {
 /// Returns the locks of rows that somebody waits for, so many at most.
 using AwaitedLocks = std::function<Result<std::vector<proto::RowLock>>(uint32_t most)>;
 
-/// It asks the ranges only if a session waits for a row. `meta` is the cluster's. Errors: of env::Meta.
-Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& meta, const AwaitedLocks& awaited_locks);
+/// It asks for locks, which takes a request to every range, only if a statement that is `wait_min` old waits for a row. `meta` is the
+/// cluster's. Errors: of env::Meta.
+Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& meta, const AwaitedLocks& awaited_locks,
+                                  Duration wait_min = {});
 
 }  // namespace ddb::status

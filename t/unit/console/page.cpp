@@ -53,7 +53,7 @@ Snapshot snapshot_with(const std::string& text, size_t nodes, size_t ranges) {
   snapshot.traffic = {step_of(evening, 5)};
   const gateway::Activity activity{.user = text, .database = text, .application = text, .state = text, .statement = text};
   snapshot.sessions = {{{activity, text}}, {text}, fail(Code::failed, text)};
-  snapshot.statements = {{{.text = text}}};
+  snapshot.statements = {{{.user = text, .database = text, .text = text}}};
   snapshot.space->tables.push_back({.database = text, .name = text});
   snapshot.chronicle = {{{1, true, text, text, text}}, {{text, text, 1, 2}}, {text}, {text}};
   snapshot.backups = text;
