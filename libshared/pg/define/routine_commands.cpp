@@ -150,6 +150,8 @@ Read create_rule(const Node& node, const Reading& reading) {
                   .instead = says(node, "instead"),
                   .replaces = says(node, "replace")};
   if (out.event == "SELECT") return refuse("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
+  for (const Node& statement : node["actions"])
+    if (statement["returningList"]) return unsupported("RETURNING in a rule", "use an INSTEAD OF trigger on a view");
   const std::string text = folded(reading.text);
   const DefinitionSource source{text, reading.schema, reading.path};
   const size_t table = node["relation"].offset(), action = source.find(table, "DO");

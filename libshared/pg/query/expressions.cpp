@@ -124,6 +124,7 @@ Value Writer::any_expression(const Node& node, Scope& scope) {
   if (node.is("A_ArrayExpr")) return array(node, scope, nullptr);
   if (node.is("ParamRef") && node["number"].number() > 0)
     return conversions_.parameter(static_cast<size_t>(node["number"].number()));
+  if (node.is("CurrentOfExpr")) unsupported("WHERE CURRENT OF", node.offset(), "fetch the key of the row, and compare with it");
   const auto* const reader = std::ranges::find(readers, node.type(), &std::pair<std::string_view, Reader>::first);
   if (reader == readers.end())
     stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
