@@ -354,6 +354,16 @@ TEST_CASE("H5: a large range is swept when a tenth of it is garbage, or when it 
   CHECK_FALSE(is_swept(200 << 20, 0, Timestamp{101}));
 }
 
+TEST_CASE("H5: counts that an uneven split has spoilt do not hide garbage from a store that waits for space") {
+  replica::DataRecord record;
+  record.rows = 12'500;  // and no versions
+  for (const bool is_urgent : {false, true}) {
+    const replica::Allowance allowance{.threshold = Timestamp{900}, .dropped = {}, .is_urgent = is_urgent};
+    CHECK(range::Collector::has_garbage(record, {}, allowance) == is_urgent);
+    CHECK(range::Collector{{}}.is_worth_a_sweep(record, {}, allowance) == is_urgent);
+  }
+}
+
 TEST_CASE("H5: a sweep over live rows waits for its store's pace, and goes on afterwards") {
   range::DataOptions options = Collecting::with(2);
   options.collect.pace = std::make_shared<range::SweepPace>(100);
