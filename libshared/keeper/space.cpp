@@ -10,6 +10,8 @@ namespace ddb::keeper {
 
 namespace {
 
+constexpr Duration space_patience = std::chrono::seconds{5};  // a sample may have to come from a busy disk
+
 /// Takes `span` out of `open`, whose spans are sorted and disjoint. False: they do not have all of it, for a replica has told of some.
 bool take_open_span(std::vector<env::KeySpan>& open, const env::KeySpan& span) {
   auto at = std::ranges::upper_bound(open, span.start, {}, &env::KeySpan::start);
@@ -79,7 +81,7 @@ Result<MeasuredSpace> measure_space(Cluster& cluster, std::vector<env::KeySpan> 
   MeasuredSpace measured;
   measured.unmeasured = std::move(spans);
   std::vector<proto::NodeInfo> answered;
-  auto answers = cluster.ask(*nodes, proto::SpaceRequest{measured.unmeasured}, answer_patience);
+  auto answers = cluster.ask(*nodes, proto::SpaceRequest{measured.unmeasured}, space_patience);
   for (size_t i = 0; i < nodes->size(); ++i) {
     const proto::NodeInfo& node = (*nodes)[i];
     const auto reply = space_reply_of(std::move(answers[i]), node);
@@ -89,7 +91,7 @@ Result<MeasuredSpace> measure_space(Cluster& cluster, std::vector<env::KeySpan> 
     answered.push_back(node);
   }
   if (measured.unmeasured.empty()) return measured;
-  answers = cluster.ask(answered, proto::SpaceRequest{measured.unmeasured, true}, answer_patience);
+  answers = cluster.ask(answered, proto::SpaceRequest{measured.unmeasured, true}, space_patience);
   for (size_t i = 0; i < answered.size(); ++i)
     if (const auto reply = space_reply_of(std::move(answers[i]), answered[i])) add_measured_ranges(*reply, measured);
   return measured;

@@ -27,7 +27,8 @@ constexpr size_t range_pieces_max = 4096;  // keys that SQL has not made may hav
 constexpr size_t first_pass_leaves = 16'384;
 constexpr size_t pass_leaves_min = 32;
 constexpr size_t pass_leaves_max = 256;
-constexpr uint32_t passes_max = 16;
+constexpr uint32_t passes_max = 64;
+constexpr uint32_t whole_store_passes = 8;
 constexpr uint64_t enough_live_rows = 4000;  // in a sample: an error of two percent
 
 using PartKey = std::pair<uint64_t, uint64_t>;  // table and index
@@ -190,8 +191,9 @@ class SpaceMeter::Measurement {
     sum.live_drawn += is_live ? 1 : 0;
   }
 
-  static bool wants_more(const Series& series) {
+  bool wants_more(const Series& series) const {
     if (series.is_exact || series.passes == passes_max) return false;
+    if (&series == &whole_store_) return series.passes < whole_store_passes;
     std::map<PartKey, uint64_t> drawn;
     for (const Piece& piece : series.pieces)
       for (const auto& [part, sum] : piece.sums) drawn[part] += sum.live_drawn;

@@ -136,11 +136,12 @@ void check_stopped_now(const ShrinkingStore& live, unsigned lost) {
   const std::string image = live.scratch.path() + "/image";
   fs::remove_all(image);
   std::filesystem::copy(live.directory, image, fs::copy_options::recursive);
+  const std::string state = image + "/state";
   unsigned bit = 1;
   for (const std::string name : {"/data.mdb", "/sums", "/lock.mdb"}) {
     if ((lost & std::exchange(bit, bit * 2)) == 0) continue;
-    fs::remove(image + "/state" + name);
-    if (fs::exists(live.durable + name)) std::filesystem::copy(live.durable + name, image + "/state" + name);
+    fs::remove(state + name);
+    if (fs::exists(live.durable + name)) std::filesystem::copy(live.durable + name, state + name);
   }
   if (lost != 0 && fs::exists(image + "/shrink")) std::ofstream{image + "/shrink/data.mdb"} << "torn";
   auto opened = lmdb::Engine::open(image, shrinking_options());

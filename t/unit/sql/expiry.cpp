@@ -2,6 +2,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <array>
+
 #include "env/random.hpp"
 #include "sql/table_expiry.hpp"
 #include "unit/sql/database.hpp"
