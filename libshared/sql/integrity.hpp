@@ -11,6 +11,9 @@
 
 namespace ddb::sql {
 
+/// Unless the PRAGMA says another number, as in SQLite.
+constexpr size_t usual_findings_max = 100;
+
 /// What does not fit in one table, in SQLite's words, `findings_max` at most; empty: all fits. Reads every row, and every entry
 /// of the indexes that are public, a page at a time, through the transaction. Errors: of reading; a row or entry
 /// that cannot be read is a finding.

@@ -21,7 +21,6 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t findings_max = 100;  // of a table's integrity, as in SQLite
 
 struct PragmaTable {
   std::string_view name;
@@ -118,7 +117,7 @@ Result<std::shared_ptr<const ListRows>> findings(Executor& executor) {
   ListRows rows;
   for (const auto& [id, table] : executor.schema().tables) {
     if (!executor.may(Right::select, id)) continue;
-    const auto found = check_integrity(executor.transaction().reader(), table, findings_max);
+    const auto found = check_integrity(executor.transaction().reader(), table, usual_findings_max);
     if (!found) return std::unexpected(found.error());
     for (const std::string& finding : *found) rows.push_back({Value{finding}, Value{table.name}});
   }

@@ -16,7 +16,6 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t findings_max = 100;  // of integrity_check, as in SQLite
 
 struct IsolationName {
   env::Isolation level;
@@ -132,10 +131,10 @@ SqlResult<StatementResult> Session::Impl::foreign_key_check(const ParsedStatemen
 /// integrity_check, integrity_check(N) and integrity_check(table). What it reads is one snapshot.
 SqlResult<StatementResult> Session::Impl::integrity_check(const ParsedStatement& s, Delivery& delivery) {
   const PragmaHead& pragma = s.head.pragma;
-  size_t wanted = findings_max;
+  size_t wanted = usual_findings_max;
   const char* const end = pragma.value.data() + pragma.value.size();
   const bool counts = pragma.assigns && std::from_chars(pragma.value.data(), end, wanted).ptr == end;
-  if (wanted == 0) wanted = findings_max;
+  if (wanted == 0) wanted = usual_findings_max;
   const auto at = time_of(open ? "" : as_of_setting);
   if (!at) return std::unexpected(at.error());
   if (auto begun = executor.begin(open ? as_of : *at); !begun) return std::unexpected(to_sql_error(begun.error()));
