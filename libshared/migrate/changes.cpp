@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -97,6 +98,13 @@ std::string generated_as(const Table& table, const Column& column) {
   size_t at = sql::find_word(s, definition, "AS");
   if (at == definition.last) return {};
   return by_ids(table, s.cut({at + 1, sql::skip_parentheses(s, at + 1, definition.last)}));
+}
+
+/// Empty: the column has no rule.
+std::string expiry_of(const Table& table, const Column& column) {
+  for (const sql::ExpiryRule& rule : sql::expiry_rules(table))
+    if (rule.column == column.name) return rule.text();
+  return {};
 }
 
 /// One table that both have.
@@ -195,6 +203,8 @@ class TableComparison {
       add(Object::column, Action::change, name, std::move(detail), work, std::move(place));
     };
     if (was.name != is.name) add(Object::column, Action::rename, name, "was " + was.name, Work::share, touched_at(name));
+    if (const std::string rule = expiry_of(after_, is); rule != expiry_of(before_, was))
+      change(rule.empty() ? "rows no longer expire" : "rows expire after " + rule, Work::share);
     if (!sql::same_name(was.type, is.type))
       change(fmt::format("type {}, was {}", is.type.empty() ? "none" : is.type, was.type.empty() ? "none" : was.type),
              keeps_values(before_, was, is) ? Work::share : Work::copy);

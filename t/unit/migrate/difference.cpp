@@ -46,6 +46,13 @@ TEST_CASE("difference: what a rename does to the text of views and triggers is n
   CHECK(lines(between(before, "ALTER TABLE person RENAME name TO surname;")).ends_with("change view names, shared\n"));
 }
 
+TEST_CASE("difference: a rule of expiry is a change, though it is a comment") {
+  const auto found = between(person, "ALTER TABLE person ALTER name EXPIRE AFTER '1h';");
+  CHECK(lines(found) == "change column person.name: rows expire after 1 hour, shared\n");
+  CHECK(lines(between(found.after.find_table("person")->sql + ";", "ALTER TABLE person ALTER name EXPIRE NEVER;")) ==
+        "change column person.name: rows no longer expire, shared\n");
+}
+
 TEST_CASE("difference: who refers to a table follows its name") {
   const std::string before = person + "CREATE TABLE post (author INT REFERENCES person (id));";
   const auto found = between(before, "ALTER TABLE person RENAME TO human;");
