@@ -155,7 +155,8 @@ SqlResult<void> check_columns(const TriggerCommand& command, const sql::Table& t
     if (const std::string event = s.is(i, "OLD") ? "INSERT" : "DELETE"; std::ranges::count(command.events, event) > 0)
       return refuse("42P17",
                     fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
-    if (!s.symbol(i + 2, "*") && table.find_column(s.name(i + 2)) == nullptr) return absent(s.name(i + 2));
+    if (!s.symbol(i + 2, "*") && !s.is(i + 2, "TABLEOID") && table.find_column(s.name(i + 2)) == nullptr)
+      return absent(s.name(i + 2));
   }
   const sql::ParsedStatement update = sql::parse_statement(command.events.back());
   for (size_t i = 2; i < update.tokens.size(); i += 2)

@@ -7,6 +7,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/routine/activation.hpp"
 #include "pg/routine/built_in_triggers.hpp"
 #include "pg/routine/rules.hpp"
@@ -15,6 +16,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/schema_part.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/row/rows.hpp"
 
 namespace ddb::pg::routines {
@@ -37,6 +39,19 @@ std::vector<Variable> trigger_variables(const TriggerCommand& command, Place pla
   add("tg_nargs", oid::int4, std::ssize(arguments));
   add("tg_argv", oid::text_array, arguments.empty() ? Value{} : placed_at(std::array{int64_t{0}}, array_text(arguments)));
   return out;
+}
+
+/// The rows of a WHEN condition have this system column, but as variables they have only the table's own.
+std::string with_tableoid(const std::string& condition, uint64_t relation) {
+  const Tokens tokens = scan(condition);
+  const auto is = [&](size_t i, std::string_view word) {
+    return sql::same_name(std::string_view{condition}.substr(tokens[i].offset, tokens[i].size), word);
+  };
+  sql::Edits edits{condition};
+  for (size_t i = 0; i < tokens.size(); ++i)
+    if ((is(i, "old") || is(i, "new")) && is(i + 1, ".") && is(i + 2, "tableoid"))
+      edits.replace(tokens[i].offset, tokens[i + 2].end(), fmt::format("{}::oid", oid_of(relation)));
+  return edits.apply();
 }
 
 /// To the function of a trigger for rows, the table is the row's partition.
@@ -196,10 +211,9 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   out->function = built_in
                       ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
                       : function(cache, command.function + "()", {});
-  out->variables = {trigger_variables(command, place_of(schema, stored.table),
-                                      table != nullptr  ? table->id
-                                      : view != nullptr ? view->id
-                                                        : 0)};
+  const uint64_t relation = table != nullptr ? table->id : view != nullptr ? view->id : 0;
+  out->variables = {trigger_variables(command, place_of(schema, stored.table), relation)};
+  out->command.condition = with_tableoid(command.condition, relation);
   if (table != nullptr) add_partitions(*out, schema, *table);
   return cache.triggers[stored.sql] = std::move(out);
 }

@@ -156,7 +156,8 @@ constexpr std::string_view not_run_words = "raise_error('this trigger calls a st
 std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0) {
   std::vector<size_t> out;
   for (size_t i = first; i < s.tokens.size(); ++i)
-    if ((s.is(i, "NEW") || s.is(i, "OLD")) && s.symbol(i + 1, ".") && s.is_name(i + 2)) out.push_back(i + 2);
+    if ((s.is(i, "NEW") || s.is(i, "OLD")) && s.symbol(i + 1, ".") && s.is_name(i + 2) && !s.is(i + 2, "TABLEOID"))
+      out.push_back(i + 2);
   return out;
 }
 

@@ -61,6 +61,18 @@ TEST_CASE("interpreter: COPY is one statement to triggers, however many batches 
   CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == "a|0 b|299 c|400 c|400 d|400");
 }
 
+TEST_CASE("interpreter: the condition of a trigger sees tableoid") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE TABLE t (n int); INSERT INTO t VALUES (1);"
+               "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := 7; RETURN NEW; END $$;"
+               "CREATE TRIGGER f BEFORE UPDATE ON t FOR EACH ROW "
+               "WHEN (NEW.tableoid = old.tableoid AND new.tableoid <> 0) EXECUTE FUNCTION f()"));
+  CHECK(rows(talk, "UPDATE t SET n = 2 RETURNING n") == "7");
+  CHECK(does(talk, "ALTER TABLE t ADD m int; ALTER TABLE t RENAME m TO k; ALTER TABLE t RENAME TO u"));
+  CHECK(rows(talk, "UPDATE u SET n = 2 RETURNING n") == "7");
+}
+
 TEST_CASE("interpreter: a session of SQLite's dialect fires triggers or is refused (RT4)") {
   Talk talk;
   REQUIRE(does(talk,
