@@ -51,7 +51,7 @@ say = @printf '%-8s %s\n' $(1) $(2);
 endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
-CORE_DIRS  := base env codec check proto raft mvcc replica range oracle txn policy keeper
+CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
 SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
@@ -60,18 +60,19 @@ needs_env    := base env
 needs_codec  := base env codec
 needs_check  := $(needs_codec) check
 needs_proto  := $(needs_codec) proto
+needs_regional := $(needs_proto) regional
 needs_raft   := $(needs_proto) raft
 needs_mvcc   := $(needs_codec) mvcc
-needs_replica := $(needs_raft) mvcc replica
+needs_replica := $(needs_raft) regional mvcc replica
 needs_range  := $(needs_replica) range
 needs_oracle := $(needs_replica) oracle
 needs_txn    := $(needs_proto) txn
 needs_policy := $(needs_proto) policy
-needs_keeper := $(needs_policy) keeper
+needs_keeper := $(needs_policy) regional keeper
 needs_wal    := $(needs_proto) wal
 needs_lmdb   := $(needs_wal) lmdb
 needs_net    := $(needs_proto) net
-needs_client := $(needs_txn) policy keeper net client
+needs_client := $(needs_txn) regional policy keeper net client
 needs_server := $(needs_client) $(needs_range) $(needs_lmdb) oracle server
 needs_sql    := $(needs_policy) sql
 needs_migrate := $(needs_sql) migrate
@@ -214,7 +215,7 @@ sim: $(BUILD)/sim
 	$(Q)$(BUILD)/sim --seeds 1000
 
 # The same code with switches that drop one rule (libshared/base/rule.hpp), to see that a test notices.
-MUTANTS := sim $(addprefix unit-,raft replica range oracle txn policy keeper wal lmdb)
+MUTANTS := sim $(addprefix unit-,regional raft replica range oracle txn policy keeper wal lmdb)
 mutants:
 	$(Q)$(MAKE) BUILD=build-mutants CXXFLAGS="$(CXXFLAGS) -DDDB_MUTATIONS" $(addprefix build-mutants/,$(MUTANTS))
 

@@ -32,6 +32,14 @@ test_expect_success 'nor where feeds pass the locks of large commits' '
 	"$test_build/sim" --feeds --seeds "${DDB_SIM_SEEDS:-20}"
 '
 
+test_expect_success 'RC3, RC4: nor with regional clocks anywhere within their bounds, while ranges change their region' '
+	"$test_build/sim" --clocks --seeds "${DDB_SIM_SEEDS:-12}" && "$test_build/sim" --clocks --ruled --ahead --feeds --seeds "${DDB_SIM_SEEDS:-8}"
+'
+
+test_expect_success 'RC2, RC6, RC9: with clocks outside of their bounds no write is lost, and transactions are serializable' '
+	"$test_build/sim" --false-clocks --feeds --seeds "${DDB_SIM_SEEDS:-12}" && "$test_build/sim-sql" --false-clocks --seeds "${DDB_SIM_SEEDS:-8}"
+'
+
 test_expect_success 'nor where the oracle loses most of its members: no id, no version and no number of a sequence is given again' '
 	"$test_build/sim" --alone --seeds "${DDB_SIM_SEEDS:-19}" && "$test_build/sim-sql" --alone --seeds "${DDB_SIM_SEEDS:-25}"
 '

@@ -19,6 +19,7 @@
 #include "cli/version_text.hpp"
 #include "net/keys.hpp"
 #include "net/moved.hpp"
+#include "net/wall_clock.hpp"
 
 namespace ddb::cli {
 
@@ -459,6 +460,7 @@ Result<void> Tool::act(Context& context) {
     if (!moved) return std::unexpected(moved.error());
     net::MovedAddresses::use(*std::move(moved));
   }
+  if (const auto& clock = net::ClockSetting::of_process(); !clock) return std::unexpected(clock.error());
   const bool by_command = std::ranges::any_of(impl_->commands, [](const auto& one) { return one->app_->parsed() && one->uses_keys_; });
   if (by_command || (uses_keys_ && impl_->app.get_subcommands().empty())) {
     if (auto used = use_keys(); !used) return used;

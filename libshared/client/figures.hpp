@@ -3,6 +3,10 @@
 
 #include <cstdint>
 
+namespace ddb::regional {
+class Clock;
+}
+
 namespace ddb::client {
 
 struct Figures {
@@ -22,6 +26,7 @@ struct Figures {
   uint64_t sent_on_locked = 0;    // or a transaction may commit before it,
   uint64_t sent_on_unfit = 0;     // or it lacks rows, or its store a lease, or the range has changed
   uint64_t requests_refused = 0;     // by nodes that have too much to do (U11); repeated or not
+  const regional::Clock* clock = nullptr;  // has counts of its own; null: there is no client of the oracle
 };
 
 }  // namespace ddb::client

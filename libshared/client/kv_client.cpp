@@ -146,6 +146,26 @@ class FiberTxn : public env::KvTxn {
   std::optional<Txn> txn_;
 };
 
+/// From the oracle, and above all that this client has used (RC9).
+Result<Timestamp> oracle_time(OracleClient& oracle, Scheduler& scheduler) {
+  return await<Timestamp>(scheduler, [&](Done<Timestamp> done) {
+    oracle.clock().is_on() ? oracle.timestamp_above({}, OracleClient::From::oracle, std::move(done)) : oracle.timestamp(std::move(done));
+  });
+}
+
+/// RC9, before a change of the metadata.
+Result<void> let_oracle_pass(OracleClient& oracle, Scheduler& scheduler) {
+  const auto passed = oracle.clock().is_ahead_of_oracle() ? oracle_time(oracle, scheduler) : Timestamp{};
+  return passed ? Result<void>{} : std::unexpected(passed.error());
+}
+
+/// RC9, after the metadata were read or changed. Suspending the clock alone would do, but all other sessions would wait too.
+void follow_revision(OracleClient& oracle, Scheduler& scheduler, Revision revision) {
+  if (!oracle.clock().is_behind(revision)) return;
+  (void)await<Timestamp>(scheduler, [&](Done<Timestamp> done) { oracle.timestamp(std::move(done)); });
+  oracle.clock().await(revision);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<env::KvTxn>> KvClient::begin(const env::TxnOptions& options) {
@@ -154,9 +174,7 @@ Result<std::unique_ptr<env::KvTxn>> KvClient::begin(const env::TxnOptions& optio
 
 std::unique_ptr<env::KvLoad> KvClient::load() { return std::make_unique<Load>(cluster_, scheduler_); }
 
-Result<Timestamp> KvClient::now() {
-  return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { cluster_.oracle().timestamp(std::move(done)); });
-}
+Result<Timestamp> KvClient::now() { return oracle_time(cluster_.oracle(), scheduler_); }
 
 Result<std::vector<env::RangePlace>> KvClient::places(const env::KeySpan& logical) {
   const env::KeySpan span = codec::stored_span(logical);
@@ -181,13 +199,18 @@ Result<std::vector<env::RangePlace>> KvClient::places(const env::KeySpan& logica
 }
 
 Result<env::MetaRange> MetaClient::range(BytesView key, BytesView end) {
-  return await<env::MetaRange>(scheduler_, [&](Done<env::MetaRange> done) { oracle_.range(Bytes{key}, Bytes{end}, std::move(done)); });
+  auto read = await<env::MetaRange>(scheduler_, [&](Done<env::MetaRange> done) { oracle_.range(Bytes{key}, Bytes{end}, std::move(done)); });
+  if (read) follow_revision(oracle_, scheduler_, read->revision);
+  return read;
 }
 
 Result<env::MetaTxnResult> MetaClient::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
-  return await<env::MetaTxnResult>(scheduler_, [&](Done<env::MetaTxnResult> done) {
+  if (auto passed = let_oracle_pass(oracle_, scheduler_); !passed) return std::unexpected(passed.error());
+  auto result = await<env::MetaTxnResult>(scheduler_, [&](Done<env::MetaTxnResult> done) {
     oracle_.txn(std::move(compares), std::move(ops), std::move(done));
   });
+  if (result) follow_revision(oracle_, scheduler_, result->revision);
+  return result;
 }
 
 /// The caller of grant() counts its lease from that call (SC3), so one that is asked for earlier lasts longer by so much.
@@ -216,6 +239,7 @@ Result<void> MetaClient::keep_alive(LeaseId lease) {
 }
 
 Result<void> MetaClient::revoke(LeaseId lease) {
+  if (auto passed = let_oracle_pass(oracle_, scheduler_); !passed) return passed;
   const auto reply = await<proto::DoneReply>(
       scheduler_, [&](Done<proto::DoneReply> done) { oracle_.revoke(lease, std::move(done)); });
   if (!reply && reply.error().code != Code::not_found) return std::unexpected(reply.error());  // a repeated revoke finds nothing

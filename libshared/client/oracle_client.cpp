@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <list>
 #include <map>
 #include <optional>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "base/assert.hpp"
 #include "codec/archive.hpp"
 #include "net/entropy.hpp"
+#include "net/wall_clock.hpp"
 #include "proto/meta_keys.hpp"
 
 namespace ddb::client {
@@ -22,11 +24,12 @@ constexpr Duration pause_min = std::chrono::milliseconds{10};  // when nobody le
 constexpr Duration pause_max = std::chrono::milliseconds{100};
 constexpr Duration silence_max = std::chrono::seconds{5};  // of watches, before the leader is probed
 constexpr Duration quiet_wait = std::chrono::seconds{2};    // an election is over by then
-constexpr uint32_t timestamps_max = 65'536;                // in one request
+constexpr uint32_t timestamps_max = regional::oracle_counters;  // in one request
 constexpr Duration recent_max = std::chrono::milliseconds{10};  // a commit at an older one would often have to ask for another
 constexpr uint32_t spares_asked = 128;                      // P14
 constexpr Duration spare_age_max = std::chrono::milliseconds{50};  // a repeated commit is looked for among all versions since its C0
 constexpr Duration near_max = std::chrono::milliseconds{5};  // a leader beside this gateway holds latches for such a round trip
+constexpr Duration obstacle_patience = std::chrono::seconds{10};  // longer than regional clocks take to start
 constexpr size_t addresses_max = 32;                       // learnt ones included
 constexpr Duration members_delay = std::chrono::seconds{1};  // who is done by then needs no other members
 
@@ -80,8 +83,8 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
     bool has_cluster = false;  // by its last Hello
   };
 
-  Impl(net::Loop& the_loop, net::Identity& the_identity, OracleClientOptions the_options)
-      : loop{the_loop}, identity{the_identity}, options{std::move(the_options)}, retry{loop}, probe{loop}, look{loop}, request_id{net::entropy()} {
+  Impl(net::Loop& the_loop, net::Identity& the_identity, OracleClientOptions the_options, regional::Clock& the_clock)
+      : loop{the_loop}, identity{the_identity}, options{std::move(the_options)}, retry{loop}, clock{the_clock}, renewal{loop}, probe{loop}, look{loop}, request_id{net::entropy()} {
     DDB_ASSERT(!options.addresses.empty());
     for (const auto& address : options.addresses) members.push_back({address, nullptr, {}});
   }
@@ -122,8 +125,15 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
   void resume();
 
   // Timestamps.
-  void send_waiters();
+  void send_waiters(bool renews = false);
   void send_waiters_soon();
+  void want(Done<Timestamp> done);
+
+  // The regional clock.
+  void want_above(Timestamp above, From from, Done<Timestamp> done);
+  void after(Duration delay, net::Task task);
+  void renew_later();
+  void warn_of_obstacle(Instant now);
 
   // Watches.
   WatchId add_watch(Watch watch);
@@ -152,6 +162,11 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
   Timestamp next_spare;
   uint32_t spares_left = 0;
   Instant spares_until{};
+
+  regional::Clock& clock;
+  net::Timer renewal;
+  std::list<net::Timer> delays;
+  std::optional<Instant> hindered;  // since when the clock gives nothing; max: that has been told
 
   std::map<WatchId, Watch> watches;
   WatchId last_watch = 0;
@@ -356,9 +371,10 @@ void OracleClient::Impl::give_up(Call& call) {
   call.done(fail(Code::unavailable, "no oracle answers (" + troubles() + ")", "check the addresses, or start the oracle"));
 }
 
-/// One request in flight serves the waiters that were there when it left (O1); later ones take the next.
-void OracleClient::Impl::send_waiters() {
-  if (timestamps_in_flight || waiters.empty()) return;
+/// One request in flight serves the waiters that were there when it left (O1); later ones take the next. `renews`: it leaves without
+/// waiters too, for the regional clock's grant.
+void OracleClient::Impl::send_waiters(bool renews) {
+  if (timestamps_in_flight || (waiters.empty() && !renews)) return;
   timestamps_in_flight = true;
   const uint32_t spares = std::exchange(spares_wanted, false) ? spares_asked : 0;
   const auto count = static_cast<uint32_t>(std::min<size_t>(waiters.size(), timestamps_max - 1 - spares));
@@ -367,21 +383,26 @@ void OracleClient::Impl::send_waiters() {
     served.push_back(std::move(waiters.front()));
     waiters.pop_front();
   }
-  if (options.figures != nullptr) {
+  if (options.figures != nullptr && count > 0) {
     ++options.figures->timestamp_requests;
     options.figures->timestamps += count;
   }
   auto call = std::make_shared<Call>();
   // One more, above all of these: a short transaction commits at it, and needs no second trip to the oracle (P2).
-  call->body = codec::encode(OracleRequest{proto::TimestampRequest{spares + count + 1}});
-  call->deadline = net::Loop::now() + options.timeout;
-  call->done = expecting<proto::TimestampReply>([this, spares, served = std::move(served), asked = net::Loop::now()](Result<proto::TimestampReply> reply) mutable {
+  const auto question = clock.ask(spares + count + 1, net::Loop::now());
+  call->body = codec::encode(OracleRequest{question.request});
+  call->deadline = question.asked + options.timeout;
+  call->done = expecting<proto::TimestampReply>([this, spares, served = std::move(served), question](Result<proto::TimestampReply> reply) mutable {
+    const Instant asked = question.asked;
     timestamps_in_flight = false;
     if (reply) {
       highest = Timestamp{reply->first.value + spares + served.size()};
       highest_asked = asked;
       highest_heard = net::Loop::now();
+      clock.note_round_trip(highest_heard - asked);
+      clock.hear(question, *reply, highest_heard);
     }
+    if (clock.is_watched()) renew_later();
     if (reply && spares > 0 && highest_heard - asked <= near_max) {
       next_spare = reply->first;
       spares_left = spares;
@@ -399,6 +420,48 @@ void OracleClient::Impl::send_waiters_soon() {
   loop.post([weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->send_waiters();
   });
+}
+
+void OracleClient::Impl::want(Done<Timestamp> done) {
+  waiters.push_back(std::move(done));
+  if (waiters.size() == 1) send_waiters_soon();
+}
+
+/// RC6.
+void OracleClient::Impl::want_above(Timestamp above, From from, Done<Timestamp> done) {
+  const Instant now = net::Loop::now();
+  const auto next = from == From::nearest ? clock.next(above, now) : regional::Clock::Next{.wait = clock.oracle_delay(above, now)};
+  if (next.ts) return after({}, [ts = next.ts, done = std::move(done)]() mutable { done(ts); });
+  if (next.wait > Duration{})
+    return after(next.wait, [this, above, from, done = std::move(done)]() mutable { want_above(above, from, std::move(done)); });
+  want([this, above, from, done = std::move(done)](Result<Timestamp> ts) mutable {
+    ts && !clock.will_do(*ts, above) ? want_above(above, from, std::move(done)) : done(std::move(ts));
+  });
+}
+
+void OracleClient::Impl::after(Duration delay, net::Task task) {
+  const auto timer = delays.emplace(delays.end(), loop);
+  timer->after(delay, [this, timer, task = std::move(task)]() mutable {
+    net::Task due = std::move(task);
+    delays.erase(timer);
+    due();
+  });
+}
+
+/// RC1. A request in flight does the same when it ends.
+void OracleClient::Impl::renew_later() {
+  const Instant now = net::Loop::now();
+  warn_of_obstacle(now);
+  renewal.after(std::max(clock.renewal_due(), now) - now, [this] { send_waiters(clock.is_watched()); });
+}
+
+void OracleClient::Impl::warn_of_obstacle(Instant now) {
+  const std::string obstacle = options.warning && clock.is_on() ? clock.obstacle(now) : "";
+  if (obstacle.empty()) return hindered.reset();
+  if (!hindered) hindered = now;
+  if (now - *hindered < obstacle_patience) return;
+  hindered = Instant::max();
+  options.warning("regional clocks are on, but this program waits for the oracle's timestamps: " + obstacle + "; see ddb-regions(7)");
 }
 
 OracleClient::WatchId OracleClient::Impl::add_watch(Watch watch) {
@@ -472,12 +535,15 @@ void OracleClient::Impl::probe_later() {
 }
 
 OracleClient::OracleClient(net::Loop& loop, net::Identity& identity, OracleClientOptions options)
-    : impl_{std::make_shared<Impl>(loop, identity, std::move(options))} {}
+    : clock_{net::open_wall_clock(loop), net::entropy() | 1}, impl_{std::make_shared<Impl>(loop, identity, std::move(options), clock_)} {
+  if (impl_->options.figures != nullptr) impl_->options.figures->clock = &clock_;
+}
 OracleClient::~OracleClient() = default;
 
-void OracleClient::timestamp(Done<Timestamp> done) {
-  impl_->waiters.push_back(std::move(done));
-  if (impl_->waiters.size() == 1) impl_->send_waiters_soon();
+void OracleClient::timestamp(Done<Timestamp> done) { impl_->want(std::move(done)); }
+
+void OracleClient::timestamp_above(Timestamp above, From from, Done<Timestamp> done) {
+  impl_->want_above(std::max(above, clock_.highest()), from, std::move(done));
 }
 
 Timestamp OracleClient::recent_timestamp() const {

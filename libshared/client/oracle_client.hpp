@@ -9,6 +9,7 @@
 #include "client/figures.hpp"
 #include "env/kv.hpp"
 #include "proto/oracle.hpp"
+#include "regional/clock.hpp"
 
 namespace ddb::client {
 
@@ -36,6 +37,11 @@ class OracleClient {
 
   /// A fresh timestamp, given out after this call (O1). One request in flight carries all who wait.
   void timestamp(Done<Timestamp> done);
+  /// This client's regional clock. It follows the oracle's answers to timestamp(), and its grant is renewed here.
+  regional::Clock& clock() { return clock_; }
+  enum class From : uint8_t { oracle, nearest };
+  /// RC6: a fresh timestamp above `above`, and above all that clock() has given. `done` is never called at once.
+  void timestamp_above(Timestamp above, From from, Done<Timestamp> done);
   /// The highest that it has given here, if that came just now; else zero. It is above all that timestamp() has passed on.
   Timestamp recent_timestamp() const;
   /// P14: one that was given here lately, and is nobody else's. Zero: there is none, or the oracle is far; then the next request asks for some.
@@ -76,6 +82,7 @@ class OracleClient {
 
  private:
   struct Impl;
+  regional::Clock clock_;
   std::shared_ptr<Impl> impl_;
 };
 

@@ -103,6 +103,8 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   void count(const Result<Timestamp>& outcome);
   void renew_later();
   void want_timestamp(Timestamp known_above);
+  void want_regional(Timestamp known_above);
+  void await_timestamp_above();
   bool give_spare();
   void give_timestamp(Result<Timestamp> ts);
   void send(txn::Send send);
@@ -218,14 +220,33 @@ void Txn::Impl::look(Instant now) {
 
 void Txn::Impl::count(const Result<Timestamp>& outcome) {
   if (!writes) return;
+  if (regional::Clock& clock = cluster.oracle().clock(); clock.is_watched() && outcome) clock.committed(*outcome, net::Loop::now());
   Figures& figures = cluster.figures();
   ++(!outcome ? figures.commits_failed : coordinator.over_several_ranges() ? figures.commits_several_ranges : figures.commits_one_range);
 }
 
 void Txn::Impl::want_timestamp(Timestamp known_above) {
+  if (cluster.oracle().clock().is_on()) return want_regional(known_above);
   const Timestamp known = known_above ? cluster.oracle().recent_timestamp() : Timestamp{};
   if (known > known_above) return give_timestamp(known);
   cluster.oracle().timestamp([self = shared_from_this()](Result<Timestamp> ts) {
+    const regional::Clock& clock = self->cluster.oracle().clock();  // this answer may be its first word of regional clocks
+    if (clock.is_on() && ts && !clock.will_do(*ts, self->coordinator.highest_used())) return self->await_timestamp_above();
+    self->give_timestamp(std::move(ts));
+    self->pump();
+  });
+}
+
+/// RC3, RC6.
+void Txn::Impl::want_regional(Timestamp known_above) {
+  const Timestamp above = coordinator.highest_used();
+  if (const Timestamp own = cluster.oracle().clock().next(above, net::Loop::now()).ts) return give_timestamp(own);
+  const Timestamp known = known_above ? cluster.oracle().recent_timestamp() : Timestamp{};
+  known > std::max(known_above, above) ? give_timestamp(known) : await_timestamp_above();
+}
+
+void Txn::Impl::await_timestamp_above() {
+  cluster.oracle().timestamp_above(coordinator.highest_used(), OracleClient::From::nearest, [self = shared_from_this()](Result<Timestamp> ts) {
     self->give_timestamp(std::move(ts));
     self->pump();
   });
@@ -233,6 +254,7 @@ void Txn::Impl::want_timestamp(Timestamp known_above) {
 
 /// P14. A leader that is far from this gateway may be far from the oracle, too. False: there is none.
 bool Txn::Impl::give_spare() {
+  if (cluster.oracle().clock().is_on()) return false;
   const Duration left = lease != nullptr ? lease->left() : Duration::max();
   if (left <= Duration{} || !cluster.router().leads_near(coordinator.anchor())) return false;
   const Timestamp spare = cluster.oracle().spare_timestamp();
@@ -243,7 +265,7 @@ bool Txn::Impl::give_spare() {
 /// SC5: a commit takes only timestamps that were given under its lease.
 void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
   if (!ts || !writes || ended || lease == nullptr) return coordinator.timestamp(std::move(ts));
-  const Duration left = lease->left();
+  const Duration left = cluster.oracle().clock().usable(lease->left());
   if (left > Duration{}) return coordinator.timestamp(*ts, env::last_before_end(*ts, left));
   coordinator.timestamp(std::unexpected(lease_over()));
 }

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "client/clock_metrics.hpp"
+#include "net/loop.hpp"
+
 namespace ddb::gateway {
 
 void add_session_metrics(net::Exposition& out, const Sessions& sessions) {
@@ -40,6 +43,7 @@ void add_cluster_metrics(net::Exposition& out, const client::Figures& figures) {
   out.counter("ddb_sent_requests_misrouted_total", "Requests that reached the wrong node or range.", figures.requests_misrouted);
   out.counter("ddb_sent_requests_refused_total", "Requests that an overloaded node refused.", figures.requests_refused);
   out.counter("ddb_timestamp_requests_total", "Round trips to the oracle for timestamps.", figures.timestamp_requests);
+  if (figures.clock != nullptr) client::add_clock_metrics(out, *figures.clock, net::Loop::now());
 }
 
 }  // namespace ddb::gateway

@@ -30,6 +30,7 @@ class TimestampCache {
   void raise_to_now(BytesView key);
   /// `fresh`: was asked for since the key can be read no more; zero: nothing was, and an open key's floor is `unknown`.
   Timestamp at(BytesView key, Timestamp fresh = {}) const;
+  Timestamp of_all() const { return all_; }  // the lowest floor of any key
   void clear();
 
   /// at() of many keys, which mostly lie on the step of the one before. The cache must not change meanwhile.

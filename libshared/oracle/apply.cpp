@@ -86,6 +86,7 @@ void Machine::applied() {
 void Machine::settled(uint64_t cookie, const OracleReply& outcome) {
   if (const auto found = pending_.extract(cookie)) reply(found.mapped(), outcome);
   if (cookie == compaction_) compaction_ = 0;
+  if (cookie == clocks_note_) clocks_note_ = 0;
   if (cookie != extension_) return;
   extension_ = 0;
   clock_.raise(record_.mark);

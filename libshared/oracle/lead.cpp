@@ -25,6 +25,9 @@ void Machine::became_leader() {
   last_tick_ = leads_since_ = now;
   home_due_ = now + home_interval;  // whoever is elected while others start lets them
   clock_.start(record_.mark, now, host_.wall_millis());
+  clocks_note_ = 0;
+  read_clock_settings();
+  grants_.begin(is_clocks_noted_, record_.mark, now);
   // The last leader may have renewed any lease a moment ago.
   each_row<LeaseRow>(host_.state(), lease_rows,
                      [&](uint64_t id, const LeaseRow& row) { leases_.set(LeaseId{id}, milliseconds{row.ttl_ms}, now); });
@@ -75,6 +78,7 @@ void Machine::tick() {
   change_members();
   go_home();
   note_levels();
+  tend_clocks();
 }
 
 /// One change at a time (N1), and none before it is known who is wanted: what is on its way may keep a member that leaves.

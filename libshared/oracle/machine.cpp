@@ -34,7 +34,7 @@ Result<void> check_name(StoreId store, Incarnation incarnation, const std::strin
 }  // namespace
 
 Machine::Machine(replica::MachineHost& host, const Options& options)
-    : host_{host}, options_{options}, clock_{options.clock}, history_{options.history_age, options.history_bytes_max} {}
+    : host_{host}, options_{options}, clock_{options.clock}, grants_{options.regional}, history_{options.history_age, options.history_bytes_max} {}
 
 void Machine::loaded() {
   auto record = get_row<Record>(host_.state(), env::Table::range, record_key);
@@ -68,6 +68,7 @@ OracleReply Machine::status() const {
   status.commit = last_applied_.value;  // what is committed as far as this member can tell a client
   status.applied = last_applied_.value;
   status.revision = record_.revision;
+  status.clocks = clocks();
   for (const auto& member : members_) {
     status.members.push_back({member.id.value, member.address, member.store, state_of(member, host_.descriptor()), 0, member.locality});
   }
@@ -213,7 +214,10 @@ void Machine::serve(const Waiting& waiting) {
                  [&](const proto::TimestampRequest& want) { serve_timestamps(from, want); },
                  [&](const proto::MetaRangeRequest& asked) { reply(from, range(asked)); },
                  [&](const proto::LeaseKeepAliveRequest& keep) { reply(from, keep_alive(keep.lease)); },
-                 [&](const proto::StoreHeartbeatRequest& beat) { reply(from, heartbeat(beat)); },
+                 [&](const proto::StoreHeartbeatRequest& beat) {
+                   hear_clock(from, beat.clock);
+                   reply(from, heartbeat(beat));
+                 },
                  [&](const proto::WatchRequest& wanted) { watch(from, wanted); },
                  [&](const auto&) { DDB_ASSERT(false); },  // request() admits nothing else
              },
@@ -221,8 +225,13 @@ void Machine::serve(const Waiting& waiting) {
 }
 
 void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest& request) {
+  const bool is_regional = grants_.is_active();
+  if (is_regional) {
+    if (auto ready = prepare_timestamps(from, request); !ready) return reply(from, ready.error());
+  }
   if (const auto first = clock_.take(request.count, host_.now(), host_.wall_millis())) {
     drawn_ = true;
+    if (is_regional) return reply(from, proto::TimestampReply{*first, regional_time(request, *first)});
     return reply(from, proto::TimestampReply{*first});
   }
   if (beyond_mark_.size() >= options_.waiting_max) {
@@ -254,6 +263,7 @@ OracleReply Machine::orders_for(StoreId store) const {
     std::ranges::move(*entries, std::back_inserter(orders.entries));
   }
   if (is_awaited(store)) orders.entries.push_back({proto::awaited_key, {}, {}, {}, 0, {}});
+  if (grants_.shares_counters()) orders.entries.push_back({proto::regional_clocks_key, {}, {}, {}, 0, {}});
   orders.entries.push_back({.key = proto::level_key, .value = std::to_string(level()), .create_revision = {}, .mod_revision = {}, .version = 0, .lease = {}});
   return orders;
 }

@@ -1,11 +1,11 @@
 // The oracle's state machine: time (timestamps.hpp), metadata (metadata.hpp), leases, watches, who is who.
 //
-// Kept here: L1, L2, O1, A6, D5, N5, N6, Z1-Z3; etcd's semantics of revisions, leases, watches.
+// Kept here: L1, L2, O1, A6, D5, N5, N6, Z1-Z3, RC7; etcd's semantics of revisions, leases, watches.
 //
 //   answered by the leader under its lease, or once a quorum has confirmed it (ReadIndex):
 //                               timestamps, ranges, keep-alives, heartbeats, the start of a watch
 //   decided in the log:         transactions, leases granted and ended, registrations, members, the mark, compaction
-//   in the leader's memory:     timestamps below the mark, deadlines of leases, watches
+//   in the leader's memory:     timestamps below the mark, deadlines of leases, watches, grants to regional clocks
 //   answered by any member:     status
 //   not the leader:             OracleRedirect
 #pragma once
@@ -24,6 +24,7 @@
 #include "oracle/watch.hpp"
 #include "proto/held_ids.hpp"
 #include "proto/wire.hpp"
+#include "regional/grants.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::oracle {
@@ -44,6 +45,9 @@ struct Options {
   bool alone = false;                     // this process is all of the cluster
   /// Where a client is, as HOST:PORT, for people. Empty: nobody knows.
   std::function<std::string(replica::ConnectionId)> address_of{};
+  regional::GrantOptions regional{};
+  /// A leader tells each new state of regional clocks, and its reason. May be empty.
+  std::function<void(proto::ClocksState, const std::string&)> clocks_changed{};
 };
 
 /// D5: what a store's heartbeat is good for.
@@ -83,6 +87,7 @@ class Machine final : public replica::Machine {
   uint64_t cluster() const { return record_.cluster; }
   /// What a program has to know to go on with this state (proto::program_level). It never falls.
   uint32_t needed() const { return needed_; }
+  proto::ClocksStatus clocks() const;
 
  private:
   /// A request that needs no log, only the certainty that this is the leader.
@@ -135,6 +140,14 @@ class Machine final : public replica::Machine {
   void serve_level(replica::RequestToken from, const proto::LevelRequest& request);
   void note_needed();
 
+  // Regional clocks (clocks.cpp).
+  void read_clock_settings();
+  void tend_clocks();
+  void tell_clocks();
+  void hear_clock(replica::RequestToken from, const proto::ClockReport& report);
+  Result<void> prepare_timestamps(replica::RequestToken from, const proto::TimestampRequest& request);
+  proto::RegionalTime regional_time(const proto::TimestampRequest& request, Timestamp first);
+
   // Duties of a leader (lead.cpp).
   void extend_mark();
   void end_leases();
@@ -175,6 +188,12 @@ class Machine final : public replica::Machine {
 
   // Of the leader.
   Clock clock_;
+  regional::Grants grants_;
+  Revision clock_settings_at_;  // they were read
+  bool is_clocks_noted_ = false;
+  uint64_t clocks_note_ = 0;  // cookie of the change of that note on its way; zero: none
+  std::pair<proto::ClocksState, std::string> told_clocks_;
+  Instant clocks_due_{};      // silent ones are forgotten then
   Deadlines<LeaseId> leases_;
   Deadlines<StoreId> stores_;
   std::map<StoreId, uint32_t> told_level_;  // with their last lease

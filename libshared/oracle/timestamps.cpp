@@ -67,6 +67,16 @@ std::optional<Timestamp> Clock::take(uint32_t count, Instant now, uint64_t wall_
   return first;
 }
 
+Timestamp Clock::peek(Instant now, uint64_t wall_millis) {
+  advance(now, wall_millis);
+  return std::max(next_, Timestamp::of(to_millis(time_), 0));
+}
+
+void Clock::skip_to(Timestamp ts) {
+  next_ = std::max(next_, ts);
+  time_ = std::max(time_, to_time(ts));
+}
+
 bool Clock::low(Instant now, uint64_t wall_millis) {
   advance(now, wall_millis);
   return mark_ < Timestamp::of(to_millis(time_ + options_.window / 2), 0);

@@ -46,6 +46,13 @@ class Clock {
   /// The first of `count` (1 to timestamps_max) timestamps in a row; nullopt: they would pass the mark.
   std::optional<Timestamp> take(uint32_t count, Instant now, uint64_t wall_millis);
 
+  // For regional clocks.
+  /// The lowest timestamp that take() may give now.
+  Timestamp peek(Instant now, uint64_t wall_millis);
+  /// Time jumps to `ts`, unless it is there already (RC3, RC7).
+  void skip_to(Timestamp ts);
+  Timestamp mark() const { return mark_; }
+
   /// Less than half a window is left: time to make a higher mark durable, before anyone has to wait.
   bool low(Instant now, uint64_t wall_millis);
   /// The mark to make durable next; never below the last.

@@ -69,6 +69,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"cluster/last_range", ranges, cluster, left_out, vital, knows},
       MetaKey{"cluster/level", nothing, cluster, left_out, vital, harms},
       MetaKey{"cluster/oracles", nothing, cluster, left_out, vital, knows},
+      MetaKey{"cluster/regional_clocks", nothing, cluster, left_out, vital, harms},
       MetaKey{"cluster/told/", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/allowed", nothing, cluster, left_out, little, knows},
       MetaKey{"collect/dropped/", nothing, database, left_out, little, knows},

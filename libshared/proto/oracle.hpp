@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -9,24 +10,29 @@
 #include "base/field_list.hpp"
 #include "base/result.hpp"
 #include "env/meta.hpp"
+#include "proto/clocks.hpp"
 #include "proto/level.hpp"
 
 namespace ddb::proto {
 
-/// `count` timestamps (1 to 65 536).
+/// `count` timestamps (1 to 65 536; to 32 768 with regional clocks).
 struct TimestampRequest {
   uint32_t count = 1;
+  std::optional<ClockReport> clock{};  // asks for a grant (RC1)
 
   bool operator==(const TimestampRequest&) const = default;
-  static constexpr auto fields() { return FieldList<&TimestampRequest::count>{}; }
+  static constexpr bool omits_defaults = true;
+  static constexpr auto fields() { return FieldList<&TimestampRequest::count, &TimestampRequest::clock>{}; }
 };
 
 /// first, first + 1, ... first + count - 1: above all given before, and given to nobody else.
 struct TimestampReply {
   Timestamp first;
+  std::optional<RegionalTime> regional{};
 
   bool operator==(const TimestampReply&) const = default;
-  static constexpr auto fields() { return FieldList<&TimestampReply::first>{}; }
+  static constexpr bool omits_defaults = true;
+  static constexpr auto fields() { return FieldList<&TimestampReply::first, &TimestampReply::regional>{}; }
 };
 
 struct MetaRangeRequest {
@@ -139,10 +145,12 @@ struct StoreHeartbeatRequest {
   StoreId store;
   Incarnation incarnation;
   uint32_t level = 0;  // as RegisterStoreRequest's
+  ClockReport clock{};
 
   bool operator==(const StoreHeartbeatRequest&) const = default;
   static constexpr auto fields() {
-    return FieldList<&StoreHeartbeatRequest::store, &StoreHeartbeatRequest::incarnation, &StoreHeartbeatRequest::level>{};
+    return FieldList<&StoreHeartbeatRequest::store, &StoreHeartbeatRequest::incarnation, &StoreHeartbeatRequest::level,
+                     &StoreHeartbeatRequest::clock>{};
   }
 };
 
@@ -246,13 +254,14 @@ struct OracleStatusReply {
   StoreId store{};                  // of one that waits to be added, else zero
   std::string version{};            // of its program; empty: an earlier release
   uint64_t wall_millis = 0;         // Unix time by its machine's clock; zero: the same
+  ClocksStatus clocks{};
 
   bool operator==(const OracleStatusReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&OracleStatusReply::cluster, &OracleStatusReply::self, &OracleStatusReply::leader, &OracleStatusReply::term,
                      &OracleStatusReply::commit, &OracleStatusReply::applied, &OracleStatusReply::revision,
                      &OracleStatusReply::members, &OracleStatusReply::stores, &OracleStatusReply::store,
-                     &OracleStatusReply::version, &OracleStatusReply::wall_millis>{};
+                     &OracleStatusReply::version, &OracleStatusReply::wall_millis, &OracleStatusReply::clocks>{};
   }
 };
 

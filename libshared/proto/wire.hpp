@@ -235,7 +235,8 @@ struct RestRound {
 ///    leaders hand over their row locks (K12)
 /// 5: tentative versions (T1)
 /// 6: spans that select one member of a table group
-constexpr uint32_t program_level = 6;
+/// 7: regional clocks
+constexpr uint32_t program_level = 7;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.
 enum class Space : uint8_t {

@@ -157,6 +157,7 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
 // Every replica
 
 void DataMachine::loaded() {
+  clock_ = &host_.regional_clock();
   state_.load(host_.state(), host_.descriptor().id);
   growth_ = {};
 }
@@ -336,7 +337,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body) {
 /// R1: no timestamp that the oracle may yet give. L2: no write before this term's floor.
 void DataMachine::admit(TaskId id, Task& task) {
   heard_lately_ = true;
-  if (is_known(task)) return latch(id, task);
+  if (is_known(task) || hears_from_store(task)) return latch(id, task);
   timestamps_.joined.push_back(id);
   if (timestamps_.cookie == 0) ask_timestamp();
 }
@@ -364,10 +365,10 @@ void DataMachine::want_timestamp(TaskId cookie) {
 }
 
 void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
-  heard_ = std::max(heard_, ts);
+  heard_ = std::max({heard_, ts, clock_->ceiling()});
   if (const auto question = questions_.extract(cookie)) floor_.settle(question.mapped(), ts);
   if (!floor_known_) {
-    begin_term(ts);
+    begin_term(first_floor(ts));
     begin_ahead(ts);
   }
   if (cookie == timestamps_.cookie) {
@@ -377,7 +378,9 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
   admit_known(std::exchange(timestamps_.joined, {}), false);
   if (!timestamps_.joined.empty() && timestamps_.cookie == 0) ask_timestamp();
   if (const auto task = tasks_.find(cookie); task != tasks_.end()) {
-    task->second.fresh = ts;
+    const bool merges = std::holds_alternative<proto::MergeRequest>(task->second.request.body);
+    task->second.fresh = merges && DDB_KEEPS("RC2.merge") ? std::max(ts, clock_->ceiling()) : ts;
+    used_ = std::max(used_, ts);
     if (std::holds_alternative<proto::ReadRequest>(task->second.request.body)) {
       move_read(cookie, task->second, ts);
     } else {
@@ -414,6 +417,7 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
 }
 
 void DataMachine::latch(TaskId id, Task& task) {
+  if (clock_->is_on()) used_ = std::max(used_, replica::highest_timestamp(task.request.body));
   if (awaits_rows(id, task)) return;
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
@@ -521,6 +525,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
+      if (!floor_known_ && is_news(read->read_ts)) return timestamps_.joined.push_back(id);
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.moved_from) tell_move(task, *read);
@@ -534,7 +539,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return answer(id, task, std::move(*reply));
   }
   if (DDB_KEEPS("P8.lease")) task.confirmed = false;  // what comes next takes its time
-  if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : want_timestamp(id);
+  if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : want_fresh(id);
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = makes_room(task.request.body) ? host_.no_room_to_delete() : host_.no_room()) return refuse_full(id, task, *std::move(full));
@@ -707,7 +712,7 @@ void DataMachine::answer(TaskId id, Task& task, proto::RangeReply reply) {
 
 void DataMachine::finish(TaskId id, const proto::RangeReply& what) {
   const auto task = tasks_.find(id);
-  reply(task->second.from, what);
+  clock_->is_on() ? reply_when_past(task->second, what) : reply(task->second.from, what);
   unlatch(id, task->second);
   task_bytes_ -= task->second.bytes;
   const auto over = tasks_.extract(task);

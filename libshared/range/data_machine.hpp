@@ -17,6 +17,8 @@
 //   latched  nothing that it must see is on its way (R1)
 //   leased   this replica leads for certain: by lease, or else by asking a quorum once for all who wait (L1)
 //
+// With regional clocks, an answer then waits until what it tells of is past (RC4, data_machine_clock.cpp).
+//
 // None of this is for what is closed: that any replica can answer at once (F13, data_machine_past.cpp).
 //
 // Losing leadership fails everyone, with a redirect: in doubt for those who had proposed.
@@ -95,6 +97,8 @@ class DataMachine : public replica::Machine {
   void look_ahead(Timestamp fresh, bool leased) override;
   void told(ReplicaId from, const proto::PeerBody& body) override;
   std::optional<proto::PeerBody> bequest(Heir heir) override;
+  Timestamp highest_used() const override;
+  void split_above(Timestamp used) override { split_above_ = used; }
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
   /// Nobody renews promises while it rests, or erases what was aborted.
@@ -192,6 +196,14 @@ class DataMachine : public replica::Machine {
   Timestamp highest_possible(Timestamp heard) const;
   void ask_timestamp();
   void want_timestamp(TaskId cookie);
+  void want_fresh(TaskId id);
+  Timestamp first_floor(Timestamp fresh);
+  bool hears_from_store(const Task& task);
+  bool is_news(Timestamp version) const;
+  bool is_all_past() const;
+  Timestamp newest_told(const Task& task, const proto::RangeReply& reply);
+  Timestamp newest_read(const Task& task, const proto::ReadReply& reply);
+  void reply_when_past(const Task& task, const proto::RangeReply& what);
   void admit_known(const std::vector<TaskId>& waiting, bool asked);
   bool awaits_rows(TaskId id, Task& task);
   void pass_rows(RowLocks::Changes changes, bool committed = false);
@@ -257,6 +269,7 @@ class DataMachine : public replica::Machine {
 
   replica::MachineHost& host_;
   const DataOptions options_;
+  const regional::Clock* clock_ = nullptr;  // the host's, from loaded() on
   DataState state_;
   Growth growth_;
   HeldReadLease held_;
@@ -290,6 +303,8 @@ class DataMachine : public replica::Machine {
   bool floor_known_ = false;  // L2
   Timestamp last_commit_;     // the highest timestamp of those that this leader has applied (K6)
   Timestamp heard_;           // the highest timestamp from the oracle
+  Timestamp used_;            // RC6: the highest timestamp of any request, while regional clocks are on
+  Timestamp split_above_;     // RC10; zero: it is not known
   bool heard_lately_ = false; // somebody needed it since the last tick
   Round timestamps_;
   std::map<TaskId, uint64_t> questions_;  // to the oracle, by cookie: their numbers as floor_ has them

@@ -100,6 +100,7 @@ bool DataMachine::is_calm() const {
   if (record().ahead_ms == 0 || !floor_known_ || host_.level() < level_of_promises) return false;
   if (record().frozen || unsound() || !host_.config_settled() || host_.last() != host_.reached()) return false;
   if (record().may_have_locks()) return false;  // whoever meets one is sent to the leader
+  if (!is_all_past()) return false;
   const bool changes = std::ranges::any_of(tasks_, [](const auto& one) { return may_change(one.second.request.body); });
   return !(changes && DDB_KEEPS("E2.calm")) && host_.now() - changed_ >= options_.calm_before_promise;
 }

@@ -161,7 +161,7 @@ void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
   for (const TaskId id : changes.granted) {
     Task& task = tasks_.at(id);
     task.has_rows = true;
-    if (!committed || task.moved_from) want_timestamp(id);
+    if (!committed || task.moved_from) want_fresh(id);
     else if (!catches_up(id, task)) latch(id, task);
   }
   for (const TaskId id : changes.told) {

@@ -105,7 +105,7 @@ void ClosedTsSideTransport::tick(Instant now) {
   if (std::exchange(asking_, true)) return;
   timestamps_.want([this](Timestamp fresh) {
     asking_ = false;
-    heard_ = std::max(heard_, fresh);
+    heard_ = std::max(heard_, timestamps_.past_part(fresh));
   });
 }
 

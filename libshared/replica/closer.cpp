@@ -36,7 +36,8 @@ void Closer::close(Timestamp fresh) {
   asking_ = false;
   const uint64_t lag = Timestamp::of(static_cast<uint64_t>(lag_ / std::chrono::milliseconds{1}), 0).value;
   if (fresh.value <= lag) return;
-  for (const RangeId range : quiescence_.awake()) replicas_.find(range)->close(Timestamp{fresh.value - lag}, fresh);
+  const Timestamp closed = timestamps_.past_part(Timestamp{fresh.value - lag});
+  for (const RangeId range : quiescence_.awake()) replicas_.find(range)->close(closed, fresh);
 }
 
 }  // namespace ddb::replica

@@ -17,6 +17,7 @@
 #include "proto/range.hpp"
 #include "proto/raft.hpp"
 #include "proto/wire.hpp"
+#include "regional/clock.hpp"
 #include "replica/load.hpp"
 
 namespace ddb::replica {
@@ -139,6 +140,16 @@ class MachineHost {
   /// Retried until it comes or leadership is lost (then nothing comes). Of no use to the oracle itself.
   virtual void want_timestamp(uint64_t cookie) = 0;
 
+  /// The store's regional clock; it outlives the machine.
+  virtual const regional::Clock& regional_clock() const {
+    static const regional::Clock off;
+    return off;
+  }
+  /// RC6: as want_timestamp, but above `above`, and from the regional clock if that has a grant.
+  virtual void want_timestamp_above(uint64_t cookie, Timestamp /*above*/) { want_timestamp(cookie); }
+  /// RC4: as reply, once `ts` is past.
+  virtual void reply_when_past(RequestToken to, Bytes body, Timestamp /*ts*/) { reply(to, std::move(body)); }
+
   /// From within Machine::apply, once per split (S1): as soon as what it wrote is visible, descriptor() is `left`, and
   /// a replica of `right` lives beside this one. May be repeated after a crash (A4). Of no use to the oracle.
   virtual void split(const proto::RangeDescriptor& /*left*/, const proto::RangeDescriptor& /*right*/) { DDB_ASSERT(false); }
@@ -192,6 +203,10 @@ class Machine {
   enum class Heir : uint8_t { successor, right_half, left_neighbour };
   /// K12: what the heir is to be told. Nullopt: nothing.
   virtual std::optional<proto::PeerBody> bequest(Heir) { return std::nullopt; }
+  /// RC10, of a leader: at or above every timestamp that was used for its keys; zero: it does not know.
+  virtual Timestamp highest_used() const { return {}; }
+  /// RC10: this range was just split from one whose leader is on this store, and has that highest_used().
+  virtual void split_above(Timestamp /*used*/) {}
   virtual void tell(proto::RangeFigures&) const {}
   /// What the programs of all replicas have to know, of proto::program_level.
   virtual uint32_t level_wanted() const { return 0; }

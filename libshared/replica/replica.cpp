@@ -197,6 +197,11 @@ void Replica::reply(RequestToken to, Bytes body) {
   context_.reply(to, std::move(body));
 }
 
+void Replica::reply_when_past(RequestToken to, Bytes body, Timestamp ts) {
+  load_.answered(body.size(), context_.now());
+  context_.reply_when_past(to, std::move(body), ts);
+}
+
 void Replica::closed(ConnectionId connection) { machine_->connection_closed(connection); }
 
 void Replica::tick() {

@@ -47,6 +47,10 @@ class ReplicaContext {
   virtual void reply(RequestToken to, Bytes body) = 0;
   /// Replica::timestamp(leadership, cookie, ts) when it comes, if the replica still lives.
   virtual void want_timestamp(Replica& replica, uint64_t leadership, uint64_t cookie) = 0;
+  // As MachineHost.
+  virtual const regional::Clock& regional_clock() const = 0;
+  virtual void want_timestamp_above(Replica& replica, uint64_t leadership, uint64_t cookie, Timestamp above) = 0;
+  virtual void reply_when_past(RequestToken to, Bytes body, Timestamp ts) = 0;
   virtual bool has_trace(RangeId range) const = 0;
   virtual void orphaned(proto::Locked locked) = 0;
   virtual const proto::RangeDescriptor* holder_of(BytesView key) const = 0;
@@ -118,6 +122,8 @@ class Replica final : public MachineHost {
   void close(Timestamp ts, Timestamp fresh);
   void told(ReplicaId from, const proto::PeerBody& body) { machine_->told(from, body); }
   std::optional<proto::PeerBody> bequest(Machine::Heir heir) { return machine_->bequest(heir); }
+  /// RC10: this is the right half of `left`, just split.
+  void split_from(const Replica& left) { machine_->split_above(left.machine_->highest_used()); }
   std::optional<Timestamp> closed() const override;
   /// Where it is now, that much is closed: it has it from its left half (F9), or was told while it rested (F12).
   void know_closed(Timestamp ts) { closed_.hear({ts, {}}, raft_.applied_index()); }
@@ -259,6 +265,11 @@ class Replica final : public MachineHost {
   Result<void> hand_over(ReplicaId to) override;
   void confirm(uint64_t cookie) override;
   void want_timestamp(uint64_t cookie) override;
+  const regional::Clock& regional_clock() const override { return context_.regional_clock(); }
+  void want_timestamp_above(uint64_t cookie, Timestamp above) override {
+    context_.want_timestamp_above(*this, leadership_, cookie, above);
+  }
+  void reply_when_past(RequestToken to, Bytes body, Timestamp ts) override;
   Load* load() override { return &load_; }
   void reply(RequestToken to, Bytes body) override;
 

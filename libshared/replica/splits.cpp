@@ -51,6 +51,7 @@ void Splits::create_right_half(Replica& left, const proto::RangeDescriptor& righ
   replicas_.find(right.id)->know_closed(left.closed_at_split());  // F9
   if (auto bequest = left.leads() ? left.bequest(Machine::Heir::right_half) : std::nullopt)
     replicas_.find(right.id)->told({}, *bequest);
+  if (left.leads()) replicas_.find(right.id)->split_from(left);
   // S3. Its floor is a fresh timestamp, as every leader's is (L2): that is at or above the left's.
   if (left.leads() && DDB_KEEPS("S3")) replicas_.find(right.id)->raft().campaign(turn_.now);
 }

@@ -59,6 +59,10 @@ Error never_split_off(RangeId range) {
                {}};
 }
 
+bool mentions_regional_clocks(const env::MetaRange& orders) {
+  return std::ranges::find(orders.entries, proto::regional_clocks_key, &env::MetaEntry::key) != orders.entries.end();
+}
+
 /// Only a leader says these.
 bool is_of_leader(const proto::PeerBody& body) {
   if (const auto* raft = std::get_if<proto::RaftMessage>(&body)) {
@@ -96,7 +100,14 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
                  [this](const Replica& replica) { forget(replica); }},
       splits_{turn_, replicas_, lifecycle_, identity.store, [this](Replica& replica) { log_commit(replica); }},
       merges_{turn_, replicas_, lifecycle_, state, clearings_, splits_, [this](Replica& replica) { log_commit(replica); }},
-      lease_{turn_, identity, calls_, [this](const env::MetaRange& orders) { loss_.apply_orders(orders); }},
+      timestamps_{calls_, {options.wall_clock, options.seed | 1, identity.node}},
+      lease_{turn_, identity, calls_,
+             [this](const env::MetaRange& orders) {
+               loss_.apply_orders(orders);
+               // A store that leads nothing asks for no timestamps, and its clock would not be compared with the oracle's (RC8).
+               if (mentions_regional_clocks(orders) && !timestamps_.clock().is_watched()) timestamps_.want([](Timestamp) {});
+             },
+             &timestamps_.clock()},
       founder_{calls_, [this](const proto::RangeDescriptor& range) { create(range); }},
       collection_{calls_, timestamps_, options.collect_age,
                   [this] { return std::ranges::any_of(replicas_, [](const auto& at) { return at.second->wants_threshold(); }); }},
@@ -202,7 +213,7 @@ Instant Store::next_tick() const {
   Instant due = quiescence_.due();
   if (busy()) due = std::min(due, turn_.now + busy_tick);
   if (space_ != Space::ample) due = std::min(due, make_way_due_);
-  if (options_.has_oracle) due = std::min({due, lease_.due(), rest_rounds_.due(), collection_.due(), checker_.due(), cutter_.due()});
+  if (options_.has_oracle) due = std::min({due, lease_.due(), rest_rounds_.due(), collection_.due(), checker_.due(), cutter_.due(), timestamps_.renewal_due()});
   return std::min(due, std::max(turn_.now + busy_tick, disk_.due()));
 }
 
@@ -396,6 +407,7 @@ void Store::closed(ConnectionId connection, Instant now) {
 
 void Store::oracle_answer(uint64_t token, Result<proto::OracleReply> reply, Instant now) {
   turn_.now = now;
+  timestamps_.set_time(now);
   calls_.answer(token, std::move(reply));
   timestamps_.pump(now);
 }
@@ -437,11 +449,21 @@ void Store::scanned(uint64_t id, Result<RowSum> sum, Instant now) {
 // --- What replicas ask of their store ---
 
 void Store::want_timestamp(Replica& replica, uint64_t leadership, uint64_t cookie) {
-  timestamps_.want([this, range = replica.range(), id = replica.id(), leadership, cookie](Timestamp ts) {
+  timestamps_.want(timestamp_for(replica, leadership, cookie));
+}
+
+void Store::want_timestamp_above(Replica& replica, uint64_t leadership, uint64_t cookie, Timestamp above) {
+  timestamps_.want_above(above, timestamp_for(replica, leadership, cookie));
+}
+
+void Store::reply_when_past(RequestToken to, Bytes body, Timestamp ts) { commit_wait_.hold(ts, {to, std::move(body)}); }
+
+TimestampQueue::Done Store::timestamp_for(const Replica& replica, uint64_t leadership, uint64_t cookie) {
+  return [this, range = replica.range(), id = replica.id(), leadership, cookie](Timestamp ts) {
     Replica* waiter = replicas_.find(range);
     if (waiter != nullptr && waiter->id() == id) waiter->timestamp(leadership, cookie, ts);
     replicas_.touch(range);
-  });
+  };
 }
 
 const proto::RangeDescriptor* Store::holder_of(BytesView key) const {
@@ -471,12 +493,21 @@ void Store::settle(Instant now) {
   timestamps_.pump(now);
   bulk_rows_.step();
   while (Replica* replica = replicas_.next_touched()) look_at(*replica);
+  if (timestamps_.wants_regional() || !commit_wait_.empty()) follow_clock();
   release_deferred();
   // A5. Whoever is still being put in place by a snapshot has yet to apply the log that follows it, splits included.
   if (const auto missing = splits_.any_expected(); missing && !bulk_rows_.any_installing())
     turn_.failed = never_split_off(*missing);
   outbox_.release();
   timestamps_.pump(now);
+}
+
+/// RC4, RC6.
+void Store::follow_clock() {
+  while (timestamps_.give_regional(turn_.now)) {
+    while (Replica* replica = replicas_.next_touched()) look_at(*replica);
+  }
+  commit_wait_.release(turn_.now, replies_);
 }
 
 /// B5: deferred entries go with a batch that is written anyway, or at once if none is likely to come.

@@ -17,6 +17,7 @@
 #include "replica/checker.hpp"
 #include "replica/closer.hpp"
 #include "replica/collection.hpp"
+#include "replica/commit_wait.hpp"
 #include "replica/split_key_finder.hpp"
 #include "replica/disk_watch.hpp"
 #include "replica/figures.hpp"
@@ -50,15 +51,10 @@ struct StoreOptions {
   Duration check_interval = std::chrono::hours{24};  // H1: of each range, unless the metadata say otherwise
   Duration load_step = Load::step_length;            // of what is measured (U1)
   Duration quiet_patience = std::chrono::hours{1};   // C4: a quiesced replica asks so often whether it is still one
+  regional::Source wall_clock{};                     // RC5
 };
 
 using proto::Space;
-
-/// Answer to a client: `body` as in proto::ClientReply.
-struct StoreReply {
-  RequestToken to;
-  Bytes body;
-};
 
 struct StoreOutputs {
   std::vector<proto::PeerBatch> messages;  // at most one per peer store
@@ -117,6 +113,11 @@ class Store final : private ReplicaContext, private SnapshotHost {
   bool next_batch_pending() const { return outbox_.has_records(); }
   /// When tick() has something to do; later inputs may bring it forward.
   Instant next_tick() const;
+  /// When settle() has something to do, even without input: a timestamp or a reply waits for the regional clock (RC4, RC6).
+  Instant next_settle() const {
+    if (commit_wait_.empty() && !timestamps_.wants_regional()) return Instant::max();
+    return std::min(commit_wait_.due(turn_.now), timestamps_.regional_due());
+  }
   /// A batch without records, for a log that has gone idle: it covers the last one (W2).
   proto::LogBatch cover_batch(Instant now);
 
@@ -139,6 +140,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   const Replicas& replicas() const { return replicas_; }
   const PeerWatch& peers() const { return quiescence_.peers(); }
   bool has_lease() const { return store_lease_valid(); }
+  const regional::Clock& regional_clock() const override { return timestamps_.clock(); }
+  uint64_t commit_waits() const { return commit_wait_.count(); }
 
   /// A11, for a store that runs only as long as its client: a last look at what may be collected.
   void collect_last() { collection_.look_last(); }
@@ -176,6 +179,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void cleared(const env::KeySpan& span) override { collection_.cleared(span); }
   void reply(RequestToken to, Bytes body) override { replies_.push_back({to, std::move(body)}); }
   void want_timestamp(Replica& replica, uint64_t leadership, uint64_t cookie) override;
+  void want_timestamp_above(Replica& replica, uint64_t leadership, uint64_t cookie, Timestamp above) override;
+  void reply_when_past(RequestToken to, Bytes body, Timestamp ts) override;
   bool has_trace(RangeId range) const override { return splits_.expects(range) || lifecycle_.has_trace(range); }
   void orphaned(proto::Locked locked) override { orphans_.push_back(std::move(locked)); }
   const proto::RangeDescriptor* holder_of(BytesView key) const override;
@@ -195,6 +200,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void copy_failed(const Replica& replica, ReplicaId to, const Error& error) override { checker_.copy_failed(replica, to, error); }
 
   bool is_here(StoreId store) const { return store == identity_.store; }
+  TimestampQueue::Done timestamp_for(const Replica& replica, uint64_t leadership, uint64_t cookie);
+  void follow_clock();
   void tell_space(bool full);
   void make_way();
   bool has_room(const proto::AppendEntries& append);
@@ -250,7 +257,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
 
   // What the oracle is asked, and told.
   OracleCalls calls_;
-  TimestampQueue timestamps_{calls_};
+  TimestampQueue timestamps_;
+  CommitWait commit_wait_{timestamps_.clock()};
   StoreLease lease_;
   Founder founder_;
   Reporter reporter_{calls_};

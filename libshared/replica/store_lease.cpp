@@ -26,7 +26,8 @@ std::optional<uint32_t> level_in(const env::MetaRange& orders) {
 void StoreLease::tick() {
   if (asking_ || turn_.now < next_) return;
   asking_ = true;
-  calls_.call(proto::StoreHeartbeatRequest{self_.store, self_.incarnation, self_.knows},
+  const auto report = clock_ != nullptr ? clock_->report(turn_.now) : proto::ClockReport{};
+  calls_.call(proto::StoreHeartbeatRequest{self_.store, self_.incarnation, self_.knows, report},
               [this, sent = turn_.now](const Result<proto::OracleReply>& reply) { answered(sent, reply); });
 }
 
@@ -35,6 +36,7 @@ void StoreLease::answered(Instant sent, const Result<proto::OracleReply>& reply)
   next_ = turn_.now + (reply ? heartbeat_interval : heartbeat_retry);
   const auto* orders = reply ? std::get_if<env::MetaRange>(&*reply) : nullptr;
   if (reply) level_ = orders == nullptr ? std::nullopt : level_in(*orders);
+  if (reply && clock_ != nullptr) clock_->note_round_trip(turn_.now - sent);
   if (orders != nullptr) orders_(*orders);
   if (!reply && reply.error().detail == proto::written_off_prefix) turn_.failed = reply.error();
   // N6: there is no lease before the oracle has heard what is held here.

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 
+#include "regional/clock.hpp"
 #include "replica/oracle_calls.hpp"
 #include "replica/outbox.hpp"
 #include "replica/store_turn.hpp"
@@ -16,8 +17,9 @@ class StoreLease {
   /// What comes with the lease, and is to be known before it is relied on: `written_off` and `go_alone` entries.
   using Orders = std::function<void(const env::MetaRange&)>;
 
-  StoreLease(StoreTurn& turn, const StoreIdentity& self, OracleCalls& calls, Orders orders)
-      : turn_{turn}, self_{self}, calls_{calls}, orders_{std::move(orders)} {}
+  /// Heartbeats carry the report of `clock`, if there is one.
+  StoreLease(StoreTurn& turn, const StoreIdentity& self, OracleCalls& calls, Orders orders, regional::Clock* clock = nullptr)
+      : turn_{turn}, self_{self}, calls_{calls}, orders_{std::move(orders)}, clock_{clock} {}
 
   void tick();
   /// Counted from when the request for it was sent, less what clocks may drift apart meanwhile.
@@ -34,6 +36,7 @@ class StoreLease {
   const StoreIdentity self_;
   OracleCalls& calls_;
   const Orders orders_;
+  regional::Clock* const clock_;
   Instant until_{};
   Instant next_{};
   std::optional<uint32_t> level_;

@@ -37,6 +37,7 @@ void EventLog::finish(const replica::Store& core, Instant now) {
 
 void EventLog::compare(const replica::Store& core, Instant now) {
   for (auto& [store, peer] : peers_) compare_peer(core.peers(), store, peer, now);  // first: a loss is the cause of elections
+  compare_clock(core.regional_clock(), now);
   ++looks_;
   for (const auto& [id, replica] : core.replicas()) {
     if (!replica->initialised()) continue;
@@ -116,6 +117,20 @@ void EventLog::compare_lease(bool held, Instant now) {
     tell(true, "event=lease_lost reason=\"no oracle has renewed it\"");
   }
   had_lease_ = held;
+}
+
+/// The oracle's log tells why nobody has a grant.
+void EventLog::compare_clock(const regional::Clock& clock, Instant now) {
+  std::string obstacle = clock.obstacle(now);
+  const bool uses = clock.is_watched() && obstacle.empty();
+  if (uses && !used_clock_) tell(false, "event=clock_used");
+  if (!obstacle.empty() && obstacle != clock_obstacle_) {
+    const proto::ClockReport report = clock.report(now);
+    const bool is_own_trouble = report.is_contradicted || !regional::is_usable(report);
+    if (is_own_trouble || used_clock_) tell(is_own_trouble, "event=clock_unused reason=\"" + obstacle + "\"");
+  }
+  used_clock_ = uses;
+  clock_obstacle_ = std::move(obstacle);
 }
 
 void EventLog::compare_disk(Instant now) {

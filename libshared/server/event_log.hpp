@@ -72,6 +72,7 @@ class EventLog {
   void compare_leader(const replica::Replica& replica, Range& range, Instant now);
   void compare_peer(const replica::PeerWatch& watch, StoreId store, Peer& peer, Instant now);
   void compare_lease(bool held, Instant now);
+  void compare_clock(const regional::Clock& clock, Instant now);
   void compare_disk(Instant now);
   void slow_write(Duration took, Instant now);
   void gather(Change change, RangeId range, Instant now);
@@ -88,6 +89,8 @@ class EventLog {
   std::map<Change, std::set<RangeId>> gathered_;
   Instant gathered_since_{};
   bool had_lease_ = false;
+  std::string clock_obstacle_;  // the last one told
+  bool used_clock_ = false;
   std::optional<Instant> lease_lost_;
   std::optional<Instant> writing_since_;
   std::optional<SlowWrites> slow_;

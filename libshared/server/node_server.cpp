@@ -13,6 +13,7 @@
 #include "net/advertise.hpp"
 #include "net/entropy.hpp"
 #include "net/in_process.hpp"
+#include "net/wall_clock.hpp"
 #include "proto/collect.hpp"
 #include "proto/mapped_nodes.hpp"
 #include "proto/meta_keys.hpp"
@@ -36,9 +37,6 @@ namespace ddb::server {
 
 namespace {
 
-/// A timestamp that far above what this node knows to be given out is taken on trust (R1): one that lies only
-/// makes its own range wait that long.
-constexpr std::chrono::milliseconds timestamp_slack{5'000};
 constexpr Duration oracle_attempt_timeout = std::chrono::milliseconds{500};
 constexpr Duration core_call_timeout = std::chrono::seconds{5};
 constexpr Duration room_poll = std::chrono::milliseconds{10};
@@ -346,12 +344,13 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   self_.cluster = cluster;
   StoreHostOptions options;
   options.core.seed = net::entropy();
+  options.core.wall_clock = net::open_wall_clock(loop_);
   options.knows = known_level();
   const auto needs = std::make_shared<uint32_t>(0);
   options.needs = [needs] { return *needs; };
   range::DataOptions data;
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
-  data.timestamp_slack = timestamp_slack;
+  data.timestamp_slack = regional::timestamp_slack;
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
   lmdb::Engine& engine = *store_;
   if (events_.story) history_ = std::make_unique<EventHistory>(options_.directory, wall_clock_millis);

@@ -5,6 +5,7 @@
 #include "codec/archive.hpp"
 #include "net/advertise.hpp"
 #include "net/entropy.hpp"
+#include "net/wall_clock.hpp"
 #include "proto/admin.hpp"
 #include "replica/record.hpp"
 #include "replica/sealed.hpp"
@@ -161,6 +162,12 @@ Result<void> OracleHost::start_store() {
     history_ = std::make_unique<EventHistory>(directory_, wall_clock_millis);
     told = history_->recording(told);
   }
+  options_.machine.regional.source = net::open_wall_clock(loop_);
+  (void)regional::read(options_.machine.regional.source);  // the first reading asks chronyd
+  options_.machine.clocks_changed = [story = told.story](proto::ClocksState state, const std::string& reason) {
+    const std::string why = reason.empty() ? "" : " reason=\"" + reason + "\"";
+    if (story) story(!reason.empty(), std::string{"event=regional_clocks state=\""} + regional::name_of(state) + "\"" + why);
+  };
   auto host = StoreHost::start(loop_, std::move(store_), directory_, options_.store,
                                [this](replica::MachineHost& machine_host) {
                                  auto machine = std::make_unique<oracle::Machine>(machine_host, options_.machine);

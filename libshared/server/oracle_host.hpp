@@ -53,6 +53,7 @@ class OracleHost {
   const lmdb::Identity& identity() const;
   net::Identity& net_identity() { return net_identity_; }
   Incoming& incoming() { return *incoming_; }
+  proto::ClocksStatus clocks() const { return replica() == nullptr ? proto::ClocksStatus{} : machine_->clocks(); }
   const StoreHost* store_host() const { return host_.get(); }  // nullptr: it has not started
 
   /// Takes part in the founding, or goes on from where it is.

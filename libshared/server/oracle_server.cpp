@@ -85,6 +85,7 @@ Result<void> OracleServer::serve_metrics() {
   if (options_.metrics.listen.host.empty()) return {};
   const auto figures = [this, &requests = host_->incoming().time_requests()](net::Exposition& out) {
     requests.add_to(out);
+    facts_.clocks = host_->clocks();
     add_oracle_metrics(out, host_->store_host(), options_.directory, facts_);
   };
   auto server = net::MetricsServer::open(

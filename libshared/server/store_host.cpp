@@ -223,6 +223,8 @@ void StoreHost::turn() {
   if (event_log_) event_log_->look(*core_, now);
   maybe_flush(now);
   maybe_stop(now);
+  if (const Instant due = core_->next_settle(); due != Instant::max())
+    clock_timer_.after(std::max(due, now) - now, [this] { turn_soon(); });
   arm_tick(now);
   tell_work(now);
 }

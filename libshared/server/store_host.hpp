@@ -114,6 +114,7 @@ class StoreHost {
   std::unique_ptr<replica::Store> core_;
   std::optional<EventLog> event_log_;  // if somebody reads it
   net::Timer tick_timer_;
+  net::Timer clock_timer_{loop_};  // finer than ticks (RC4)
   BatchNumber synced_;
   Instant write_began_{};
   net::Histogram sync_times_;

@@ -5,6 +5,8 @@
 #include <functional>
 #include <vector>
 
+#include "client/clock_metrics.hpp"
+#include "regional/grants.hpp"
 #include "server/store_host.hpp"
 
 namespace ddb::server {
@@ -72,6 +74,8 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   out.gauge("ddb_stored_bytes", "Keys and values of all replicas, with old versions.", total(all, &ReplicaStatus::bytes));
   out.gauge("ddb_stored_rows", "Live rows and index entries of all replicas.", total(all, &ReplicaStatus::rows));
   add_busiest(out, std::move(status.replicas));
+  client::add_clock_metrics(out, host->core().regional_clock(), net::Loop::now());
+  out.counter("ddb_clock_waits_total", "Answers that waited until their timestamp was past.", host->core().commit_waits());
 }
 
 void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts) {
@@ -87,6 +91,9 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
     for (const proto::StoreStatus& one : facts.status->stores)
       out.sample({{"node", std::to_string(one.node.value)}, {"address", one.address}}, one.lease_ms > 0 ? 1 : 0);
   }
+  client::add_clock_error(out, facts.clocks.error_us);
+  out.family(MetricType::gauge, "ddb_regional_clocks", "1 for the present state of regional clocks; only from the leader.");
+  if (is_leader(own)) out.sample({{"state", regional::name_of(facts.clocks.state)}}, 1);
   out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds",
              "The moment that the last backup saved; 0 if there was none.");
   if (facts.backup_at) out.sample({}, *facts.backup_at);

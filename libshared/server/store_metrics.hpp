@@ -19,6 +19,7 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
 struct OracleFacts {
   std::optional<proto::OracleStatusReply> status;
   std::optional<uint64_t> backup_at;  // Unix seconds; zero: there was none
+  proto::ClocksStatus clocks{};       // of this member
 };
 void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts);
 

@@ -1,4 +1,5 @@
 // BEGIN, COMMIT, savepoints, and the time that a transaction reads at.
+#include "regional/reading.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session_impl.hpp"
 
@@ -147,10 +148,15 @@ SqlResult<env::Past> Session::Impl::time_of(const std::string& when) {
     const auto at = resolve_as_of(executor.connection(), when, lately.now);
     if (at && *at <= lately.given) return env::Past{*at};
   }
-  const auto now = executor.now();
-  if (!now) return std::unexpected(to_sql_error(now.error()));
-  const auto at = resolve_as_of(executor.connection(), when, *now);
-  return at ? SqlResult<env::Past>{env::Past{*at}} : std::unexpected(at.error());
+  for (;;) {
+    const auto now = executor.now();
+    if (!now) return std::unexpected(to_sql_error(now.error()));
+    const auto at = resolve_as_of(executor.connection(), when, *now);
+    if (at) return env::Past{*at};
+    // RC3: a session of another gateway may have read at a regional clock's timestamp, which the oracle is about to pass.
+    const auto soon = resolve_as_of(executor.connection(), when, regional::timestamp_at(regional::time_of(*now) + 3 * regional::error_max));
+    if (!soon || soon->counter() < regional::oracle_counters) return std::unexpected(at.error());
+  }
 }
 
 /// X2, X3. The clock here is trusted for as long as it is hardly off, and has hardly stood still.

@@ -53,6 +53,8 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   virtual bool may_postpone() const { return false; }
   /// J3: if it may, it commits above `given`, a timestamp from the oracle. The next renewal says so.
   void postpone(Timestamp given);
+  /// It never commits below this.
+  Timestamp min_commit_ts() const { return min_commit_ts_; }
   /// Nobody hears of it any more.
   void abandon() { over_ = true; }
   /// A request that may leave locks, or the record, was sent.

@@ -88,6 +88,11 @@ void Coordinator::want_timestamp(Timestamp known_above) {
   effects_.known_above = known_above;
 }
 
+Timestamp Coordinator::highest_used() const {
+  const Timestamp locks = attempt_ ? attempt_->min_commit_ts().prev() : Timestamp{};
+  return std::max({read_ts_, latest_read_, now_since_.value_or(Timestamp{}), id_.id, id_.c0, locks});
+}
+
 void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
   if (!std::exchange(timestamp_wanted_, false)) return;  // given up
   latest_ = latest;

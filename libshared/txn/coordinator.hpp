@@ -149,6 +149,8 @@ class Coordinator {
   bool has_effects() const;
 
   Timestamp read_ts() const { return read_ts_; }  // zero: not known yet; of the newest that there is, it rises with the first answer
+  /// RC6: the next timestamp has to be above this. The oracle's is anyway, unless regional clocks are on.
+  Timestamp highest_used() const;
   /// What was written since then matters to it; zero: not known yet.
   Timestamp oldest_ts() const { return isolation_ == env::Isolation::read_committed ? id_.id : read_ts_; }
   const Bytes& anchor() const { return writes_->front().key; }  // after a commit() that writes

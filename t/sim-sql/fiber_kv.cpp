@@ -17,6 +17,7 @@ ddb::Error the_program_ends() { return {ddb::Code::unavailable, "the program end
 class FiberKv::Txn : public ddb::env::KvTxn {
  public:
   Txn(FiberKv& kv, const ddb::env::TxnOptions& options) : kv_{kv}, client_{kv.take()} {
+    client_->share_clock(*kv.own_);
     client_->isolate(options.isolation);
     client_->begin(20s, {options.read_ts, options.newest});
     client_->hold(options.lease);
@@ -163,15 +164,36 @@ ddb::Result<Reply> FiberKv::call(ddb::proto::OracleRequest request) {
 }
 
 ddb::Result<ddb::Timestamp> FiberKv::now() {
+  if (own_->clock().is_watched()) {
+    using Answer = ddb::Result<ddb::Timestamp>;
+    const auto answer = fibers_.await<Answer>(
+        [&](const std::function<void(Answer)>& done) { own_->timestamp_above(own_->clock().highest(), false, done); });
+    return answer.value_or(std::unexpected(the_program_ends()));
+  }
   const auto given = call<ddb::proto::TimestampReply>(ddb::proto::TimestampRequest{1});
   return given ? ddb::Result<ddb::Timestamp>{given->first} : std::unexpected(given.error());
 }
+
+// RC9, as client::MetaClient has it.
+ddb::Result<void> FiberKv::let_oracle_pass() {
+  const auto passed = own_->clock().is_ahead_of_oracle() ? now() : ddb::Timestamp{};
+  return passed ? ddb::Result<void>{} : std::unexpected(passed.error());
+}
+void FiberKv::follow(ddb::Revision revision) {
+  if (own_->clock().is_behind(revision) && !now()) own_->clock().await(revision);
+}
+
 ddb::Result<ddb::env::MetaRange> FiberKv::range(ddb::BytesView key, ddb::BytesView end) {
-  return call<ddb::env::MetaRange>(ddb::proto::MetaRangeRequest{ddb::Bytes{key}, ddb::Bytes{end}});
+  auto read = call<ddb::env::MetaRange>(ddb::proto::MetaRangeRequest{ddb::Bytes{key}, ddb::Bytes{end}});
+  if (read) follow(read->revision);
+  return read;
 }
 ddb::Result<ddb::env::MetaTxnResult> FiberKv::txn(std::vector<ddb::env::MetaCompare> compares,
                                                   std::vector<ddb::env::MetaOp> ops) {
-  return call<ddb::env::MetaTxnResult>(ddb::proto::MetaTxnRequest{std::move(compares), std::move(ops), 0});
+  if (auto passed = let_oracle_pass(); !passed) return std::unexpected(passed.error());
+  auto done = call<ddb::env::MetaTxnResult>(ddb::proto::MetaTxnRequest{std::move(compares), std::move(ops), 0});
+  if (done) follow(done->revision);
+  return done;
 }
 ddb::Result<ddb::LeaseId> FiberKv::grant(uint64_t ttl_ms) {
   const auto granted = call<ddb::proto::LeaseReply>(ddb::proto::LeaseGrantRequest{ttl_ms});
@@ -182,6 +204,7 @@ ddb::Result<void> FiberKv::keep_alive(ddb::LeaseId lease) {
   return kept ? ddb::Result<void>{} : std::unexpected(kept.error());
 }
 ddb::Result<void> FiberKv::revoke(ddb::LeaseId lease) {
+  if (auto passed = let_oracle_pass(); !passed) return passed;
   const auto gone = call<ddb::proto::DoneReply>(ddb::proto::LeaseRevokeRequest{lease});
   return gone ? ddb::Result<void>{} : std::unexpected(gone.error());
 }

@@ -37,6 +37,8 @@ class FiberKv final : public ddb::env::Kv, public ddb::env::Meta {
   friend class Txn;
   std::unique_ptr<Client> take();
   void give_back(std::unique_ptr<Client> client);
+  ddb::Result<void> let_oracle_pass();
+  void follow(ddb::Revision revision);
   template <class Reply>
   ddb::Result<Reply> call(ddb::proto::OracleRequest request);
 

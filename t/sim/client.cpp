@@ -136,8 +136,11 @@ void Client::read(const std::vector<ddb::Bytes>& keys, ReadDone done) {
       gather->failed = !reply;
       if (!reply) return gather->done(std::unexpected(reply.error()));
       gather->values[i] = std::move(reply->values.at(0));
+      if (gather->values[i]) note_seen(keys[i], *gather->values[i]);
       if (--gather->left > 0) return;
       for (const ddb::Bytes& key : keys) note_read(key);
+      for (size_t n = 0; real_time_ != nullptr && n < keys.size(); ++n)
+        if (gather->values[n]) real_time_->read(keys[n], *gather->values[n], coordinator_->read_ts());
       gather->done(std::move(gather->values));
     });
   }
@@ -146,6 +149,12 @@ void Client::read(const std::vector<ddb::Bytes>& keys, ReadDone done) {
 
 void Client::scan(ddb::env::KeySpan span, ScanDone done, ddb::Bytes select) {
   next_statement();
+  if (real_time_ != nullptr && span == ddb::env::KeySpan{"s", "t"}) {
+    done = [this, then = std::move(done)](const ddb::Result<std::vector<ddb::env::KeyValue>>& rows) {
+      if (rows) real_time_->scanned_set(coordinator_->read_ts());
+      then(rows);
+    };
+  }
   scan_piece(std::make_shared<Scan>(std::move(span), std::vector<ddb::env::KeyValue>{}, std::move(done), std::move(select)));
 }
 
@@ -172,6 +181,7 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);
     if (!reply) return scan->done(std::unexpected(reply.error()));
     for (const ddb::Bytes& cut : reply->cuts) DDB_ASSERT(cut > reply->rest->start && ddb::env::contains(*reply->rest, cut));
+    for (const auto& row : reply->rows) note_seen(row.key, row.value);
     scan->rows.insert(scan->rows.end(), reply->rows.begin(), reply->rows.end());
     scan->rest.start = reply->rest ? reply->rest->start : end;
     if (!reply->rest && end == scan->rest.end) return scan->done(std::move(scan->rows));
@@ -183,10 +193,15 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
 void Client::commit(std::vector<ddb::env::Write> writes, CommitDone done) {
   for (ddb::env::Write& write : writes)
     if (const auto read = read_at_.find(write.key); read != read_at_.end()) write.since = read->second;
-  commit_ = [this, changes = !writes.empty(), done = std::move(done)](ddb::Result<ddb::Timestamp> outcome) {
-    if (outcome && changes) {
-      require(*outcome > must_pass_, "a transaction has committed below one that had ended before it began");
+  const bool adds_element = real_time_ != nullptr && !writes.empty() && writes.front().key.starts_with('s');
+  const ddb::Timestamp scanned = adds_element ? real_time_->set_scanned_at() : ddb::Timestamp{};
+  commit_ = [this, scanned, written = writes, done = std::move(done)](ddb::Result<ddb::Timestamp> outcome) {
+    if (outcome && !written.empty()) {
+      if (clock_->is_watched() && !OracleStub::hides_bounds) clock_->committed(*outcome, world_.now());
+      require(*outcome > must_pass_ || !is_in_real_time(), "a transaction has committed below one that had ended before it began");
+      require(*outcome > scanned, "an element was added to the set below a scan that had ended");
       world_.acknowledged = std::max(world_.acknowledged, *outcome);
+      if (real_time_ != nullptr) real_time_->committed(written, *outcome);
     }
     done(std::move(outcome));
   };
@@ -221,23 +236,77 @@ void Client::renew_later() {
   });
 }
 
-void Client::want_timestamp(ddb::Timestamp known_above) {
-  if (known_above && *given_ > known_above) return coordinator_->timestamp(*given_);
-  oracle_.call(ddb::proto::TimestampRequest{3}, 2s, [this, transaction = transaction_](ddb::Result<ddb::proto::OracleReply> reply) {
-    const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
-    if (got != nullptr) {  // as client::OracleClient has them: a spare one, the one that was asked for, and one to commit at
-      spare_ = got->first;
-      *given_ = std::max(*given_, got->first.next().next());
-    }
-    if (transaction != transaction_ || !coordinator_) return;
-    give_timestamp(got ? ddb::Result<ddb::Timestamp>{got->first.next()} : ddb::fail(ddb::Code::unavailable, "no timestamp"));
-    pump();
+void Client::note_seen(const ddb::Bytes& key, const ddb::Bytes& value) {
+  if (real_time_ != nullptr) real_time_->seen(key, value);
+}
+
+void Client::keep_time(ddb::regional::Source source, RealTime& real_time) {
+  clock_ = std::make_shared<ddb::regional::Clock>(std::move(source), world_.fresh_id());
+  real_time_ = &real_time;
+  renew_grant();
+}
+
+void Client::probe() {
+  timestamp_above(clock_->highest(), true, [this, asked = world_.now(), known = world_.acknowledged](ddb::Result<ddb::Timestamp> ts) {
+    if (ts) real_time_->given(*ts, asked, known);
   });
+}
+
+void Client::renew_grant() {
+  require(!real_time_->is_kept() || clock_->counts().contradictions == 0, "clocks within their bounds contradict each other");
+  if (world_.now() >= clock_->renewal_due()) ask_oracle(1, [](const ddb::Result<ddb::Timestamp>&) {});
+  world_.after(world_.between(50ms, 150ms), [this, alive = alive_] {
+    if (*alive) renew_grant();
+  });
+}
+
+/// `done` gets the first.
+void Client::ask_oracle(uint32_t count, TimestampDone done) {
+  const auto question = clock_->ask(count, world_.now());
+  oracle_.call(question.request, 2s, [this, clock = clock_, question, done = std::move(done)](ddb::Result<ddb::proto::OracleReply> reply) {
+    const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
+    if (got == nullptr) return done(ddb::fail(ddb::Code::unavailable, "no timestamp"));
+    clock->hear(question, *got, world_.now());
+    done(got->first);
+  });
+}
+
+void Client::timestamp_above(ddb::Timestamp above, bool regional, TimestampDone done) {
+  using Next = ddb::regional::Clock::Next;
+  const Next next = regional ? clock_->next(above, world_.now()) : Next{.wait = clock_->oracle_delay(above, world_.now())};
+  if (next.ts) return done(next.ts);
+  if (next.wait > Duration{}) {
+    return world_.after(next.wait, [=, this, alive = alive_] {
+      if (*alive) timestamp_above(above, regional, done);
+    });
+  }
+  // As client::OracleClient has them: a spare one, the one that was asked for, and one to commit at.
+  ask_oracle(3, [=, this](ddb::Result<ddb::Timestamp> first) {
+    if (!first) return done(std::move(first));
+    spare_ = *first;
+    *given_ = std::max(*given_, first->next().next());
+    clock_->will_do(first->next(), above) ? done(first->next()) : timestamp_above(above, regional, done);
+  });
+}
+
+/// As client::Txn has it.
+void Client::want_timestamp(ddb::Timestamp known_above) {
+  const ddb::Timestamp above = coordinator_->highest_used();
+  if (known_above && *given_ > known_above && !clock_->has_grant(world_.now())) return coordinator_->timestamp(*given_);
+  const auto is_pumping = std::make_shared<bool>(true);
+  const auto done = [this, is_pumping, transaction = transaction_, asked = world_.now(), known = world_.acknowledged](auto ts) {
+    if (ts && real_time_ != nullptr) real_time_->given(*ts, asked, known);
+    if (transaction != transaction_ || !coordinator_) return;
+    give_timestamp(std::move(ts));
+    if (!*is_pumping) pump();
+  };
+  timestamp_above(std::max(above, clock_->highest()), true, done);
+  *is_pumping = false;
 }
 
 /// P14: as client::Txn has it.
 bool Client::give_spare() {
-  if (!spare_ || (lease_ != nullptr && lease_->left() <= Duration{})) return false;
+  if (!spare_ || clock_->has_grant(world_.now()) || (lease_ != nullptr && lease_->left() <= Duration{})) return false;
   const ddb::Timestamp spare = std::exchange(spare_, {});
   coordinator_->spare_timestamp(spare, lease_ != nullptr ? ddb::env::last_before_end(spare, lease_->left()) : ddb::Timestamp{});
   return true;
@@ -246,7 +315,7 @@ bool Client::give_spare() {
 /// SC5: as client::Txn has it.
 void Client::give_timestamp(ddb::Result<ddb::Timestamp> ts) {
   if (!ts || !commit_ || lease_ == nullptr) return coordinator_->timestamp(std::move(ts));
-  const Duration left = lease_->left();
+  const Duration left = clock_->usable(lease_->left());
   if (left > Duration{}) return coordinator_->timestamp(*ts, ddb::env::last_before_end(*ts, left));
   coordinator_->timestamp(ddb::fail(ddb::Code::conflict, "the lease has run out"));
 }

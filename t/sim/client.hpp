@@ -6,6 +6,8 @@
 #include <memory>
 #include <vector>
 
+#include "real_time.hpp"
+#include "regional/clock.hpp"
 #include "router.hpp"
 #include "txn/coordinator.hpp"
 #include "txn/parallel_reads.hpp"
@@ -32,6 +34,18 @@ class Client {
   /// Timestamps that all who share this were given: as clients of one gateway do.
   void share(std::shared_ptr<ddb::Timestamp> given) { given_ = std::move(given); }
   void share(std::shared_ptr<ddb::txn::ReadCache> cache) { cache_ = std::move(cache); }
+  /// It gets a regional clock, whose grant it renews. `real_time` checks its timestamps.
+  void keep_time(ddb::regional::Source source, RealTime& real_time);
+  /// False: clocks leave their bounds, so it may miss what was acknowledged a moment ago.
+  bool is_in_real_time() const { return real_time_ == nullptr || real_time_->is_kept(); }
+  /// Takes a timestamp, only to have it checked.
+  void probe();
+  /// It uses the other's regional clock, as sessions of one gateway do.
+  void share_clock(const Client& other) { clock_ = other.clock_; }
+  ddb::regional::Clock& clock() { return *clock_; }
+  using TimestampDone = std::function<void(ddb::Result<ddb::Timestamp>)>;
+  /// RC6, as client::OracleClient has it. `regional`: the regional clock may give it.
+  void timestamp_above(ddb::Timestamp above, bool regional, TimestampDone done);
   /// From now on all its commits are large ones that take their time, and tell readers that they come later (J3).
   void dawdle() { dawdles_ = true; }
   /// `limit`: it is given up then. `past`: it only reads, at that.
@@ -78,6 +92,9 @@ class Client {
   void scan_piece(std::shared_ptr<Scan> scan);
   void pump();
   void want_timestamp(ddb::Timestamp known_above);
+  void ask_oracle(uint32_t count, TimestampDone done);
+  void renew_grant();
+  void note_seen(const ddb::Bytes& key, const ddb::Bytes& value);
   bool give_spare();
   void give_timestamp(ddb::Result<ddb::Timestamp> ts);
   void send(const ddb::txn::Send& wanted);
@@ -93,6 +110,8 @@ class Client {
   std::shared_ptr<ddb::txn::ReadCache> cache_ = std::make_shared<ddb::txn::ReadCache>();
   ddb::env::Isolation isolation_ = ddb::env::Isolation::serializable;
   std::shared_ptr<ddb::Timestamp> given_ = std::make_shared<ddb::Timestamp>();  // the highest
+  std::shared_ptr<ddb::regional::Clock> clock_ = std::make_shared<ddb::regional::Clock>();
+  RealTime* real_time_ = nullptr;  // null: there are no regional clocks
   ddb::Timestamp spare_;       // P14, of any age; zero: none
   ddb::Timestamp must_pass_;   // what was acknowledged when the transaction began
   uint64_t transaction_ = 0;  // counts them: answers to older ones are dropped

@@ -12,6 +12,7 @@ struct Record {
   uint64_t processes = 0;  // numbers given so far
   int64_t values = 0;      // numbers written so far: none twice
   ddb::env::Isolation isolation = ddb::env::Isolation::serializable;  // what was promised
+  bool in_real_time = true;                                           // as well
 
   /// Throws the first violation.
   void check() const;

@@ -20,6 +20,7 @@ int run_many(const sim::SeedsOptions& options) {
   std::printf("%lu seeds: %lu steps, %lu faults, %lu transactions, %lu timestamp requests, %lu metadata writes, %lu merges, %lu acts of upkeep; %lu failed\n",
               result.seeds, tally[sim::steps], tally[sim::faults], tally[sim::transactions], tally[sim::timestamps],
               tally[sim::meta_writes], tally[sim::merges], tally[sim::upkeep], result.failed);
+  if (options.run.clocks || options.run.false_clocks) std::printf("%lu timestamps of regional clocks\n", tally[sim::regional_timestamps]);
   return result.failed == 0 ? 0 : 1;
 }
 
@@ -28,7 +29,9 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
 #ifdef DDB_MUTATIONS
   ddb::dropped_rule = rule;
   options.until_found = true;
-  options.run.ahead |= rule.starts_with('E');
+  options.run.ahead |= rule.starts_with('E') || rule == "RC4.promise";
+  options.run.clocks |= rule.starts_with("RC");
+  options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
   const auto result = sim::run_seeds(options);
   if (result.failed > 0) {
     std::printf("%s: found by seed %lu\n", rule.c_str(), result.first_failed);
@@ -64,6 +67,8 @@ int main(int argc, char** argv) {
   app.add_flag("--ruled", one.ruled, "nodes stand in regions, and rules for where ranges are come and go");
   app.add_flag("--alone", one.alone, "the oracle loses most of its members now and then, and the last one goes on alone");
   app.add_flag("--busy", one.busy, "rows are read so often that upkeep splits for load, and moves the parts");
+  app.add_flag("--clocks", one.clocks, "regional clocks give timestamps, and are anywhere within their bounds");
+  app.add_flag("--false-clocks", one.false_clocks, "the same outside of their bounds: order in real time is not required");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");
   app.add_flag("--trace", one.trace, "tell each fault on stderr");
   CLI11_PARSE(app, argc, argv);

@@ -72,11 +72,16 @@ void Misfortune::tell(const std::string& what) {
   std::fprintf(stderr, "%8ld ms  %s\n", static_cast<long>(at), what.c_str());
 }
 
-Process& Misfortune::anyone() { return *processes_[world_.random().below(processes_.size())]; }
+Process& Misfortune::anyone() {
+  for (;;) {
+    Process& process = *processes_[world_.random().below(processes_.size())];
+    if (!spares_oracle_ || !process.is_oracle()) return process;
+  }
+}
 
 Process& Misfortune::leader_or_anyone() {
   for (auto& process : processes_) {
-    if (process->leads() && world_.chance(0.4)) return *process;
+    if (process->leads() && !(spares_oracle_ && process->is_oracle()) && world_.chance(0.4)) return *process;
   }
   return anyone();
 }

@@ -19,6 +19,8 @@ class Misfortune {
  public:
   Misfortune(World& world, Network& network, Directory& directory, Processes& processes, bool bad_disk, bool trace);
 
+  /// Faults of single processes hit only nodes. Regional clocks stop for a while whenever the oracle gets a new leader.
+  void spare_oracle() { spares_oracle_ = true; }
   void begin();
   void end();  // everything is healed
   uint64_t count() const { return count_; }
@@ -66,6 +68,7 @@ class Misfortune {
   const bool trace_;
   std::vector<Kind> kinds_;
   Duration interval_max_{};
+  bool spares_oracle_ = false;
   bool healed_ = false;
   Process* bad_disk_ = nullptr;
   bool lost_ = false;  // a directory, or rows: a second one might be the last that holds something

@@ -43,6 +43,8 @@ class Network {
   double loss = 0;
   double duplication = 0;
   double slow = 0.01;  // of packets: these take up to a second
+  Duration oracle_distance{};  // packets between the oracle and others take this much longer
+  std::set<Endpoint> oracles;
 
  private:
   bool lost(Endpoint from, Endpoint to) { return cut_.contains({from, to}) || world_.chance(loss); }
@@ -62,7 +64,8 @@ class Network {
 
   void deliver(Endpoint from, Endpoint to, const Packet& packet) {
     const Duration delay = world_.chance(slow) ? world_.between(5ms, 1s) : world_.between(30us, 3ms);
-    world_.after(delay, [this, from, to, packet] { arrive(from, to, packet); });
+    const Duration distance = oracles.contains(from) != oracles.contains(to) ? oracle_distance : Duration{};
+    world_.after(delay + distance, [this, from, to, packet] { arrive(from, to, packet); });
   }
 
   World& world_;

@@ -49,6 +49,8 @@ void OracleStub::received(Endpoint, const ddb::proto::ClientReply& reply) {
   if (found == calls_.end()) return;
   auto body = ddb::codec::decode<ddb::proto::OracleReply>(reply.body);
   require(body.has_value(), "an oracle's reply cannot be read");
+  if (auto* given = std::get_if<ddb::proto::TimestampReply>(&*body); hides_bounds && given != nullptr && given->regional)
+    given->regional->earliest_us = given->regional->latest_us = 0;
   if (found->second.stream) {
     const Done changed = found->second.done;
     return changed(std::move(body));

@@ -26,6 +26,9 @@ class OracleStub {
 
   void received(Endpoint from, const ddb::proto::ClientReply& reply);
 
+  /// Replies lack the oracle's bounds of time, so RC8 notices nothing, and false clocks stay in use.
+  static inline bool hides_bounds = false;
+
  private:
   struct Call {
     ddb::Bytes body;

@@ -16,7 +16,6 @@ namespace {
 
 constexpr Duration tick_interval = 25ms;
 constexpr Duration lonely_max = 3s;  // of an oracle without a leader, before it asks
-constexpr uint64_t epoch_millis = 1'700'000'000'000;  // wall time when a run begins
 
 ddb::Instant scaled(Instant now, double rate) {
   return Instant{Duration{static_cast<int64_t>(static_cast<double>(now.time_since_epoch().count()) * rate)}};
@@ -43,8 +42,8 @@ Process::~Process() {
 Instant Process::local_now() const { return scaled(world_.now(), clock_rate_); }
 
 uint64_t Process::wall_millis() const {
-  const auto millis = static_cast<int64_t>(epoch_millis) +
-                      std::chrono::duration_cast<std::chrono::milliseconds>(world_.now().time_since_epoch()).count();
+  if (options_.core.wall_clock) return static_cast<uint64_t>(options_.core.wall_clock().wall / 1ms);
+  const int64_t millis = (World::epoch + world_.now().time_since_epoch()) / 1ms;
   return static_cast<uint64_t>(std::max<int64_t>(millis + wall_offset_millis_, 1));
 }
 
@@ -52,7 +51,7 @@ void Process::start() {
   if (running_ || disk_.full || lost_) return;
   ++life_;
   running_ = true;
-  paused_until_ = timers_late_until_ = {};
+  paused_until_ = timers_late_until_ = settles_at_ = {};
   if (!swapped_ && disk_.incarnation && world_.chance(0.2)) old_copy_ = disk_;
   disk_.incarnation = disk_.incarnation.next();  // A6: durable before anything else
   disk_.boots.push_back(world_.random().next());
@@ -285,6 +284,18 @@ void Process::turn() {
     });
   }
   maybe_flush();
+  settle_later();
+}
+
+void Process::settle_later() {
+  const Instant due = core_->next_settle();
+  if (due == Instant::max()) return;
+  const Instant at = world_.now() + std::max<Duration>(due - std::min(due, local_now()), 50us);
+  if (settles_at_ > world_.now() && settles_at_ <= at) return;
+  settles_at_ = at;
+  world_.after(at - world_.now(), alive([this, at] {
+                 if (settles_at_ == at) turn();
+               }));
 }
 
 bool Process::may_go_alone() const {

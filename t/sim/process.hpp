@@ -124,6 +124,7 @@ class Process final : private ddb::env::SnapshotFiles {
   void open();            // recovers the core
   void tick();
   void turn();
+  void settle_later();
   void receive(Endpoint from, const ddb::proto::Packet& packet);
   void administer(ddb::replica::RequestToken from, ddb::BytesView body);
   ddb::proto::FiguresReply tell_figures(const ddb::proto::FiguresRequest& of);
@@ -160,6 +161,7 @@ class Process final : private ddb::env::SnapshotFiles {
   Instant paused_until_{};
   Instant timers_late_until_{};
   Instant lies_until_{};
+  Instant settles_at_{};
   ddb::replica::Space space_ = ddb::replica::Space::ample;
   std::optional<Disk> old_copy_;
   bool swapped_ = false;

@@ -25,6 +25,7 @@
 #include "range/data_machine.hpp"
 #include "prices.hpp"
 #include "splitter.hpp"
+#include "wall_clocks.hpp"
 #include "workloads.hpp"
 
 namespace sim {
@@ -38,6 +39,9 @@ constexpr uint64_t last_range_by_hand = 200;  // ranges above it were cut by upk
 constexpr Duration care_rest = 12s;      // 20 minutes as upkeep counts
 constexpr Duration care_patience = 300s;
 constexpr Duration rest = 60s;  // after healing: long enough for every time-out there is
+// Less than in programs, so that regional clocks soon begin again after a change of the oracle's leader.
+constexpr std::chrono::milliseconds regional_slack = 300ms;
+constexpr Duration regional_window = 1200ms;
 // Where ranges may meet: within the keys of each workload.
 constexpr const char* boundaries[] = {"a2", "d02", "k1", "k1b", "l2", "r1", "r4", "s3", "s7"};
 
@@ -50,9 +54,13 @@ class Run {
     try {
       build();
       if (options_.busy) await_load_split();
+      const bool spares_oracle = clocks_ && world_.chance(0.6);
+      if (spares_oracle) misfortune_->spare_oracle();
+      if (clocks_) world_.run_until(world_.now() + 3s);  // until they have begun
       misfortune_->begin();
+      if (clocks_) clocks_->begin(make_probes());
       if (world_.chance(0.6)) splitter_->begin();
-      if (world_.chance(0.6)) changer_->begin();
+      if (world_.chance(0.6) && !spares_oracle) changer_->begin();
       if (world_.chance(0.6)) mover_->begin();
       if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
       if (has_prices()) splitter_->keep_split(Prices::key);
@@ -62,6 +70,7 @@ class Run {
       if (oracle_loss_) oracle_loss_->begin();
       world_.run_until(world_.now() + std::chrono::seconds{options_.seconds});
       misfortune_->end();
+      if (clocks_) clocks_->end();
       if (oracle_loss_) outlive_oracle();
       splitter_->end();
       changer_->end();
@@ -82,6 +91,7 @@ class Run {
     result.tally[faults] = misfortune_->count();
     for (const auto& one : merges_) result.tally[merges] += one->merged();
     result.tally[upkeep] = care_.actions;
+    result.tally[regional_timestamps] = clocks_ ? clocks_->real_time().regional() : 0;
     result.tally[transactions] = succeeded(transactions_);
     result.tally[timestamps] = succeeded(timestamps_);
     result.tally[meta_writes] = succeeded(writers_);
@@ -98,6 +108,7 @@ class Run {
   }
 
   void build() {
+    if (options_.clocks || options_.false_clocks) add_clocks();
     const size_t oracles = world_.chance(0.8) ? 3 : 1;
     for (size_t i = 1; i <= oracles; ++i) oracle_names_.push_back("oracle-" + std::to_string(i));
     for (const auto& name : oracle_names_) add_process(oracle_options(name, oracle_names_), oracle_observer_);
@@ -125,6 +136,23 @@ class Run {
     if (make_guest) guest_ = make_guest({world_, [this] { return make_client(); }, options_.trace, options_.alone});
   }
 
+  void add_clocks() {
+    clocks_ = std::make_unique<WallClocks>(world_, network_, directory_, processes_, options_.false_clocks, options_.trace);
+    record_.in_real_time = !options_.false_clocks;
+    if (options_.false_clocks || world_.chance(0.5)) network_.oracle_distance = world_.between(10ms, 60ms);
+  }
+
+  /// The last one does not use its clock.
+  std::vector<std::unique_ptr<Client>> make_probes() {
+    std::vector<std::unique_ptr<Client>> probes;
+    for (int i = 0; i < 4; ++i) {
+      probes.push_back(make_silent_client());
+      const ddb::regional::Source clock = clocks_->add();
+      probes.back()->keep_time(i < 3 ? clock : ddb::regional::Source{}, clocks_->real_time());
+    }
+    return probes;
+  }
+
   /// Under faults hardly any load lasts long enough for a split, so these begin when one is decided, and hit its moves.
   void await_load_split() {
     for (auto& one : caretakers_) one->begin();
@@ -148,6 +176,7 @@ class Run {
     options.replicas = replica_count;
     options.core.truncation = {.keep_bytes = log_bytes_, .keep_bytes_max = 3 * log_bytes_};
     options.core.quiet_patience = 10s;
+    if (clocks_) options.core.wall_clock = clocks_->add();
     return options;
   }
 
@@ -156,9 +185,13 @@ class Run {
     directory_.oracles.push_back(options.endpoint);
     options.oracle = true;
     options.peers = std::move(peers);
-    options.machine = [](ddb::replica::MachineHost& host) {
-      return std::make_unique<ddb::oracle::Machine>(host, ddb::oracle::Options{});
-    };
+    ddb::oracle::Options oracle;
+    if (clocks_) {
+      network_.oracles.insert(options.endpoint);
+      oracle.regional = {options.core.wall_clock, regional_slack + 1ms};
+      oracle.clock.window = regional_window;
+    }
+    options.machine = [oracle](ddb::replica::MachineHost& host) { return std::make_unique<ddb::oracle::Machine>(host, oracle); };
     options.first_rows = [this](ddb::env::WriteBatch& out) { first_rows(out); };
     return options;
   }
@@ -168,6 +201,7 @@ class Run {
     directory_.nodes.push_back(options.endpoint);
     if (options_.ruled) options.locality = "region=" + regions[directory_.nodes.size() % regions.size()];
     ddb::range::DataOptions data;
+    if (clocks_) data.timestamp_slack = regional_slack;
     // Collection cuts into what clients still read; few remembered writes make validation walk.
     if (collects_) {
       options.core.collect_age = collect_age_;
@@ -230,15 +264,23 @@ class Run {
     if (!layout_.empty()) put(ddb::proto::first_range_key, ddb::codec::encode(layout_.front()));
     put(ddb::proto::last_range_key, std::to_string(last_range_by_hand));
     for (const auto& [key, value] : thresholds_) put(key, std::to_string(value));
+    if (clocks_) put(ddb::proto::config_regional_clocks, "on");
     if (!options_.alone) return;
     const ddb::proto::SchemaHead head{.version = 1, .next_id = (uint64_t{1} << ddb::proto::object_ids_log2) + 1};
     put(("database/" + ddb::proto::meta_id(1) + "/" + ddb::proto::schema_head_key).c_str(), ddb::codec::encode(head));
   }
 
-  std::unique_ptr<Client> make_client() {
+  /// It sends nothing by itself.
+  std::unique_ptr<Client> make_silent_client() {
     directory_.clients.push_back(next_endpoint_);
-    auto client = std::make_unique<Client>(world_, network_, next_endpoint_++, directory_);
+    return std::make_unique<Client>(world_, network_, next_endpoint_++, directory_);
+  }
+
+  std::unique_ptr<Client> make_client() {
+    auto client = make_silent_client();
     client->isolate(record_.isolation);
+    if (clocks_) client->keep_time(clocks_->add(), clocks_->real_time());
+    if (clocks_ && asker_ && shared_timestamps_ && !make_guest && world_.chance(0.5)) client->share_clock(*asker_);
     if (shared_timestamps_) client->share(given_);
     if (shared_timestamps_) client->share(read_cache_);
     return client;
@@ -259,6 +301,7 @@ class Run {
     Habits habits;
     // In a quiet run ranges are mostly left alone: so their leaders promise that they stay so (E1).
     habits.pause_max = quiet_ ? 800ms : world_.chance(0.5) ? 30ms : 150ms;
+    if (options_.false_clocks && !quiet_) habits.pause_max = 30ms;
     habits.think = world_.chance(0.5) ? 0.3 : 0.02;
     const size_t registers = 2 + world_.random().below(9);
     for (int i = 0; i < 3; ++i) transactions_.push_back(make_register_client(make_client(), habits, record_, registers));
@@ -274,7 +317,7 @@ class Run {
     for (uint64_t i = 1; i <= 2; ++i) transactions_.push_back(make_table_client(make_client(), habits, tables_, i));
     writers_.push_back(make_dropper(make_client(), tables_));
     Habits greedy;
-    if (world_.chance(0.3)) greedy = {.pause_max = 20ms, .greed = 0.8};
+    if (world_.chance(0.3) && !clocks_) greedy = {.pause_max = 20ms, .greed = 0.8};
     for (int i = 0; i < 3; ++i) timestamps_.push_back(make_timestamp_client(make_client(), greedy, history_));
     for (int i = 0; i < 2; ++i) writers_.push_back(make_meta_writer(make_client(), {}, meta_));
     if (world_.chance(0.25)) writers_.push_back(make_hot_reader(make_client(), "r" + std::to_string(world_.random().below(5))));
@@ -304,7 +347,7 @@ class Run {
   void start_clients() {
     each_client([](Workload& client) { client.start(); });
     network_.keep_order(next_endpoint_);
-    watcher_ = std::make_unique<Watcher>(make_client(), directory_.oracles);
+    watcher_ = std::make_unique<Watcher>(make_silent_client(), directory_.oracles);
     watcher_->start();
   }
 
@@ -339,8 +382,24 @@ class Run {
                           within(rest, [&] { return (apart = changer_->unfinished()).empty(); });
     require(together, apart);
     if (!lost_) record_.check();
+    if (!lost_ && clocks_) check_elements();
     if (!options_.alone) check_watch();
     check_leftovers();
+  }
+
+  /// No write is lost, whatever the clocks did.
+  void check_elements() {
+    std::optional<ddb::Result<std::vector<ddb::env::KeyValue>>> rows;
+    for (int i = 0; i < 5 && !(rows && *rows); ++i) {
+      rows.reset();
+      world_.run_until(world_.now() + 1s);
+      asker_->begin(30s);
+      asker_->scan({"s", "t"}, [&](const auto& read) { rows = read; });
+      require(within(40s, [&] { return rows.has_value(); }), "a scan does not end");
+    }
+    require(rows->has_value(), "the healed cluster answers no scan");
+    clocks_->real_time().require_kept(**rows);
+    clocks_->real_time().require_serial_order();
   }
 
   void begin_anew() {
@@ -619,6 +678,7 @@ class Run {
   Directory directory_;
   Observer observer_{world_, "range"};
   Observer oracle_observer_{world_, "oracle"};
+  std::unique_ptr<WallClocks> clocks_;  // null: there are no regional clocks
   Record record_;
   const bool shared_timestamps_ = options_.seed % 2 == 0;
   const std::shared_ptr<ddb::Timestamp> given_ = std::make_shared<ddb::Timestamp>();  // to clients that share one gateway

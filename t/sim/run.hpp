@@ -17,11 +17,13 @@ struct RunOptions {
   bool ruled = false;  // nodes stand in regions, and rules for ranges come and go
   bool alone = false;  // the oracle loses most of its members now and then, and the last one goes on alone
   bool busy = false;  // several rows are read so often that upkeep splits for load, and moves the parts (GR3)
+  bool clocks = false;  // regional clocks are on, most of the time, and wall clocks are anywhere within their bounds
+  bool false_clocks = false;  // the same, but outside of them
   bool trace = false; // tells faults on stderr
 };
 
 /// What a run counts.
-enum Count : size_t { steps, faults, transactions, timestamps, meta_writes, merges, upkeep, tally_size };
+enum Count : size_t { steps, faults, transactions, timestamps, meta_writes, merges, upkeep, regional_timestamps, tally_size };
 using Tally = std::array<uint64_t, tally_size>;
 
 struct RunResult {

@@ -179,7 +179,7 @@ class TableClient final : public Loop {
       if (!rows) return done(false);
       std::set<Bytes> found;
       for (const auto& row : *rows) found.insert(row.key);
-      require(std::ranges::includes(found, expected), "a row of a table that is in use is gone");
+      require(std::ranges::includes(found, expected) || !client().is_in_real_time(), "a row of a table that is in use is gone");
       done(true);
     });
   }

@@ -285,11 +285,15 @@ class SetClient final : public Loop {
 }  // namespace
 
 void Record::check() const {
-  const auto reports = ddb::check::check_history(history, ddb::check::promised_by(isolation));
+  using namespace ddb::check;
+  constexpr Levels timeless = all_levels & ~(without_session | without_strong_snapshot);
+  const Levels promised = promised_by(isolation) & (in_real_time ? all_levels : timeless);
+  const auto reports = check_history(history, promised);
   require(reports.has_value(), "the simulator's own history makes no sense: " + (reports ? "" : reports.error().message));
   for (const auto& report : *reports) {
-    if (report.violations.empty()) continue;
-    violate(report.workload + ": " + report.violations.front().anomaly + ": " + report.violations.front().words);
+    for (const auto& violation : report.violations) {
+      if (in_real_time || (violation.rules_out & timeless) != 0) violate(report.workload + ": " + violation.anomaly + ": " + violation.words);
+    }
   }
 }
 

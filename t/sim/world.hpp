@@ -32,6 +32,8 @@ class World {
  public:
   using Event = std::move_only_function<void()>;
 
+  static constexpr Duration epoch = 1'700'000'000s;  // Unix time when a run begins
+
   explicit World(uint64_t seed) : random_{seed} {}
 
   Instant now() const { return now_; }

@@ -40,11 +40,13 @@ class FakeHost final : public replica::MachineHost {
   env::State& state() override { return rows; }
   const proto::RangeDescriptor& descriptor() const override { return range; }
   bool leads() const override { return leading; }
-  Term term() const override { return Term{1}; }
+  Term term() const override { return at_term; }
   ReplicaId leader() const override { return known_leader; }
   bool lease_valid() const override { return leading && lease; }
   std::optional<Timestamp> closed() const override { return closed_up_to; }
   LogIndex reached() const override { return LogIndex{applied}; }
+  LogIndex last() const override { return LogIndex{applied + proposals.size()}; }
+  std::optional<proto::ReplicaStatus> status_of(RangeId) const override { return right_half; }
   std::optional<Error> no_room() const override {
     return disk_full ? std::optional{Error{Code::store_full, "the disk is nearly full", {}, {}}} : std::nullopt;
   }
@@ -73,6 +75,15 @@ class FakeHost final : public replica::MachineHost {
   void orphaned(proto::Locked locked) override { orphans.push_back(std::move(locked)); }
   void confirm(uint64_t cookie) override { confirms.push_back(cookie); }
   void want_timestamp(uint64_t cookie) override { wanted.push_back(cookie); }
+  const regional::Clock& regional_clock() const override { return regional; }
+  void want_timestamp_above(uint64_t cookie, Timestamp above) override {
+    wanted_above = above;
+    want_timestamp(cookie);
+  }
+  void reply_when_past(replica::RequestToken to, Bytes body, Timestamp ts) override {
+    held_until[to.request] = ts;
+    reply(to, std::move(body));
+  }
   void reply(replica::RequestToken to, Bytes body) override {
     if (silent) return;
     auto reply = codec::decode<proto::RangeReply>(body);
@@ -83,6 +94,11 @@ class FakeHost final : public replica::MachineHost {
   Instant clock{std::chrono::hours{5}};
   ddb::test::MemoryState rows;
   proto::RangeDescriptor range;
+  Term at_term{1};
+  std::optional<proto::ReplicaStatus> right_half;  // of a merge
+  regional::Clock regional;
+  Timestamp wanted_above;
+  std::map<uint64_t, Timestamp> held_until;  // of replies (RC4)
   bool leading = false;
   bool lease = false;
   bool full = false;

@@ -89,6 +89,9 @@ class Parts : public ReplicaContext {
   void cleared(const env::KeySpan&) override {}
   void reply(RequestToken, Bytes) override {}
   void want_timestamp(Replica&, uint64_t, uint64_t) override {}
+  const regional::Clock& regional_clock() const override { return timestamps.clock(); }
+  void want_timestamp_above(Replica&, uint64_t, uint64_t, Timestamp) override {}
+  void reply_when_past(RequestToken, Bytes, Timestamp) override {}
   bool has_trace(RangeId range) const override { return lifecycle.has_trace(range); }
   void orphaned(proto::Locked) override {}
   const proto::RangeDescriptor* holder_of(BytesView) const override { return nullptr; }
