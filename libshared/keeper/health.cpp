@@ -10,6 +10,7 @@
 
 #include "base/brief.hpp"
 #include "env/span.hpp"
+#include "keeper/clocks.hpp"
 #include "proto/neighbours.hpp"
 
 namespace ddb::keeper {
@@ -73,6 +74,7 @@ class Diagnosis {
       services();
       backup();
       clocks();
+      if (health_.clocks) std::ranges::move(clock_problems(*health_.clocks), std::back_inserter(problems_));
     }
     keys();
     std::ranges::stable_sort(problems_, std::greater{}, &Problem::severity);
@@ -286,7 +288,7 @@ class Diagnosis {
     }
   }
 
-  /// No answer depends on clocks, but people do: they name moments of backups, and sort logs.
+  /// Without regional clocks no answer depends on clocks, but people do: they name moments of backups, and sort logs.
   void clocks() {
     std::vector<std::string> wrong;
     int64_t most = 0;

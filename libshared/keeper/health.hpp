@@ -10,6 +10,7 @@
 
 #include "env/clock.hpp"
 #include "proto/admin.hpp"
+#include "proto/clocks.hpp"
 #include "proto/level.hpp"
 #include "proto/meta_keys.hpp"
 
@@ -101,6 +102,7 @@ struct ClusterHealth {
   std::optional<proto::LevelReply> levels{};
   std::optional<LastBackup> backup{};
   std::vector<KeyEnd> keys{};
+  std::optional<proto::ClocksStatus> clocks{};  // as the oracle's leader says
 
   void add_mapped(const proto::RangeDescriptor& range);
   void add_replicas(const proto::NodeStatusReply& node);

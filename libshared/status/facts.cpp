@@ -6,6 +6,7 @@
 
 #include "base/brief.hpp"
 #include "cli/text.hpp"
+#include "keeper/clocks.hpp"
 
 namespace ddb::status {
 
@@ -126,6 +127,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
     facts.emplace_back("versions", versions_fact(health));
     facts.emplace_back("release", release_fact(health));
     facts.emplace_back("backup", backup_fact(health));
+    if (health.clocks && keeper::matter_here(*health.clocks)) facts.emplace_back("clocks", keeper::clocks_fact(*health.clocks));
   }
   facts.emplace_back("keys", keys_fact(health));
   return facts;

@@ -54,6 +54,7 @@ class OracleSurvey {
                                      .leads = said.self != 0 && said.self == said.leader && said.term == term,
                                      .version = said.version,
                                      .clock = seconds_of(said.wall_millis)});
+      if (look.health.oracles.back().leads) look.health.clocks = said.clocks;
       if (said.cluster != 0) look.health.cluster = said.cluster;
     }
   }

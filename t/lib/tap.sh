@@ -35,7 +35,7 @@ done
 [ -d "$test_build/bin" ] && PATH=$test_build/bin:$PATH || PATH=$top/bin:$top/scripts:$PATH
 LC_ALL=C.UTF-8
 export PATH LC_ALL
-unset DDB_ORACLE DDB_RPC DDB_CERTS
+unset DDB_ORACLE DDB_RPC DDB_CERTS DDB_CLOCK
 export DDB_THREADS=1 # clusters are the same on any machine
 test_processors=$(nproc)
 test_count=0

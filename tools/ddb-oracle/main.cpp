@@ -1,5 +1,6 @@
 // ddb-oracle: agree on time and on metadata. See ddb-oracle(1).
 #include "cli/check_stores.hpp"
+#include "clocks.hpp"
 #include "lock.hpp"
 #include "members.hpp"
 #include "metadata.hpp"
@@ -111,6 +112,11 @@ int main(int argc, char** argv) {
   verb("upgrade", "allow the cluster to use the formats of this release, when all programs run it").with_output()
       .flag("--check", only_check, "only list what each program supports")
       .action([&](cli::Context& context) { return oracle::upgrade(context, client, only_check); });
+
+  std::string setting;
+  verb("clocks", "turn regional clocks on or off, or print their state; see ddb-regions(7)").with_output()
+      .option("setting", setting, "on or off").one_of({"on", "off"})
+      .action([&](cli::Context& context) { return oracle::clocks(context, client, setting); });
 
   std::vector<std::string> directories;
   tool.command("check", "look for damage in the data directories of stopped members").with_output()

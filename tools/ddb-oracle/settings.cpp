@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "policy/thresholds.hpp"
+#include "proto/clocks.hpp"
 #include "proto/closed_lag.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
@@ -11,6 +12,10 @@ namespace ddb::oracle {
 
 Result<void> check_setting(const std::string& key, const std::string& value) {
   if (!key.starts_with(proto::config_prefix)) return {};
+  if (key == proto::config_regional_clocks) {
+    if (value == "on" || value == "off") return {};
+    return fail(Code::refused, key + " takes on or off, not \"" + value + "\"", "see ddb-regions(7)");
+  }
   // t/2000-oracle.t puts each one that the manual lists.
   const std::vector<std::string> settings{proto::config_replicas,   proto::config_oracle_place,   proto::config_collect_age,
                                           proto::config_closed_lag, proto::config_check_interval, "config/split_bytes",

@@ -1,6 +1,7 @@
 // ddb-status: say what is wrong with a cluster, and what helps. See ddb-status(1).
 #include <unistd.h>
 
+#include "clocks.hpp"
 #include "event_rows.hpp"
 #include "report.hpp"
 #include "space.hpp"
@@ -72,6 +73,12 @@ int main(int argc, char** argv) {
       .with_output()
       .action([&](cli::Context& context) {
         return status::print_space(context, space, [&] { return oracles_of(context, directory); });
+      });
+  with_cluster(tool.command("clocks", "print the error of each clock, and what regional clocks gain"))
+      .with_output()
+      .action([&](cli::Context& context) -> Result<void> {
+        const auto oracles = oracles_of(context, directory);
+        return oracles ? status::print_clocks(context, status::look(*oracles)) : std::unexpected(oracles.error());
       });
   with_limits(tool);
   return tool.run(argc, argv, isatty(STDOUT_FILENO) == 1 ? summary : tables);
