@@ -407,7 +407,7 @@ void Store::closed(ConnectionId connection, Instant now) {
 
 void Store::oracle_answer(uint64_t token, Result<proto::OracleReply> reply, Instant now) {
   turn_.now = now;
-  timestamps_.set_time(now);
+  if (reply) timestamps_.set_time(now);
   calls_.answer(token, std::move(reply));
   timestamps_.pump(now);
 }
