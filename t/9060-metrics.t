@@ -94,13 +94,13 @@ served() {
 }
 
 test_expect_success 'the page lists what the programs serve' '
-	listed "Nodes and oracles" Nodes >page && served node-1 | test_cmp page - &&
+	listed "Nodes and oracles" "Nodes and gateways" Nodes >page && served node-1 | test_cmp page - &&
 	listed "Nodes and oracles" Oracles >page && served oracle-1 | test_cmp page - &&
-	listed Gateways >page && served route-1 | test_cmp page -
+	listed "Nodes and gateways" Gateways >page && served route-1 | test_cmp page -
 '
 
 test_expect_success 'rules and dashboard use only these, and the page names every alert' '
-	listed "Nodes and oracles" Nodes Oracles Gateways | cut -d " " -f 1 >known &&
+	listed "Nodes and oracles" "Nodes and gateways" Nodes Oracles Gateways | cut -d " " -f 1 >known &&
 	cat "$monitoring"/* | grep -oE "\\<(ddb|process)_[a-z_]+" | sed -E "s/_(bucket|count|sum)\$//" | sort -u | comm -13 known - >unknown &&
 	test_cmp /dev/null unknown &&
 	sed -n "s/.*- alert: //p" "$monitoring/alerts.yml" | sort >alerts &&

@@ -1,5 +1,6 @@
 #include "net/chrony.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 namespace ddb::net {

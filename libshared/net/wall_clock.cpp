@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <memory>
+#include <utility>
 
 #include "net/chrony.hpp"
 #include "net/entropy.hpp"

@@ -33,11 +33,11 @@ Timestamp next_in_slot(uint32_t slot, Timestamp above) {
 Clock::Question Clock::ask(uint32_t count, Instant now) {
   if (!is_watched_) return {{count}, now};
   asked_ = now;
-  return {{count, report(now)}, now, read(source_).bounds()};
+  return {{count, report(now)}, now, read_wall(source_).bounds()};
 }
 
 proto::ClockReport Clock::report(Instant now) const {
-  return {id_, node_, read(source_).error_us(), now < contradicted_until_, static_cast<uint64_t>(round_trip_.count())};
+  return {id_, node_, read_wall(source_).error_us(), now < contradicted_until_, static_cast<uint64_t>(round_trip_.count())};
 }
 
 Instant Clock::renewal_due() const { return is_watched_ ? asked_ + renewal_interval : Instant::max(); }
@@ -58,7 +58,7 @@ void Clock::learn(const Question& question, const proto::TimestampReply& reply, 
   oracle_earliest_ = from_us(told.earliest_us);
   oracle_earliest_at_ = now;
   // RC8: the oracle has read its clock between the two readings here.
-  const auto after = read(source_).bounds();
+  const auto after = read_wall(source_).bounds();
   const bool is_ahead = question.bounds && question.bounds->earliest > from_us(told.latest_us);
   if (is_ahead || (after && after->latest < *oracle_earliest_)) contradict(now);
 }
@@ -70,7 +70,7 @@ void Clock::contradict(Instant now) {
 }
 
 std::optional<Interval> Clock::trusted_bounds(Instant now) const {
-  return now < contradicted_until_ ? std::nullopt : read(source_).bounds();
+  return now < contradicted_until_ ? std::nullopt : read_wall(source_).bounds();
 }
 
 // Timestamps.
@@ -125,7 +125,7 @@ void Clock::committed(Timestamp ts, Instant now) {
   highest_ = std::max(highest_, ts);
   // While a grant lasts, every node waits for the timestamps from from_ on.
   if (!has_grant(now) || ts < from_) return;
-  if (const auto bounds = read(source_).bounds(); bounds && timestamp_at(bounds->latest) <= ts) contradict(now);
+  if (const auto bounds = read_wall(source_).bounds(); bounds && timestamp_at(bounds->latest) <= ts) contradict(now);
 }
 
 // Metadata and leases.
@@ -142,7 +142,7 @@ Duration Clock::lease_margin() { return DDB_KEEPS("RC9.lease") ? 2 * reach : Dur
 std::string Clock::obstacle(Instant now) const {
   if (!is_watched_) return {};
   if (now < contradicted_until_) return "its clock contradicts another one";
-  const auto error = read(source_).error;
+  const auto error = read_wall(source_).error;
   if (!error) return "the error of its clock is unknown";
   if (*error > error_max) return fmt::format("the error of its clock is above {} ms", error_max / milliseconds{1});
   return has_grant(now) ? "" : "it has no grant from the oracle";

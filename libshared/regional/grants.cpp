@@ -51,7 +51,7 @@ std::string Grants::find_obstacle(const Reading& reading, Timestamp time, Instan
 }
 
 Timestamp Grants::advance(Timestamp time, Instant now) {
-  const Reading reading = read(options_.source);
+  const Reading reading = read_wall(options_.source);
   bounds_ = reading.bounds();
   std::string obstacle = find_obstacle(reading, time, now);
   const bool is_sound = obstacle.empty();

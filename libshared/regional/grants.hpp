@@ -52,7 +52,7 @@ class Grants {
   void hear(const proto::ClockReport& report, const std::function<std::string()>& address, Instant now);
   void forget_silent(Instant now);
 
-  std::optional<uint64_t> error_us() const { return read(options_.source).error_us(); }
+  std::optional<uint64_t> error_us() const { return read_wall(options_.source).error_us(); }
   proto::ClocksState state() const;
   std::string reason() const;  // for fallen_back, else empty
   proto::ClocksStatus status(Instant now) const;

@@ -50,7 +50,7 @@ struct Reading {
 /// Reads the wall clock; shells and the simulator supply it. An empty one stands for a clock with an unknown error.
 using Source = std::function<Reading()>;
 
-inline Reading read(const Source& source) { return source ? source() : Reading{}; }
+inline Reading read_wall(const Source& source) { return source ? source() : Reading{}; }
 
 /// The first timestamp of the millisecond that contains `time`.
 constexpr Timestamp timestamp_at(Duration time) {

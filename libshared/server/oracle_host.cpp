@@ -163,7 +163,7 @@ Result<void> OracleHost::start_store() {
     told = history_->recording(told);
   }
   options_.machine.regional.source = net::open_wall_clock(loop_);
-  (void)regional::read(options_.machine.regional.source);  // the first reading asks chronyd
+  (void)regional::read_wall(options_.machine.regional.source);  // the first reading asks chronyd
   options_.machine.clocks_changed = [story = told.story](proto::ClocksState state, const std::string& reason) {
     const std::string why = reason.empty() ? "" : " reason=\"" + reason + "\"";
     if (story) story(!reason.empty(), std::string{"event=regional_clocks state=\""} + regional::name_of(state) + "\"" + why);
