@@ -71,11 +71,11 @@ test_expect_success 'a dump has the rule' '
 '
 
 test_expect_success 'upkeep deletes as well, unless it is told not to' '
-	ddb-oracle put --yes config/expire_interval 0 && old 10 && sql --dbname=other --command="UPDATE login SET ends = now() - interval '\''1 day'\''" &&
+	ddb-oracle put config/expire_interval 0 && old 10 && sql --dbname=other --command="UPDATE login SET ends = now() - interval '\''1 day'\''" &&
 	test_start auto ddb-split auto --every 100ms && test_within 30 grep -q event=in_charge auto.err && has_rows 15 &&
-	ddb-oracle put --yes config/expire_interval 1 && test_within 30 grep "event=expired.*2 rows of other:login" auto.err && has_rows 4 &&
+	ddb-oracle put config/expire_interval 1 && test_within 30 grep "event=expired.*2 rows of other:login" auto.err && has_rows 4 &&
 	test "$(lite "SELECT count(*) FROM ended" --database other)" = 3 &&
-	ddb-oracle put --yes config/expire_rate 1 && old 1000 && test_within 60 has_begun && test_stop auto && ! grep event=trouble auto.err &&
+	ddb-oracle put config/expire_rate 1 && old 1000 && test_within 60 has_begun && test_stop auto && ! grep event=trouble auto.err &&
 	test "$(lite "SELECT count(*) FROM visit")" -gt 900
 '
 

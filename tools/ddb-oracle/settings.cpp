@@ -20,7 +20,8 @@ Result<void> check_setting(const std::string& key, const std::string& value) {
   const std::vector<std::string> settings{proto::config_replicas,   proto::config_oracle_place,   proto::config_collect_age,
                                           proto::config_closed_lag, proto::config_check_interval, "config/split_bytes",
                                           "config/split_requests",  "config/split_cpu",           "config/split_network",
-                                          "config/repair_after",    "config/balance_after"};
+                                          "config/repair_after",    "config/balance_after",       "config/expire_interval",
+                                          "config/expire_rate"};
   if (std::ranges::find(settings, key) == settings.end()) {
     const auto shared = [&](const std::string& one) { return std::ranges::mismatch(one, key).in1 - one.begin(); };
     const std::string& nearest = *std::ranges::max_element(settings, {}, shared);
