@@ -35,8 +35,9 @@ OracleHost::OracleHost(net::Loop& loop, std::string directory, OracleHostOptions
 
 OracleHost::~OracleHost() = default;
 
-Result<std::unique_ptr<OracleHost>> OracleHost::open(net::Loop& loop, const std::string& directory, const net::Address& address,
-                                                     OracleHostOptions options, OracleHostEvents events) {
+Result<std::unique_ptr<OracleHost>> OracleHost::open(net::Loop& loop, const std::string& directory,
+                                                     const net::Address& address, OracleHostOptions options,
+                                                     OracleHostEvents events) {
   std::unique_ptr<OracleHost> host{new OracleHost{loop, directory, std::move(options), std::move(events)}};
   auto store = lmdb::Engine::open(directory, host->options_.disk);
   if (!store) return std::unexpected(store.error());
@@ -48,23 +49,22 @@ Result<std::unique_ptr<OracleHost>> OracleHost::open(net::Loop& loop, const std:
 }
 
 Result<void> OracleHost::listen(const net::Address& address) {
-  auto incoming =
-      Incoming::open(loop_, address, options_.insecure, proto::Asked::oracle, net_identity_,
-                     {.request = [this](replica::RequestToken from,
-                                        proto::ClientRequest what) { request(from, what.range, std::move(what.body)); },
-                      .peers =
-                          [this](const proto::PeerBatch& batch) {
-                            if (host_) host_->feed([&](replica::Store& core, Instant now) { core.peer(batch, now); });
-                          },
-                      .closed =
-                          [this](replica::ConnectionId connection) {
-                            if (host_) host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
-                          },
-                      .founding =
-                          [this](const proto::FoundingMessage& message) {
-                            if (founding_) founding_->receive(message);
-                          },
-                      .refused = events_.refused});
+  auto incoming = Incoming::open(
+      loop_, address, options_.insecure, proto::Asked::oracle, net_identity_,
+      {.request = [this](replica::RequestToken from, proto::ClientRequest what) { request(from, what.range, std::move(what.body)); },
+       .peers =
+           [this](const proto::PeerBatch& batch) {
+             if (host_) host_->feed([&](replica::Store& core, Instant now) { core.peer(batch, now); });
+           },
+       .closed =
+           [this](replica::ConnectionId connection) {
+             if (host_) host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
+           },
+       .founding =
+           [this](const proto::FoundingMessage& message) {
+             if (founding_) founding_->receive(message);
+           },
+       .refused = events_.refused});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
   const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.contacts, events_.refused);
@@ -168,18 +168,19 @@ Result<void> OracleHost::start_store() {
     const std::string why = reason.empty() ? "" : " reason=\"" + reason + "\"";
     if (story) story(!reason.empty(), std::string{"event=regional_clocks state=\""} + regional::name_of(state) + "\"" + why);
   };
-  auto host = StoreHost::start(loop_, std::move(store_), directory_, options_.store,
-                               [this](replica::MachineHost& machine_host) {
-                                 auto machine = std::make_unique<oracle::Machine>(machine_host, options_.machine);
-                                 machine_ = machine.get();
-                                 return machine;
-                               },
-                               {.send = [this](proto::PeerBatch batch) { peers_->send(std::move(batch)); },
-                                .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
-                                .oracle = [](replica::OracleCall) {},
-                                .warning = told.warning,
-                                .failed = told.failed,
-                                .story = told.story});
+  auto host = StoreHost::start(
+      loop_, std::move(store_), directory_, options_.store,
+      [this](replica::MachineHost& machine_host) {
+        auto machine = std::make_unique<oracle::Machine>(machine_host, options_.machine);
+        machine_ = machine.get();
+        return machine;
+      },
+      {.send = [this](proto::PeerBatch batch) { peers_->send(std::move(batch)); },
+       .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
+       .oracle = [](replica::OracleCall) {},
+       .warning = told.warning,
+       .failed = told.failed,
+       .story = told.story});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   return {};
@@ -210,14 +211,8 @@ bool OracleHost::go_alone(const oracle::Succession& next) {
   const proto::RangeDescriptor group = self->descriptor();
   alone_ = ReplicaId{group.next_replica.value + oracle::succession_ids_spare};
   host_->feed([&](replica::Store& core, Instant) {
-    core.go_alone({.range = proto::oracle_range,
-                   .was = self->id(),
-                   .store = identity().store,
-                   .as = alone_,
-                   .conf = group.epoch.conf + oracle::succession_ids_spare,
-                   .seen = group.epoch.split,
-                   .split = group.epoch.split + 1,
-                   .end = {}});
+    core.go_alone({.range = proto::oracle_range, .was = self->id(), .store = identity().store, .as = alone_,
+                   .conf = group.epoch.conf + oracle::succession_ids_spare, .seen = group.epoch.split, .split = group.epoch.split + 1, .end = {}});
     if (core.replica(proto::oracle_range) != nullptr) return;
     env::WriteBatch rows;  // durable in one flush with the birth of the replica that is alone
     oracle::succeed(host_->state(), next, identity().store, alone_, rows);
@@ -253,10 +248,8 @@ std::vector<oracle::Member> OracleHost::members() const {
 /// To who asks for the status of a member that does not serve yet.
 proto::OracleReply OracleHost::waiting_reply() const {
   if (founding_) {
-    return Error{Code::try_again,
-                 "the oracle is being founded: " + options_.advertise + " " + waiting_for(),
-                 "start all members, with the same --peers",
-                 {}};
+    return Error{Code::try_again, "the oracle is being founded: " + options_.advertise + " " + waiting_for(),
+                 "start all members, with the same --peers", {}};
   }
   proto::OracleStatusReply status;
   status.cluster = identity().cluster;
@@ -271,10 +264,9 @@ void OracleHost::request(replica::RequestToken from, RangeId range, Bytes body) 
     // An emptied directory among founded ones waits here for ever: the others may know a leader.
     return incoming_->reply({from, codec::encode(asks_why ? waiting_reply() : proto::OracleReply{proto::OracleRedirect{}})});
   }
-  if (range == proto::oracle_range)
-    return host_->feed([&](replica::Store& core, Instant now) { core.request(from, range, body, now); });
-  const Error refusal{
-      Code::refused, options_.advertise + " is an oracle: it has no range " + std::to_string(range.value), "ask a node", {}};
+  if (range == proto::oracle_range) return host_->feed([&](replica::Store& core, Instant now) { core.request(from, range, body, now); });
+  const Error refusal{Code::refused, options_.advertise + " is an oracle: it has no range " + std::to_string(range.value),
+                      "ask a node", {}};
   if (range) return incoming_->reply({from, codec::encode(proto::RangeReply{refusal})});
   const auto asked = codec::decode<proto::AdminRequest>(body);
   if (const auto* of = asked ? std::get_if<proto::EventsRequest>(&*asked) : nullptr)

@@ -21,20 +21,20 @@ namespace ddb::server {
 struct OracleHostOptions {
   StoreHostOptions store;
   lmdb::StoreOptions disk;
-  oracle::Options machine;  // `self` is filled in
+  oracle::Options machine;         // `self` is filled in
   // How the member of an empty directory becomes one; of no use later.
-  std::vector<std::string> peers;      // founds an oracle with these, host:port of all, the same list on each; empty: alone
-  bool join = false;                   // founds none, but waits until the one that it meets() adds it
-  std::string advertise;               // how `peers` lists this member; empty: as it listens
+  std::vector<std::string> peers;  // founds an oracle with these, host:port of all, the same list on each; empty: alone
+  bool join = false;               // founds none, but waits until the one that it meets() adds it
+  std::string advertise;           // how `peers` lists this member; empty: as it listens
   std::vector<net::Address> contacts;  // members to found or join with: the route to them resolves a wildcard address
-  uint32_t replicas = 3;               // of a new range: what config/replicas starts with
+  uint32_t replicas = 3;           // of a new range: what config/replicas starts with
   bool insecure = false;
 };
 
 /// Called on the loop's thread.
 struct OracleHostEvents {
-  std::function<void()> serving;                      // once: the replica lives, and knows who the members are
-  std::function<void(const Error&)> failed;           // the member has stopped for good: the process must end
+  std::function<void()> serving;             // once: the replica lives, and knows who the members are
+  std::function<void(const Error&)> failed;  // the member has stopped for good: the process must end
   std::function<void(const std::string&)> refused{};  // as Incoming's
   EventLog::Tell story{};
 };
@@ -44,8 +44,9 @@ class OracleHost {
  public:
   /// Errors: as lmdb::Engine::open and net::Listener::open; usage: `peers` does not list this member; refused,
   /// bad_data: the directory is another's, or damaged.
-  static Result<std::unique_ptr<OracleHost>> open(net::Loop& loop, const std::string& directory, const net::Address& address,
-                                                  OracleHostOptions options, OracleHostEvents events);
+  static Result<std::unique_ptr<OracleHost>> open(net::Loop& loop, const std::string& directory,
+                                                  const net::Address& address, OracleHostOptions options,
+                                                  OracleHostEvents events);
   ~OracleHost();
 
   const net::Address& address() const { return incoming_->address(); }
@@ -108,7 +109,7 @@ class OracleHost {
     std::string to;
   };
   std::map<StoreId, Move> moves_;
-  ReplicaId alone_;                           // what this member becomes without the others
+  ReplicaId alone_;  // what this member becomes without the others
   const oracle::Machine* machine_ = nullptr;  // of the replica, while it lives
   std::unique_ptr<EventHistory> history_;     // with `host_`, if somebody reads the story
   std::unique_ptr<StoreHost> host_;           // from start_store() on
