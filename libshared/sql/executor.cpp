@@ -359,6 +359,7 @@ Result<void> Executor::change_savepoints(StatementKind kind, std::string_view na
   if (kind == StatementKind::rollback_to && !is_running()) forget_parts();
   if (kind == StatementKind::release) at_savepoints_.release(name);
   if (then != nullptr) defer_as(then->deferring), triggers_.forget_deferred(then->deferred_triggers);
+  if (staged_trigger_) *staged_trigger_ += kind == StatementKind::savepoint ? 1 : kind == StatementKind::release ? -1 : 0;
   if (is_writing_) return {};  // RT2: nothing changes before the savepoint ends
   leave_stage();
   if (kind == StatementKind::savepoint) return temporary_.savepoint(name);
@@ -526,7 +527,8 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
 
 SqlResult<std::shared_ptr<Plan>> Executor::make_plan(const ParsedStatement& s) {
   const bool needs_stage = s.head.kind != StatementKind::select && (is_writing_ || in_stage_) && is_nested() && !changes_shadow_table(s);
-  if (auto may = needs_stage ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
+  const Table* const target = needs_stage && !temporary_.owns(s.head.dml.schema, s.head.dml.table) ? schema_->find_table(s.head.dml.table) : nullptr;
+  if (auto may = needs_stage && (target == nullptr || !joins_run(target->id)) ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   if (auto may = permits(s); !may) return make_secured_plan(s, std::move(may.error()));
   const bool outer_joins = planner_.may_join_outer(s);
   read_tables_->expect_outer_joins(outer_joins);
@@ -657,6 +659,7 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
     counters.changes = 0;
     return std::unexpected(read_only_session());
   }
+  if (bound->plan->changes() && joins_run(bound->plan->table)) return change_in_run(*bound);
   if (auto may = is_nested() && bound->plan->changes() ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   const Plan& plan = *bound->plan;
   const Restore is_running{bound->plan->is_running, true};

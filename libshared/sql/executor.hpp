@@ -311,6 +311,10 @@ class Executor {
   bool is_nested() const { return now_.is_nested; }
   SqlResult<Outcome> run_nested(const Request& request, RowSink& sink);
   SqlResult<void> may_write_within();
+  /// RT2: a program that a trigger of SQLite's has fired may change this table now, as a part of that trigger's run.
+  bool joins_run(uint64_t table) const { return staged_trigger_ == 0 && stages_.is_ready_for_programs(table); }
+  SqlResult<Outcome> change_in_run(const Bound& bound);
+  SqlResult<Outcome> insert_in_run(const Bound& bound);
   SqlResult<Bound> call_ahead(Bound bound);
   void call(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable);
   void give(sqlite3_context* context, SqlResult<Value> result);
@@ -441,6 +445,7 @@ class Executor {
   Frame now_;
   std::atomic<bool> nests_ = false;  // some statement of the session may have run programs
   bool is_writing_ = false;       // SQLite runs a change (RT2)
+  std::optional<int> staged_trigger_;  // a trigger of SQLite's has fired the running program, which has so many savepoints open
   void forget_parts() { continues_ = false, triggers_.forget_parts(); }
   bool continues_ = false;        // the change goes on in the next statement
   bool in_stage_ = false;         // a RowByRow has a run open

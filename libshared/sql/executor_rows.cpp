@@ -451,7 +451,10 @@ SqlResult<bool> Executor::before_staged_row(uint64_t id, Event event) {
   if (event != Event::erase) change.new_row.assign(kept.end() - width, kept.end());
   change.assigned = triggers_.assigned_in(change, table.columns);
   const Values proposed = change.new_row;
-  auto goes_on = triggers_.before_row(change);
+  auto goes_on = [&] {
+    const Restore staged{staged_trigger_, 0};
+    return triggers_.before_row(change);
+  }();
   if (!goes_on || !*goes_on || change.new_row == proposed) return goes_on;
   std::vector<std::string> names, key;
   std::vector<ValueView> values;

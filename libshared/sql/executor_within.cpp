@@ -1,7 +1,10 @@
 // Statements that run within another one, for the functions and triggers that it calls (write/routines.hpp).
 #include <sqlite3.h>
 
+#include <algorithm>
+
 #include "sql/access/statement.hpp"
+#include "sql/catalog/schema_part.hpp"
 #include "sql/executor.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
@@ -98,10 +101,58 @@ bool Executor::renews_snapshot() const { return isolation == env::Isolation::rea
 SqlResult<void> Executor::may_write_within() {
   if (is_writing_)
     return not_within("a function cannot change rows while a row is being written",
-                      "it is called by a CHECK, or by way of a trigger of SQLite's: use an AFTER trigger");
+                      "a CHECK or a trigger of SQLite's has called it: use an AFTER trigger");
   leave_stage();
   txn_->buffer().see(nullptr);
   return {};
+}
+
+/// As a statement of that trigger runs: its foreign keys are checked, and its AFTER triggers run, with those of the outer statement.
+SqlResult<Outcome> Executor::change_in_run(const Bound& bound) {
+  const Plan& plan = *bound.plan;
+  if (plan.source) return insert_in_run(bound);
+  const auto is_for_statement = [](const TriggerSet::One& one) { return one.timing == Timing::before && !one.traits.each_row; };
+  // The stage has other rows too, so a condition has to choose the same ones twice.
+  const bool may_differ = plan.load && (plan.calls || may_name(running_, "random"));
+  if (!plan.main || may_differ || (plan.triggers && std::ranges::any_of(plan.triggers->all, is_for_statement)))
+    return std::unexpected(may_write_within().error());
+  const Restore is_running{bound.plan->is_running, true};
+  const Restore staged{staged_trigger_, std::nullopt};
+  const PassTold told{options_.triggers_run};
+  if (options_.triggers_run) options_.triggers_run(TriggerPass::changes);
+  read_tables_->expect_outer_joins(true);
+  read_tables_->expect_other_values(true);
+  Outcome outcome;
+  int64_t changed = 0;
+  const Stages::Pass pass = stages_.set_pass(Stages::Pass::paging);
+  auto done = plan.load ? load(bound) : SqlResult<void>{};
+  stages_.set_pass(Stages::Pass::real);
+  for (size_t run = 0; done && run < bound.runs; ++run) {
+    bind_run(plan.main, bound, run);
+    done = step_to_end(plan.main, plan.columns.empty() ? nullptr : &outcome.rows);
+    changed += sqlite3_changes64(db_.get());
+  }
+  stages_.set_pass(pass);
+  if (!done) return std::unexpected(done.error());
+  outcome.result = {plan.kind, plan.tag, outcome.rows.size(), changed, stages_.last_insert_rowid()};
+  outcome.columns = plan.columns;
+  for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
+  return outcome;
+}
+
+/// INSERT from a query, which is read to its end first.
+SqlResult<Outcome> Executor::insert_in_run(const Bound& bound) {
+  const Restore is_running{bound.plan->is_running, true};
+  auto into = plan(bound.plan->row_text);
+  if (!into) return std::unexpected(into.error());
+  std::vector<std::vector<Value>> rows;
+  read_tables_->expect_outer_joins(true);
+  bind_run(bound.plan->source, bound, 0);
+  if (auto read = step_to_end(bound.plan->source, &rows); !read) return std::unexpected(read.error());
+  Bound all{.plan = *std::move(into), .values = {}, .runs = rows.size(), .owned = {}};
+  for (const std::vector<Value>& row : rows)
+    for (const Value& value : row) all.values.push_back(codec::to_view(value));
+  return change_in_run(all);
 }
 
 SqlResult<void> Executor::may_define_within() {
@@ -136,7 +187,8 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink) {
   const Restore kept{kept_changes_, false};
   const Restore kept_rows{kept_rows_, 0};
   const Restore waiting{waiting_, std::nullopt};
-  const Restore fired{triggers_.statement(), {}};
+  std::optional<Restore<ProgramTriggers::Statement>> fired;  // the AFTER triggers of a change in the run are the run's
+  if (!staged_trigger_) fired.emplace(triggers_.statement(), ProgramTriggers::Statement{});
   const Restore counted{counters, counters};
   const int64_t last_rowid = sqlite3_last_insert_rowid(db_.get());
   const Restore total{total_before_, std::nullopt};

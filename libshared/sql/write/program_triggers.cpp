@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
 
@@ -169,6 +170,28 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
 }
 
 /// What ran after the savepoint has to run again, because its effects are undone.
+std::vector<const Table*> tables_named_before_rows(const TriggerSet& triggers, const Schema& schema) {
+  std::vector<const View*> functions;
+  for (const TriggerSet::One& one : triggers.all)
+    if (const View* const function = schema.find_view(one.traits.function))
+      if (one.timing == Timing::before && one.traits.each_row) functions.push_back(function);
+  const auto is_named = [&](std::string_view stored) {
+    stored = stored.substr(0, stored.find('('));
+    const std::string_view name = stored.substr(stored.rfind('.') + 1);
+    return std::ranges::any_of(functions, [&](const View* function) { return may_name(function->sql, name); });
+  };
+  for (size_t known = 0; known != functions.size();) {
+    known = functions.size();
+    for (const auto& [id, view] : schema.views)
+      if (view.name.ends_with(')') && std::ranges::count(functions, &view) == 0 && is_named(view.name))
+        functions.push_back(&view);
+  }
+  std::vector<const Table*> tables;
+  for (const auto& [id, table] : schema.tables)
+    if (!table.text && is_named(table.name)) tables.push_back(&table);
+  return tables;
+}
+
 void ProgramTriggers::forget_deferred(size_t keep) {
   for (; !ran_.empty() && ran_.back().second > keep; ran_.pop_back()) deferred_[ran_.back().first].done = false;
   deferred_.resize(std::min(keep, deferred_.size()));

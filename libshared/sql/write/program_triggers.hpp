@@ -33,6 +33,9 @@ struct TriggerSet {
   bool has_for_rows(Timing timing, Event event) const;
 };
 
+/// The tables whose names occur in the functions of its BEFORE triggers for rows, or in the functions that these name. Without full-text tables.
+std::vector<const Table*> tables_named_before_rows(const TriggerSet& triggers, const Schema& schema);
+
 /// The columns that an UPDATE assigns.
 using Assigned = std::shared_ptr<const std::vector<std::string>>;
 

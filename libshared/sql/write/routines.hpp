@@ -6,8 +6,8 @@
 //   RT1. A statement does not see what its nested statements write. A nested statement sees all earlier writes, except in a stable
 //        function, which sees what its caller sees.
 //   RT2. Nothing is written while SQLite runs another write, because SQLite can neither open a savepoint nor keep a new stage then. So a
-//        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK and SQLite's own triggers can
-//        call only programs that read.
+//        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK can call only programs that read.
+//        A BEFORE trigger that one of SQLite's fires writes as a part of that run, to stages that were made for it beforehand.
 //   RT3. AFTER triggers run when their statement has written all rows, and its foreign keys have acted.
 //   RT4. A session without an interpreter runs the stored text of such a trigger, which fails. So no trigger is ever skipped.
 #pragma once

@@ -346,6 +346,7 @@ void Stages::forget() {
   stages_.clear();
   triggers_ready_.clear();
   shadow_tables_.clear();
+  program_tables_.clear();
   last_changed_ = nullptr;
   always_claims_ = false;
 }
@@ -465,6 +466,7 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));
+      if (auto made = create_program_stages(schema_->tables.at(id), writes); !made) return made;
     }
     for (const std::string& view : rewritten.views) {
       writes.push_back(to_lower(view));
@@ -502,6 +504,22 @@ Result<void> Stages::create_programs(const Table& table) {
         quote_name("$" + table.name + "$before$" + verb), verb, quote_name(stage_name(table.name)), internal::live_function,
         internal::before_function, table.id, static_cast<int>(event), kept_values(values));
     if (auto made = run_once(sql); !made) return made;
+  }
+  return {};
+}
+
+/// For all that the BEFORE triggers of `table` may change, and theirs in turn. No stage can be made once they run.
+Result<void> Stages::create_program_stages(const Table& table, std::vector<std::string>& writes) {
+  const auto triggers = programs_.of(table.name, false);
+  if (triggers == nullptr) return {};
+  for (const Table* named : tables_named_before_rows(*triggers, *schema_)) {
+    const auto stage = stage_of(named->id);
+    if (!stage) continue;  // the program may only read it
+    if (auto done = create_claims(**stage); !done) return done;
+    always_claims_ = true;
+    writes.push_back(to_lower(named->name));
+    if (!program_tables_.insert(named->id).second) continue;
+    if (auto made = create_program_stages(*named, writes); !made) return made;
   }
   return {};
 }

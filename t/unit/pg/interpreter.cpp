@@ -61,6 +61,45 @@ TEST_CASE("interpreter: COPY is one statement to triggers, however many batches 
   CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == "a|0 b|299 c|400 c|400 d|400");
 }
 
+TEST_CASE("interpreter: a BEFORE trigger writes when a trigger of SQLite's fires it (RT2)") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE TABLE a (n int); CREATE TABLE b (n int, seen int); CREATE TABLE late (n int);"
+               "CREATE TABLE parent (n int PRIMARY KEY); INSERT INTO parent VALUES (1), (2), (3), (4);"
+               "CREATE TABLE log (n int UNIQUE REFERENCES parent, twice int);"
+               "CREATE TABLE total (id int PRIMARY KEY, n int); INSERT INTO total VALUES (1, 0), (2, 0);"
+               "CREATE FUNCTION add(k int) RETURNS int LANGUAGE sql AS 'UPDATE total SET n = n + k WHERE id = 1 RETURNING n';"
+               "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO log VALUES (NEW.n);"
+               "IF NEW.n = 4 THEN BEGIN DELETE FROM log; EXCEPTION WHEN division_by_zero THEN END; END IF;"
+               "NEW.seen := add(NEW.n); RETURN NEW; END $$;"
+               "CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.twice := 2 * NEW.n; RETURN NEW; END $$;"
+               "CREATE FUNCTION h() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+               "INSERT INTO late VALUES (NEW.twice); RETURN NULL; END $$;"
+               "CREATE TRIGGER f BEFORE INSERT ON b FOR EACH ROW EXECUTE FUNCTION f();"
+               "CREATE TRIGGER g BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION g();"
+               "CREATE TRIGGER h AFTER INSERT ON log FOR EACH ROW EXECUTE FUNCTION h()"));
+  REQUIRE(does(talk, "CREATE TRIGGER r AFTER INSERT ON a BEGIN INSERT INTO b (n) VALUES (new.n); END"));
+  CHECK(talk.sql("INSERT INTO a VALUES (1), (2)").starts_with("C INSERT 0 2"));
+  CHECK(talk.sql("INSERT INTO a VALUES (3), (1)").starts_with("E 23505"));
+  CHECK(talk.sql("INSERT INTO a VALUES (3), (9)").starts_with("E 23503"));
+  CHECK(talk.sql("INSERT INTO a VALUES (4)").starts_with("E 0A000"));
+  CHECK(rows(talk, "SELECT * FROM b ORDER BY 1") == "1|1 2|3");
+  CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == "1|2 2|4");
+  CHECK(rows(talk, "SELECT * FROM late ORDER BY 1") == "2 4");
+  CHECK(rows(talk, "SELECT * FROM total ORDER BY 1") == "1|3 2|0");
+  REQUIRE(does(talk,
+               "CREATE FUNCTION k() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+               "INSERT INTO total VALUES (2, 1), (3, 1) ON CONFLICT (id) DO UPDATE SET n = total.n + 1;"
+               "INSERT INTO late SELECT n FROM parent WHERE n = OLD.n; DELETE FROM log WHERE n = OLD.n;"
+               "IF NOT FOUND THEN RAISE 'lost'; END IF; RETURN OLD; END $$;"
+               "CREATE TRIGGER k BEFORE DELETE ON b FOR EACH ROW EXECUTE FUNCTION k();"
+               "CREATE TRIGGER s AFTER DELETE ON a BEGIN DELETE FROM b WHERE n = old.n; END"));
+  CHECK(talk.sql("DELETE FROM a").starts_with("C DELETE 2"));
+  CHECK(rows(talk, "SELECT * FROM total ORDER BY 1") == "1|3 2|2 3|2");
+  CHECK(rows(talk, "SELECT * FROM late ORDER BY 1") == "1 2 2 4");
+  CHECK(rows(talk, "SELECT (SELECT count(*) FROM b), count(*) FROM log") == "0|0");
+}
+
 TEST_CASE("interpreter: the condition of a trigger sees tableoid") {
   Talk talk;
   REQUIRE(does(talk,
@@ -94,8 +133,8 @@ TEST_CASE("interpreter: a session of SQLite's dialect fires triggers or is refus
   CHECK(error_of("INSERT INTO t VALUES (9)").contains("needs a session of PostgreSQL's clients"));
   CHECK(error_of("CREATE TABLE source (n)") == "");
   CHECK(error_of("CREATE TRIGGER passes AFTER INSERT ON source BEGIN INSERT INTO t VALUES (new.n); END") == "");
-  CHECK(error_of("INSERT INTO source VALUES (20)").contains("cannot change rows"));
-  CHECK(rows(talk, "SELECT n, (SELECT count(*) FROM log) FROM t") == "12|2");
+  CHECK(error_of("INSERT INTO source VALUES (20)") == "");
+  CHECK(rows(talk, "SELECT n, (SELECT count(*) FROM log) FROM t ORDER BY n") == "12|4 30|4");
 }
 
 TEST_CASE("interpreter: triggers that an earlier release has stored fire once") {
