@@ -24,12 +24,12 @@
 #include "base/result.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/foreign_key_checks.hpp"
-#include "sql/row/index_entries.hpp"
-#include "sql/row/reader.hpp"
 #include "sql/catalog/row_ids.hpp"
-#include "sql/parse/schema.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/reader.hpp"
 #include "sql/row/write_buffer.hpp"
 #include "sql/write/noted_rows.hpp"
 #include "sql/write/program_triggers.hpp"
@@ -219,15 +219,16 @@ class Stages {
   int64_t text_slot_ = 0;  // in the totals of full-text tables; zero: none is drawn yet
 
   std::map<uint64_t, std::unique_ptr<Stage>> stages_;  // by table id
-  std::map<std::string, std::vector<std::string>> triggers_ready_;  // by table or view, those that its triggers change; in lower case
-  std::vector<std::string> view_triggers_;             // to drop with the schema
-  Stage* last_changed_ = nullptr;                      // whose change the hook saw last
+  std::map<std::string, std::vector<std::string>>
+      triggers_ready_;                      // by table or view, those that its triggers change; in lower case
+  std::vector<std::string> view_triggers_;  // to drop with the schema
+  Stage* last_changed_ = nullptr;           // whose change the hook saw last
   Query begin_, rollback_;
-  bool nested_ = false;                                // the run stands in a transaction of the connection (temporary.hpp)
+  bool nested_ = false;  // the run stands in a transaction of the connection (temporary.hpp)
 
   Pass pass_ = Pass::paging;
   bool claims_ = false;
-  bool always_claims_ = false;    // a trigger's statement needs them
+  bool always_claims_ = false;  // a trigger's statement needs them
   bool triggers_ = true;
   bool keeps_temporary_ = false;
   bool alone_ = false;
@@ -237,21 +238,21 @@ class Stages {
   env::LockMode found_lock_ = env::LockMode::none;
   env::LockMode claim_lock_ = env::LockMode::no_key_update;
   bool locks_claims_ = false;
-  std::vector<size_t> proposed_;                       // see expect_parents()
-  std::vector<Bytes> parents_;                         // keys of the rows that these columns refer to
-  std::vector<Bytes> found_;                           // to be locked
+  std::vector<size_t> proposed_;  // see expect_parents()
+  std::vector<Bytes> parents_;    // keys of the rows that these columns refer to
+  std::vector<Bytes> found_;      // to be locked
   bool notes_freed_ = false;
-  std::map<uint64_t, std::vector<Bytes>> freed_;       // by table; see lock_freed()
+  std::map<uint64_t, std::vector<Bytes>> freed_;  // by table; see lock_freed()
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;
   UsedRowids used_rowids_;
-  std::unordered_map<Bytes, Bytes> paged_;             // stored values of paged-in rows, by key
-  std::unordered_map<Bytes, Bytes> counterparts_;      // of rows that change, by key; empty: there is none (DualWrite)
-  std::vector<Bytes> counterparts_wanted_;             // keys to be looked up with the next one
-  std::set<Bytes, std::less<>> looked_up_;             // claimed keys that need no second look in this run
-  std::set<Bytes, std::less<>> absent_;                // those of the statement that the snapshot does not hold
-  std::map<Bytes, Bytes, std::less<>> drawn_;          // keys that the statement has drawn: of each run of rowids, the last by the first
+  std::unordered_map<Bytes, Bytes> paged_;         // stored values of paged-in rows, by key
+  std::unordered_map<Bytes, Bytes> counterparts_;  // of rows that change, by key; empty: there is none (DualWrite)
+  std::vector<Bytes> counterparts_wanted_;         // keys to be looked up with the next one
+  std::set<Bytes, std::less<>> looked_up_;         // claimed keys that need no second look in this run
+  std::set<Bytes, std::less<>> absent_;            // those of the statement that the snapshot does not hold
+  std::map<Bytes, Bytes, std::less<>> drawn_;  // keys that the statement has drawn: of each run of rowids, the last by the first
   int64_t paged_rows_ = 0;
   std::vector<std::pair<Stage*, IndexEntry>> claimed_;  // in the dry pass
   std::set<uint64_t> written_;
@@ -260,7 +261,8 @@ class Stages {
   std::vector<ValueView> old_values_, new_values_;
   std::optional<Error> error_;
   std::optional<int64_t> counted_;  // rows that a trigger's last statement has changed
-  std::pair<int64_t, int64_t> unnamed_insert_{};  // the rowid that the stage gave a row for want of one, and what is to be said instead
+  std::pair<int64_t, int64_t>
+      unnamed_insert_{};  // the rowid that the stage gave a row for want of one, and what is to be said instead
 };
 
 }  // namespace ddb::sql
