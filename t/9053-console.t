@@ -33,6 +33,11 @@ answers() {
 shows() {
 	answers 200 "$url" && grep -q -e "$1" page
 }
+# It may take several tries, because the cluster also writes by itself, such as statistics.
+watching_writes_nothing() {
+	before=$(revision) && ddb-route sessions && ddb-route top | grep UPDATE && ddb-status events && shows "blocks 1 other" &&
+		ddb-console --report >report && test "$(revision)" = "$before"
+}
 # browse URL: the document as Chromium has built it.
 browse() {
 	[ "$(id -u)" != 0 ] || set -- --no-sandbox "$@"
@@ -61,8 +66,7 @@ test_expect_success 'the console serves this machine, and no other web page' '
 test_expect_success 'sessions, top and the console write nothing; a gateway without a port is asked through the oracle' '
 	open ada "BEGIN; UPDATE \"<script>\" SET text = \"id\" || '\''<img src=x>'\'' WHERE id = 1" && test_within 30 eval "ddb-route sessions | grep \"idle in.*UPDATE\"" &&
 	open bob "BEGIN; UPDATE \"<script>\" SET text = 3 WHERE id = 1" && test_within 30 eval "ddb-route sessions | grep \"row of <script>: 1\"" &&
-	before=$(revision) && ddb-route sessions && ddb-route top | grep UPDATE && ddb-status events && test_within 30 shows "blocks 1 other" &&
-	ddb-console --report >report && test "$(revision)" = "$before" &&
+	test_within 30 watching_writes_nothing &&
 	ddb-oracle del --prefix activity/at/ && ddb-route sessions | grep ada && ddb-oracle get activity/asked &&
 	test_within 30 eval "ddb-oracle get --prefix activity/at/ | grep 127.0.0.1"
 '
