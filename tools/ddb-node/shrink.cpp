@@ -14,7 +14,7 @@ namespace ddb::node {
 namespace {
 
 constexpr Duration shrink_timeout = std::chrono::seconds{10};
-constexpr Duration collection_patience = std::chrono::minutes{1};
+constexpr Duration collection_patience = std::chrono::minutes{5};
 constexpr Duration own_collection_patience = std::chrono::hours{1};  // with --data, nobody goes on with it later
 
 class Shrink {
