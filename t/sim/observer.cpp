@@ -28,6 +28,7 @@ void Observer::look(ddb::StoreId store, const ddb::replica::Store& core) {
     require(replica.health.damaged.empty() && !replica.health.stopped, name_ + ": replicas of range " + std::to_string(replica.descriptor.id.value) + " differ in what they hold (H1)");
     look_at(store, status.incarnation, *live);
     if (live->awaits_rows()) continue;  // it has lost some, and says and does nothing by what is left
+    if (live->is_being_installed()) continue;  // it has the snapshot's index, and the old hash until the last row is in
     // H1: equal at equal applied index.
     const auto [known, fresh] = hashes_.emplace(Place{replica.descriptor.id, replica.applied}, replica.hash);
     require(fresh || known->second == replica.hash,
