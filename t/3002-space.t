@@ -98,7 +98,7 @@ test_expect_success 'it names who holds old versions back' '
 
 test_expect_success 'another replica answers for a node that is down' '
 	cluster_kill "$(cluster_leader)" && report 2>err && cat report err && near "$(of event rows)" 1200 && test "$(grep -c "^ddb-status: node" err)" = 1 &&
-	test_expect_code 69 ddb-node shrink -n >/dev/null && cluster_up && cluster_agree
+	test_expect_code 69 ddb-node shrink -n >/dev/null && cluster_up && test_within 60 cluster_agree
 '
 
 test_expect_success 'a dry run says how much room it needs, and changes nothing' '
@@ -113,7 +113,7 @@ test_expect_success 'a node that is killed while it shrinks has lost nothing' '
 	test_start shrink ddb-node shrink --gain 0 &&
 	while test ! -e "$cluster/node-2/data/shrink" && ! grep -q "node 3" shrink.err && ! test_gone "$(cat shrink.pid)"; do :; done &&
 	cluster_kill node-2 && cluster_up && { test_stop shrink 0 || :; } && cat shrink.err &&
-	test ! -e "$cluster/node-2/data/shrink" && cluster_agree
+	test ! -e "$cluster/node-2/data/shrink" && test_within 60 cluster_agree
 '
 
 test_expect_success 'the files shrink to less than twice the live data, beside a writer, and then there is nothing to do' '
