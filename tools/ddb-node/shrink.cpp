@@ -93,7 +93,8 @@ class Shrink {
     const auto after = keeper::measure_space(cluster_, {}).value_or(keeper::MeasuredSpace{});
     for (const auto& [info, now] : after.nodes) {
       if (info.node != node.info.node || !now) continue;
-      context_.note(fmt::format("node {} has shrunk from {} to {} in {}", info.node.value, brief_size(files.state),
+      context_.note(fmt::format("node {} has {} from {} to {} in {}", info.node.value,
+                                now->state <= files.state ? "shrunk" : "grown by recent writes", brief_size(files.state),
                                 brief_size(now->state), brief_time(cluster_.now() - began)));
     }
     return {};
