@@ -32,15 +32,13 @@ bool has_dropped(const env::KeySpan& range, const replica::Allowance& allowance)
   return std::ranges::any_of(allowance.dropped, [&](const auto& dropped) { return env::overlap(dropped.span, range); });
 }
 
-/// An uneven split has left counts that cannot be true, and may hide any amount of garbage. That is worth a look if somebody waits for space.
-bool may_hide_garbage(const replica::DataRecord& record, const replica::Allowance& allowance) {
-  return allowance.is_urgent && record.versions < record.rows;
-}
+/// An uneven split has left counts that cannot be true, and may hide any amount of garbage.
+bool may_hide_garbage(const replica::DataRecord& record) { return record.versions < record.rows; }
 
 }  // namespace
 
 bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) {
-  if (may_hide_garbage(record, allowance)) return true;
+  if (may_hide_garbage(record)) return true;
   return record.versions > record.rows || record.records > 0 || !record.tentatives.all().empty() || has_dropped(range, allowance);
 }
 
@@ -48,9 +46,9 @@ bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::K
                                  const replica::Allowance& allowance) const {
   constexpr uint64_t rows_per_garbage_max = 10;
   const uint64_t garbage = record.versions - std::min(record.rows, record.versions) + record.records + record.tentatives.all().size();
-  if (has_dropped(range, allowance) || may_hide_garbage(record, allowance)) return true;
-  return garbage > 0 && (record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max ||
-                         record.threshold < allowance.overdue);
+  const bool is_overdue = record.threshold < allowance.overdue;
+  if (has_dropped(range, allowance) || (may_hide_garbage(record) && (is_overdue || allowance.is_urgent))) return true;
+  return garbage > 0 && (record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max || is_overdue);
 }
 
 void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance) {

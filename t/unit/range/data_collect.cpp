@@ -354,14 +354,18 @@ TEST_CASE("H5: a large range is swept when a tenth of it is garbage, or when it 
   CHECK_FALSE(is_swept(200 << 20, 0, Timestamp{101}));
 }
 
-TEST_CASE("H5: counts that an uneven split has spoilt do not hide garbage from a store that waits for space") {
+TEST_CASE("H5: counts that an uneven split has spoilt hide garbage only until the range is overdue, or space is waited for") {
   replica::DataRecord record;
+  record.threshold = Timestamp{100};
   record.rows = 12'500;  // and no versions
-  for (const bool is_urgent : {false, true}) {
-    const replica::Allowance allowance{.threshold = Timestamp{900}, .dropped = {}, .is_urgent = is_urgent};
-    CHECK(range::Collector::has_garbage(record, {}, allowance) == is_urgent);
-    CHECK(range::Collector{{}}.is_worth_a_sweep(record, {}, allowance) == is_urgent);
-  }
+  const auto is_swept = [&](Timestamp overdue, bool is_urgent) {
+    const replica::Allowance allowance{.threshold = Timestamp{900}, .dropped = {}, .overdue = overdue, .is_urgent = is_urgent};
+    CHECK(range::Collector::has_garbage(record, {}, allowance));
+    return range::Collector{{}}.is_worth_a_sweep(record, {}, allowance);
+  };
+  CHECK_FALSE(is_swept(Timestamp{100}, false));
+  CHECK(is_swept(Timestamp{101}, false));
+  CHECK(is_swept(Timestamp{100}, true));
 }
 
 TEST_CASE("H5: a sweep over live rows waits for its store's pace, and goes on afterwards") {
