@@ -192,14 +192,21 @@ std::vector<std::string_view> split(std::string_view script) {
   };
   std::vector<std::string_view> out;
   size_t begin = 0;  // of the statement in hand: its first token
+  int depth = 0;     // of parentheses, in which a rule has its statements
+  bool atomic = false;
   for (size_t i = 0; i < tokens.size(); ++i) {
     const bool end = tokens[i].kind == TokenKind::end;
+    const std::string_view text = script.substr(tokens[i].offset, tokens[i].size);
+    depth += text == "(" ? 1 : text == ")" ? -1 : 0;
+    atomic = atomic || (is(begin, "CREATE") && is(i, "BEGIN") && is(i + 1, "ATOMIC") && !is(i + 2, "END"));
     if (!end && tokens[i].kind != TokenKind::semicolon) continue;
     const size_t word = begin + (is(begin + 1, "TEMP") || is(begin + 1, "TEMPORARY") ? 2 : 1);
     bool trigger = is(begin, "CREATE") && is(word, "TRIGGER");
     for (size_t at = word; trigger && at < i && !is(at, "BEGIN"); ++at) trigger = !is(at, "EXECUTE");  // which has no body
-    const bool inside = trigger && !(i > begin + 1 && is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
-    if (inside && !end) continue;
+    const bool inside = (trigger || atomic) && !(i > begin + 1 && is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
+    const bool in_rule = depth > 0 && is(begin, "CREATE") && is(begin + (is(begin + 1, "OR") ? 3 : 1), "RULE");
+    if ((inside || in_rule) && !end) continue;
+    depth = 0, atomic = false;
     if (i > begin) out.push_back(script.substr(tokens[begin].offset, tokens[i - 1].end() - tokens[begin].offset));
     begin = i + 1;
   }

@@ -62,6 +62,12 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   if (within != (name.starts_with("percentile_") || name == "mode"))
     stop("42809", fmt::format("WITHIN GROUP does not go with {}", name), node.offset());
   if (within) given.push_back(keys.front().value);
+  for (Value& argument : given) {  // one that is also a key is passed twice
+    if (!name.ends_with("_agg") || node["over"] || scope.row_calls > 0 || !varies(argument.sql)) continue;
+    const auto same = std::ranges::find(keys, argument.sql, [](const SortKey& key) { return key.value.sql; });
+    if (distinct || same != keys.end()) scope.once += computed_once(std::array{&argument});
+    if (same != keys.end()) same->value = argument;
+  }
   for (size_t i = 0; distinct && i < given.size(); ++i) keys.push_back({conversions_.resolved(given[i])});
   const Kind first = given.empty() ? Kind{} : given.front().kind;
   // These functions take numbers of any scale, which the result gets at the end.

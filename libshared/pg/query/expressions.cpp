@@ -138,7 +138,9 @@ std::vector<Value> Writer::expressions(const Node& list, Scope& scope) {
   return out;
 }
 
-Value Writer::condition(const Node& node, Scope& scope) { return conversions_.condition(expression(node, scope)); }
+Value Writer::condition(const Node& node, Scope& scope) {
+  return for_each_row(conversions_.condition(expression(node, scope)), node);
+}
 
 Value Writer::constant(const Node& node) {
   if (const Node& whole = node["ival"]) return number_constant(std::string{whole.text()}, oid::int4);

@@ -69,6 +69,7 @@ std::string Writer::group_by(const Node& select, Scope& scope) {
   for (const Node& item : select["groupClause"])
     for (const Node& key : is_key_list(item) ? std::span<const Node>{item["args"]} : std::span{&item, 1})
       append(out, key_text(conversions_.in_one_form(group_key(key, select, scope).second)));
+  if (varies(out)) scope.needs_groups = true;
   return out.empty() ? out : " GROUP BY " + out;
 }
 
@@ -78,6 +79,11 @@ void Writer::begin_groups(const Node& select, Scope& scope) {
   for (auto& set : groups.sets) std::ranges::sort(set), set.erase(std::ranges::unique(set).begin(), set.end());
   if (select["groupDistinct"])
     std::ranges::sort(groups.sets), groups.sets.erase(std::ranges::unique(groups.sets).begin(), groups.sets.end());
+  if (scope.keeps_rows) groups.sets.clear();
+  std::vector<Value*> varying;
+  for (Value& key : groups.columns)
+    if (varies(key.sql) && scope.row_calls == 0) varying.push_back(&key);
+  scope.once += computed_once(varying);
   scope.groups = std::move(groups);
 }
 
@@ -121,6 +127,11 @@ std::string Writer::groups_source(Scope& scope, const std::string& rows) {
     return place < groups.keys.size() && scope.outer != nullptr && scope.outer->is_read_by(groups.columns[place].sql);
   };
   std::string out;
+  if (groups.sets.empty()) {
+    for (size_t place = 0; place < groups.columns.size(); ++place)
+      out += fmt::format("{} AS c{}, ", groups.columns[place].sql, place);
+    out = fmt::format("SELECT {}0 AS pg_set{}", out, rows);
+  }
   for (size_t number = 0; number < groups.sets.size(); ++number) {
     const std::vector<size_t>& set = groups.sets[number];
     std::string list, keys;

@@ -17,16 +17,26 @@ constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
 
 // pg_rows(): rows one behind the other, each after its length.
 
+void append_row(Bytes& rows, int count, sqlite3_value** values) {
+  std::vector<codec::ValueView> cells;
+  for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
+  const Bytes row = codec::encode_row(0, cells);
+  const auto size = static_cast<uint32_t>(row.size());
+  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+}
+
 void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
   auto** rows = static_cast<Bytes**>(sqlite3_aggregate_context(context, sizeof(Bytes*)));
   if (rows == nullptr) return sqlite3_result_error_nomem(context);
   if (*rows == nullptr) *rows = new Bytes;
-  std::vector<codec::ValueView> cells;
-  for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
-  const Bytes row = codec::encode_row(0, cells);
-  if ((*rows)->size() + row.size() > rows_bytes_max) return sqlite3_result_error_toobig(context);
-  const auto size = static_cast<uint32_t>(row.size());
-  (*rows)->append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+  append_row(**rows, count, values);
+  if ((*rows)->size() > rows_bytes_max) sqlite3_result_error_toobig(context);
+}
+
+void give_one_row(sqlite3_context* context, int count, sqlite3_value** values) {
+  Bytes rows;
+  append_row(rows, count, values);
+  sqlite3_result_blob64(context, rows.data(), rows.size(), SQLITE_TRANSIENT);
 }
 
 void give_rows(sqlite3_context* context) {
@@ -104,7 +114,8 @@ std::string lateral_function(const std::vector<std::string>& columns) {
 const sqlite3_module& lateral_module() { return sql::table_module<LateralTable, LateralCursor>; }
 
 int add_rows_aggregate(sqlite3* db) {
-  return sqlite3_create_function_v2(db, "pg_rows", -1, SQLITE_UTF8, nullptr, nullptr, add_row, give_rows, nullptr);
+  return sqlite3_create_function_v2(db, "pg_rows", -1, SQLITE_UTF8, nullptr, nullptr, add_row, give_rows, nullptr) |
+         sqlite3_create_function_v2(db, "pg_one_row", -1, SQLITE_UTF8, nullptr, give_one_row, nullptr, nullptr, nullptr);
 }
 
 }  // namespace ddb::pg

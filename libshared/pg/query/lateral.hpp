@@ -18,7 +18,7 @@ constexpr std::string_view lateral_prefix = "\"pg_lateral_";
 std::string lateral_function(const std::vector<std::string>& columns);
 
 const sqlite3_module& lateral_module();
-/// pg_rows(), an aggregate: all rows of a query in one value. SQLite's code.
+/// pg_rows(), an aggregate: all rows of a query in one value. pg_one_row() makes such a value of its arguments. SQLite's code.
 int add_rows_aggregate(sqlite3* db);
 
 }  // namespace ddb::pg

@@ -105,6 +105,7 @@ void Writer::finish_locking(LockingQuery query, const Node& node, const Select& 
     stop("0A000", "FOR UPDATE is not allowed with GROUP BY, DISTINCT, window functions and WITH TIES");
   }
   if (waits && outer != nullptr && outer->is_read_by(select.body + select.order)) return;  // it cannot run by itself
+  if (waits && varies(rows)) return;                                                       // nor several times
   std::string parts;
   for (const Common& common : commons_) append(parts, common.definition);
   if (!parts.empty()) parts = "WITH RECURSIVE " + parts + " ";

@@ -43,6 +43,10 @@ std::string reference_to(const Column& column, const Scope& scope) {
   return visible == 1 ? shown_identifier(column.name) : "";
 }
 
+auto is_like(const Value& value) {
+  return [sql = checked(value).sql](const auto& other) { return checked(other.value).sql == sql; };
+}
+
 }  // namespace
 
 Select Writer::plain(const Node& node, Scope* outer) {
@@ -59,14 +63,30 @@ Select Writer::plain(const Node& node, Scope* outer) {
   scope.needs_groups = std::ranges::any_of(node["groupClause"], [](const Node& item) { return item.is("GroupingSet"); });
   std::vector<SortKey> keys;
   Select select = scope.needs_groups ? Select{} : clauses(node, scope, rows, where, keys);
-  if (scope.needs_groups) {
-    scope.row_functions.clear(), scope.row_calls = 0;
+  const auto read_again = [&] {
+    scope.row_functions.clear(), scope.row_calls = 0, scope.once.clear(), scope.groups.reset();
     select = clauses(node, scope, rows, where, keys);
-  }
+  };
+  if (scope.needs_groups) read_again();
   scope.windows->skip();  // those that nothing uses
+  const auto is_varying_result = [&](const SortKey& key) {
+    return varies(key.value.sql) && (node["distinctClause"] || std::ranges::any_of(select.targets, is_like(key.value)));
+  };
+  const bool has_ties = node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES";
+  const bool is_simple = !node["distinctClause"] && !has_ties && !select.windows && scope.row_calls == 0 && !select.is_open();
+  if (!locking && std::ranges::any_of(keys, is_varying_result)) {
+    const size_t shown = select.targets.size();
+    select = with_keys_below(std::move(select), keys);
+    select.targets.resize(shown);
+  } else if (!locking && is_simple && !keys.empty() && (outer == nullptr || node["limitCount"]) &&
+             std::ranges::any_of(select.targets, [&](const Target& one) { return has_effects(checked(one.value).sql); })) {
+    scope.needs_groups = true, scope.keeps_rows = !select.aggregates;
+    read_again();
+    return sort_before_results(node, select, std::move(keys), scope), select;
+  }
   if (const size_t partitions = node["distinctClause"].at(0) ? scope.distinct_keys : 0; partitions > 0)
     select = ranked(std::move(select), keys, partitions, "row_number", "= 1");
-  if (node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") select = with_peers(node, std::move(select), keys, outer);
+  if (has_ties) select = with_peers(node, std::move(select), keys, outer);
   sort(select, std::move(keys), outer);
   if (locking) finish_locking(*std::move(locking), node, select, rows + where, outer);
   return select;
@@ -84,11 +104,14 @@ void Writer::sort(Select& select, std::vector<SortKey> keys, const Scope* outer)
 
 /// A query of all that this one returns, and then of the keys, which become columns of its source.
 Select Writer::with_keys_below(Select select, std::vector<SortKey>& keys) {
-  const size_t shown = select.targets.size();
-  for (const SortKey& key : keys)
-    select.targets.push_back({"pg_key", select.distinct ? ordered(conversions_.resolved(key.value)) : key.value});
-  select = wrapped(std::move(select));
-  for (size_t i = 0; i < keys.size(); ++i) keys[i].value = select.targets[shown + i].value, keys[i].target = no_target;
+  for (SortKey& key : keys) {
+    const Value value = select.distinct ? ordered(conversions_.resolved(key.value)) : key.value;
+    const auto same = varies(value.sql) ? std::ranges::find_if(select.targets, is_like(value)) : select.targets.end();
+    key.target = static_cast<size_t>(same - select.targets.begin());
+    if (same == select.targets.end()) select.targets.push_back({"pg_key", value});
+  }
+  select = wrapped(with_settled_results(std::move(select), true));
+  for (SortKey& key : keys) key.value = select.targets[std::exchange(key.target, no_target)].value;
   return select;
 }
 
@@ -103,8 +126,7 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
     return scope.row_functions.empty() ? 0 : scope.row_functions.size() + scope.row_functions.front().arrays.size();
   };
   const size_t grouped_arrays = arrays();
-  const std::string grouped_rows =
-      in_subquery ? fmt::format("{}{}{}", from, join_row_functions(scope, !from.empty()), where) : "";
+  const std::string grouped_functions = in_subquery ? join_row_functions(scope, !from.empty()) : "";
   const size_t calls_before = scope.row_calls;
   Select out{.distinct = distinct && !distinct.at(0), .targets = targets(node["targetList"], scope)};
   const bool shows_aggregate = scope.aggregates > 0;
@@ -121,12 +143,13 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
   if (scope.outer != nullptr && scope.outer->is_read_by(group)) scope.needs_groups = true;
   if (out.aggregates && ((group.empty() && !shows_aggregate) || arrays() > grouped_arrays)) scope.needs_groups = true;
   out.single = scope.row_calls == 0 && (out.aggregates ? !node["groupClause"] : from.empty());
+  const std::string sources = (from.empty() && !scope.once.empty() ? " FROM (SELECT 1)" : from) + scope.once;
   if (in_subquery) {
     const std::string expanded = join_row_functions(scope, true);
-    out.body =
-        fmt::format(" FROM {}{}{}{}", groups_source(scope, grouped_rows), expanded, having.empty() ? "" : " WHERE ", having);
+    out.body = fmt::format(" FROM {}{}{}{}", groups_source(scope, sources + grouped_functions + where), expanded,
+                           having.empty() ? "" : " WHERE ", having);
   } else {
-    out.body = fmt::format("{}{}{}{}{}{}", from, join_row_functions(scope, !from.empty()), where, group,
+    out.body = fmt::format("{}{}{}{}{}{}", sources, join_row_functions(scope, !sources.empty()), where, group,
                            having.empty() ? "" : " HAVING ", having);
   }
   for (size_t i = 0; out.distinct && i < out.targets.size(); ++i) {
@@ -267,13 +290,10 @@ std::string Writer::sorting(const std::vector<SortKey>& keys, Select* select) {
 void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Target>& targets, std::vector<SortKey>& keys) {
   std::vector<SortKey> first;
   for (const Node& node : list) first.push_back(sort_key(node, scope, &targets));
-  const auto is_like = [](const SortKey& key) {
-    return [sql = checked(key.value).sql](const SortKey& other) { return checked(other.value).sql == sql; };
-  };
   size_t count = 0;
-  while (count < keys.size() && std::ranges::any_of(first, is_like(keys[count]))) ++count;
+  while (count < keys.size() && std::ranges::any_of(first, is_like(keys[count].value))) ++count;
   for (const SortKey& key : first)
-    if (std::none_of(keys.begin(), keys.begin() + static_cast<ptrdiff_t>(count), is_like(key)))
+    if (std::none_of(keys.begin(), keys.begin() + static_cast<ptrdiff_t>(count), is_like(key.value)))
       keys.insert(keys.begin() + static_cast<ptrdiff_t>(count++), key);
   scope.distinct_keys = count;
 }

@@ -51,7 +51,7 @@ Select Writer::query(const Node& node, Scope* outer) {
   const bool is_one = !is_set_operation(node) && !node["valuesLists"];
   Select select = is_one ? plain(node, outer) : is_set_operation(node) ? set_operation(node, outer) : values(node, outer);
   if (!is_one) sort_results(node, select, outer);
-  limit(node, select, outer);
+  if (!std::exchange(select.is_cut, false)) limit(node, select, outer);
   select.with = parts;
   commons_.resize(visible);
   return select;
@@ -83,12 +83,14 @@ std::string Writer::with(const Node& clause, Scope* outer) {
     std::string names;
     for (const Column& column : common.columns) append(names, column.sql);
     const std::string_view kept = part["ctematerialized"].text();
+    const std::string text = select.text();
     common.changes = !part["ctequery"].is("SelectStmt");
+    const bool is_kept = kept == "CTEMaterializeAlways" || (!common.changes && !recursive && varies(text));
     common.definition = fmt::format("{}{} AS {}({})", common.sql_name, names.empty() ? "" : fmt::format("({})", names),
-                                    kept == "CTEMaterializeAlways"  ? "MATERIALIZED "
+                                    is_kept                         ? "MATERIALIZED "
                                     : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED "
                                                                     : "",
-                                    select.text());
+                                    text);
     append(out, common.definition);
     if (changes)
       with_parts_.push_back({{common.sql_name, common.changes ? changed_ : "", !names.empty()},

@@ -31,6 +31,7 @@ Written Writer::statement(const Node& node) {
   const bool reads = node.is("SelectStmt");
   const bool calls = node.is("CallStmt");
   if (context_.routines && !context_.view && !context_.schema.views.empty()) plan_calls(node);
+  calls_vary_ = (context_.view || !volatile_calls_.empty()) && has_varying_call(node, true);
   Select select = reads ? query(node, nullptr) : calls ? procedure_call(node) : change(node, nullptr);
   if (reads && variables_ != nullptr && variables_->rows_max > 0 && select.limit.empty() && !select.single &&
       select.shape == Select::Shape::plain)

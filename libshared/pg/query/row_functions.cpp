@@ -56,10 +56,17 @@ Writer::Rows Writer::rows(const Node& call, Scope& scope) {
   for (const auto& [column, type] : resolved.signature.returns)
     out.columns.push_back({std::string{column}, resolved.returned(out.columns.size())});
   if (name != "generate_series") {
+    const bool is_repeated = out.columns.size() > 1 && resolved.arguments.size() == 1 && varies(resolved.arguments[0].sql);
+    const std::string argument = is_repeated ? std::exchange(resolved.arguments[0].sql, "pg_given") : "";
     for (std::string_view rest = resolved.signature.sql; !rest.empty();
          rest.remove_prefix(std::min(rest.find("; "), rest.size() - 2) + 2))
       out.arrays.push_back(resolved.filled(rest.substr(0, rest.find("; "))));
-    return out;
+    if (!is_repeated) return out;
+    std::string fields;
+    for (size_t i = 0; i < out.arrays.size(); ++i) append(fields, unnested_name(i));
+    return {.columns = {{"", {.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(out.columns)}}},
+            .arrays = {fmt::format("(SELECT pg_array_agg('', pg_record({})) FROM (SELECT {} AS pg_given LIMIT 1 OFFSET 0), {})",
+                                   fields, argument, unnested(out.arrays))}};
   }
   const uint32_t type = out.columns.front().kind.type;
   for (Value& argument : resolved.arguments)

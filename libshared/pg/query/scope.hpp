@@ -51,7 +51,7 @@ struct Groups {
   std::string alias;
   std::vector<const Node*> keys = {};          // nullptr: it came from a *
   std::vector<Value> columns = {};             // the keys, then whatever else is asked for
-  std::vector<std::vector<size_t>> sets = {};  // of GROUPING SETS, as places among the keys
+  std::vector<std::vector<size_t>> sets = {};  // of GROUPING SETS, as places among the keys; none: each row stays
 
   /// As the query reads it.
   Value column(size_t place) const;
@@ -74,11 +74,14 @@ struct Scope {
   size_t row_calls = 0;
   size_t row_generation = 0;                     // of the last of them
   std::vector<RowFunctions> row_functions = {};  // later ones take values of earlier ones
+  std::string once = {};                         // joins that compute volatile values for each row
 
+  bool has_join = false;           // it has several sources
   bool before_right_join = false;  // the source that is read is on the left of a RIGHT or FULL JOIN
   bool takes_rows = false;         // the clause that is read may call functions that return rows
   bool in_aggregate = false;       // its arguments are read
   bool needs_groups = false;       // SQLite cannot do it in one SELECT
+  bool keeps_rows = false;         // but its subquery makes no groups
   std::optional<Groups> groups = {};
 
   /// The value as the clause that is read has to say it.

@@ -45,6 +45,7 @@ struct Select {
   bool by_position = false;  // ORDER BY names results by their numbers
   bool compares = false;     // a compound whose columns have the collations for that
   bool single = false;       // it has at most one row
+  bool is_cut = false;       // its source has the LIMIT
 
   /// Its rows stay the same if a target becomes another expression.
   bool is_editable() const { return shape == Shape::plain && !distinct && !by_position; }

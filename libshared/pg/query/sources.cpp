@@ -77,6 +77,7 @@ Source source_of(const sql::Table& table, const std::string& alias) {
 
 std::string Writer::from(const Node& list, Scope& scope) {
   std::string out;
+  scope.has_join = scope.sources.size() + list.size() > 1 || list.at(0).is("JoinExpr");
   for (const Node& node : list) {
     const From one = source(node, scope);
     // To SQLite a comma is a join like the others.
@@ -161,7 +162,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     if (std::ranges::any_of(source.columns, [](const Column& column) { return column.sql.ends_with(')'); })) source.star.clear();
     if (source.columns.empty()) source.alias = alias;  // its own tables may not exist yet
     tables_read_.push_back(nullptr);
-    stored = as_before_change(nullptr, view, std::move(stored), node.offset());
+    stored = with_settled_columns(*view, as_before_change(nullptr, view, std::move(stored), node.offset()), scope.has_join);
   } else if (catalog != nullptr && table == nullptr) {
     stored = sql_name(catalog->sql_name), source.alias = alias, source.table = system_table;
     for (const auto& [column, type] : catalog->columns)
@@ -205,11 +206,7 @@ Writer::From Writer::derived(const Node& node, Scope& scope) {
     add_source(std::move(source), node["alias"], scope);
     return {fmt::format("({}) AS {}", inner.text(), alias)};
   }
-  // SQLite would merge it into this query, and call a volatile function wherever its column is named.
-  const auto calls = [](const Target& target) { return target.value.sql.contains("pg_call("); };
-  if (inner.limit.empty() && !inner.body.empty() && inner.shape == Select::Shape::plain &&
-      std::ranges::any_of(inner.targets, calls))
-    inner.limit = " LIMIT -1 OFFSET 0";
+  inner = with_settled_results(std::move(inner), scope.has_join);
   const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
   const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
   if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});

@@ -91,7 +91,7 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
     const bool typed = std::ranges::any_of(items, [](const Value& item) { return item.type() != oid::unknown; });
     const uint32_t type = conversions_.common(items).type;
     for (Value& item : items) item = typed ? conversions_.convert(std::move(item), type) : std::move(item);
-    if (!is_array(type)) return each(std::move(items));
+    if (!is_array(type) && (is_in || !varies(left.sql))) return each(std::move(items));
   }
   Value array = movable(right, scope, true);
   if (left.is_row()) left = checked(std::move(left));                                    // it is compared with whole elements

@@ -121,12 +121,6 @@ std::string Callee::stored_name() const {
   return fmt::format("{}({})", name, types);
 }
 
-bool draws(std::string_view sql) {
-  static constexpr std::array<std::string_view, 6> calls{"pg_call(", "random",        "nextval(",
-                                                         "setval(",  "uuid_generate", "clock_timestamp("};
-  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
-}
-
 bool is_polymorphic(std::string_view type) {
   return is_polymorphic_array(type) || type == "anyelement" || type == "anynonarray" || type == "anyenum" ||
          type == "anycompatible" || type == "anycompatiblenonarray" || type == "anyrange" || type == "anycompatiblerange";

@@ -211,6 +211,19 @@ class Writer {
   Value ahead(Value value) const;
   std::string unchanging(const sql::Table& table, std::string stored) const;
 
+  // volatility.cpp
+  /// Whether it calls a function that has effects, or another value each time.
+  bool has_varying_call(const Node& node, bool in_subqueries) const;
+  bool has_effects(std::string_view sql) const;
+  bool varies(std::string_view sql) const;
+  Value for_each_row(Value condition, const Node& node) const;
+  /// Makes them columns of one more source, and returns the join with that.
+  std::string computed_once(std::span<Value* const> values);
+  /// The same rows, for a query that may name each result several times.
+  Select with_settled_results(Select select, bool is_joined);
+  std::string with_settled_columns(const sql::View& view, std::string stored, bool is_joined);
+  void sort_before_results(const Node& node, Select& select, std::vector<SortKey> keys, Scope& scope);
+
   // aggregates.cpp
   std::string filter_and_window(const Node& call, Scope& scope);
   /// `how`: its flags. Adds the orders of the keys, as function/functions_sorted.cpp takes them.
@@ -319,6 +332,7 @@ class Writer {
   std::set<const Node*> ahead_;         // what is computed before the statement
   bool records_reads_ = false;
   bool in_definition_ = false;
+  bool calls_vary_ = false;  // a user's function in the statement may have effects, or another value each time
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
   std::vector<LockingQuery> locking_;

@@ -1,0 +1,142 @@
+// Volatile functions run where PostgreSQL runs them, and no more often.
+//
+// SQLite copies an expression to each place that names it: from a subquery or a view into the query around it, and from the results into
+// GROUP BY and ORDER BY. It also computes results before it sorts them, and the other side of an indexed comparison only once.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/parse/scan.hpp"
+#include "pg/query/lateral.hpp"
+#include "pg/query/writer.hpp"
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// Of a name with its parenthesis, or of SQL.
+bool has_built_in_effect(std::string_view sql) {
+  static constexpr std::array<std::string_view, 7> calls{"nextval(",   "setval(",     "advisory_lock(",  "advisory_xact_lock(",
+                                                         "pg_notify(", "set_config(", "advisory_unlock("};
+  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+}
+
+bool has_built_in_draw(std::string_view sql) {
+  static constexpr std::array<std::string_view, 4> calls{"random(", "randomblob(", "random_uuid(", "uuid_generate_v"};
+  return has_built_in_effect(sql) || std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+}
+
+/// Functions are VOLATILE unless they say otherwise, and most only read. Nobody can tell how often those run.
+bool writes_or_draws(const Callee& callee) {
+  static constexpr std::array<std::string_view, 11> verbs{"insert", "update",  "delete",  "truncate", "create", "alter",
+                                                          "drop",   "refresh", "execute", "notify",   "lock"};
+  return std::ranges::any_of(scan(callee.body), [&](const sql::Token& token) {
+    if (token.kind != sql::TokenKind::word) return false;
+    const std::string word = sql::to_lower(std::string_view{callee.body}.substr(token.offset, token.size));
+    return std::ranges::count(verbs, word) > 0 || has_built_in_draw(word + "(");
+  });
+}
+
+/// Clients of other protocols run it too, and have no table functions.
+bool is_portable(const Context& context) { return context.view || context.is_stored(); }
+
+/// SQLite neither merges such a query into another one, nor copies conditions into it.
+void add_fence(Select& select) {
+  if (select.limit.empty()) select.limit = " LIMIT -1";
+  if (!select.limit.contains(" OFFSET ")) select.limit += " OFFSET 0";
+}
+
+}  // namespace
+
+bool draws(std::string_view sql) {
+  return sql.contains("pg_call(") || sql.contains("clock_timestamp(") || has_built_in_draw(sql);
+}
+
+bool Writer::has_varying_call(const Node& node, bool in_subqueries) const {
+  if (node.is("FuncCall")) {
+    if (has_built_in_draw(fmt::format("{}(", node["funcname"].back().text()))) return true;
+    for (Callee& callee : context_.routines ? context_.routines(node["funcname"]) : std::vector<Callee>{})
+      if (callee.volatility == 'v' && std::ranges::any_of(with_callees(std::move(callee)), writes_or_draws)) return true;
+  }
+  return std::ranges::any_of(node, [&](const Node& part) {
+    return (in_subqueries || part.member() != "subselect") && has_varying_call(part, in_subqueries);
+  });
+}
+
+bool Writer::has_effects(std::string_view sql) const {
+  return has_built_in_effect(sql) || (calls_vary_ && sql.contains("pg_call("));
+}
+
+bool Writer::varies(std::string_view sql) const { return has_built_in_draw(sql) || has_effects(sql); }
+
+/// No index is used for a condition with a unary plus.
+Value Writer::for_each_row(Value condition, const Node& node) const {
+  if (context_.is_stored() || node.is("BoolExpr") || !varies(condition.sql) || !has_varying_call(node, false)) return condition;
+  return truth("+" + operand(condition), Level::sign, condition.kind.nullable);
+}
+
+/// A table function gets its arguments once for each row of the sources before it. The triggers of SQLite's cannot have it.
+std::string Writer::computed_once(std::span<Value* const> values) {
+  if (values.empty() || context_.is_stored()) return {};
+  const std::string alias = new_alias("pg_once");
+  std::vector<std::string> names;
+  std::string list;
+  for (Value* const value : values) {
+    const Value given = conversions_.resolved(*value);
+    append(list, given.sql);
+    names.push_back(fmt::format("c{}", names.size()));
+    *value = {.sql = fmt::format("{}.{}", alias, names.back()), .kind = given.kind, .form = Form::column};
+    value->kind.is_copy = true;
+  }
+  return fmt::format(" CROSS JOIN {}(pg_one_row({})) AS {}", lateral_function(names), list, alias);
+}
+
+/// Conditions on other columns still reach the tables, as in PostgreSQL. But a join would compute the results again for each of its rows.
+Select Writer::with_settled_results(Select select, bool is_joined) {
+  const bool is_plain = select.shape == Select::Shape::plain;
+  std::vector<size_t> places;
+  for (size_t i = 0; i < select.targets.size(); ++i)
+    if (varies(is_plain ? checked(select.targets[i].value).sql : select.body)) places.push_back(i);
+  if (places.empty() || select.is_open()) return select;
+  if (select.shape == Select::Shape::values) select = wrapped(std::move(select));
+  if (is_joined || is_portable(context_) || !is_plain || select.has_own_clauses()) return add_fence(select), select;
+  select = wrapped(std::move(select));
+  std::vector<Value*> values;
+  for (const size_t place : places) values.push_back(&select.targets[place].value);
+  select.body += computed_once(values);
+  return select;
+}
+
+/// `stored`: how SQL names the view. Its SQL does not tell which columns vary, so all that are computed are taken to.
+std::string Writer::with_settled_columns(const sql::View& view, std::string stored, bool is_joined) {
+  if (!draws(view.sql)) return stored;
+  const auto tree = context_.query_of_view(view);
+  if (!tree || !has_varying_call(tree->root(), true)) return stored;
+  const std::string alias = new_alias("pg_view");
+  Select rows{.body = fmt::format(" FROM {} AS {}", stored, alias)};
+  for (const auto& [name, kind] : context_.columns_of_view(view))
+    rows.targets.push_back({name, {.sql = fmt::format("{}.{}", alias, sql_name(name)), .kind = kind, .form = Form::column}});
+  std::vector<Value*> computed;
+  for (Target& target : rows.targets)
+    if (target.value.kind.table == 0) computed.push_back(&target.value);
+  if (computed.empty()) return stored;
+  if (is_joined || is_portable(context_)) add_fence(rows);
+  else rows.body += computed_once(computed);
+  return fmt::format("({})", rows.text());
+}
+
+/// `select`: it reads only the subquery of `groups`, which is now sorted and cut first.
+void Writer::sort_before_results(const Node& node, Select& select, std::vector<SortKey> keys, Scope& scope) {
+  Select rows{.body = std::move(select.body)};
+  for (size_t i = 0; i < scope.groups->columns.size(); ++i)
+    rows.targets.push_back({fmt::format("c{}", i), scope.groups->column(i)});
+  for (SortKey& key : keys) key.target = SIZE_MAX;
+  sort(rows, std::move(keys), scope.outer);
+  limit(node, rows, scope.outer);
+  add_fence(rows);
+  select.body = fmt::format(" FROM ({}) AS {}", rows.text(), scope.groups->alias);
+  select.single = select.single || rows.single, select.is_cut = true;
+}
+
+}  // namespace ddb::pg::queries
