@@ -139,7 +139,8 @@ std::vector<Value> Writer::expressions(const Node& list, Scope& scope) {
 }
 
 Value Writer::condition(const Node& node, Scope& scope) {
-  return for_each_row(conversions_.condition(expression(node, scope)), node);
+  tested_ = &node;
+  return for_each_row(conversions_.condition(expression(node, scope)), node, scope);
 }
 
 Value Writer::constant(const Node& node) {

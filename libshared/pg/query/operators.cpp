@@ -19,6 +19,24 @@ Value infix(const Value& left, std::string_view symbol, const Value& right, Leve
                left.kind.nullable || right.kind.nullable);
 }
 
+/// For its value SQLite computes all operands of AND and OR. But an earlier one may guard a call that would fail or write.
+Value short_circuited(std::span<const Value> operands, Level level) {
+  constexpr size_t guards_max = 12, bytes_max = 4096;  // SQLite's parser takes 100 levels, and an operand may be written twice
+  const auto is_guarded = [](const Value& one) { return one.sql.contains("pg_") && one.sql.size() <= bytes_max; };
+  const size_t first = static_cast<size_t>(std::ranges::find_if(operands.subspan(1), is_guarded) - operands.begin());
+  if (first == operands.size() || operands.size() - first > guards_max) return connected(operands, level);
+  const bool goes_on = level == Level::ands;
+  Value out = connected(operands.first(first), level);
+  for (const Value& next : operands.subspan(first)) {
+    const std::string unknown =
+        out.kind.nullable ? " ELSE " + connected(std::array{next, truth("NULL", Level::atom)}, level).sql : "";
+    out = truth(fmt::format("CASE {} WHEN {:d} THEN {:d} WHEN {:d} THEN {}{} END", negated(out).sql, goes_on, !goes_on, !goes_on,
+                            negated(negated(next)).sql, unknown),
+                Level::atom, out.kind.nullable || next.kind.nullable);
+  }
+  return out;
+}
+
 }  // namespace
 
 Value Writer::operation(const Node& node, Scope& scope) {
@@ -104,10 +122,14 @@ Value Writer::equal(Value left, Value right) {
 }
 
 Value Writer::logic(const Node& node, Scope& scope) {
+  const bool is_tested = &node == tested_ || context_.is_stored();
   std::vector<Value> conditions;
-  for (const Node& one : node["args"]) conditions.push_back(condition(one, scope));
+  for (const Node& one : node["args"])
+    conditions.push_back(is_tested ? condition(one, scope) : conversions_.condition(expression(one, scope)));
   const std::string_view what = node["boolop"].text();
-  return what == "NOT_EXPR" ? negated(conditions.front()) : connected(conditions, what == "AND_EXPR" ? Level::ands : Level::ors);
+  if (what == "NOT_EXPR") return negated(conditions.front());
+  const Level level = what == "AND_EXPR" ? Level::ands : Level::ors;
+  return is_tested ? connected(conditions, level) : short_circuited(conditions, level);
 }
 
 /// A row is null if all its fields are, and not null if none is.

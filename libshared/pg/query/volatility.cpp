@@ -70,10 +70,15 @@ bool Writer::has_effects(std::string_view sql) const {
 
 bool Writer::varies(std::string_view sql) const { return has_built_in_draw(sql) || has_effects(sql); }
 
-/// No index is used for a condition with a unary plus.
-Value Writer::for_each_row(Value condition, const Node& node) const {
+/// No index is used for a condition with a unary plus. One without columns has to name some, or SQLite tests it before the join.
+Value Writer::for_each_row(Value condition, const Node& node, const Scope& scope) const {
   if (context_.is_stored() || node.is("BoolExpr") || !varies(condition.sql) || !has_varying_call(node, false)) return condition;
-  return truth("+" + operand(condition), Level::sign, condition.kind.nullable);
+  std::string columns;
+  if (scope.has_join && !scope.groups && returning_ == nullptr && !scope.is_read_by(condition.sql))
+    for (const Source& source : std::span{scope.sources}.subspan(scope.first_visible))
+      if (!source.columns.empty() && !source.name.empty()) append(columns, source.columns.front().sql);
+  return truth(columns.empty() ? "+" + operand(condition) : fmt::format("+iif(1, {}, coalesce({}, 0))", condition.sql, columns),
+               Level::sign, condition.kind.nullable);
 }
 
 /// A table function gets its arguments once for each row of the sources before it. The triggers of SQLite's cannot have it.

@@ -216,7 +216,7 @@ class Writer {
   bool has_varying_call(const Node& node, bool in_subqueries) const;
   bool has_effects(std::string_view sql) const;
   bool varies(std::string_view sql) const;
-  Value for_each_row(Value condition, const Node& node) const;
+  Value for_each_row(Value condition, const Node& node, const Scope& scope) const;
   /// Makes them columns of one more source, and returns the join with that.
   std::string computed_once(std::span<Value* const> values);
   /// The same rows, for a query that may name each result several times.
@@ -332,7 +332,8 @@ class Writer {
   std::set<const Node*> ahead_;         // what is computed before the statement
   bool records_reads_ = false;
   bool in_definition_ = false;
-  bool calls_vary_ = false;  // a user's function in the statement may have effects, or another value each time
+  const Node* tested_ = nullptr;  // the last one that was read as a condition, and not for its value
+  bool calls_vary_ = false;       // a user's function in the statement may have effects, or another value each time
   env::LockMode lock_mode_ = env::LockMode::none;
   bool minds_locks_ = false;
   std::vector<LockingQuery> locking_;
