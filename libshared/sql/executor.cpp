@@ -54,15 +54,16 @@ ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
 /// Holds the first rows of a query back, so that a conflict at its commit can still be met by repeating it.
 class HeldBack final : public RowSink {
  public:
-  explicit HeldBack(RowSink& to) : to_{to} {}
-  Result<void> columns(std::span<const ColumnInfo> columns) override { return to_.columns(columns); }
+  HeldBack(RowSink& to, size_t rows_max) : to_{to}, rows_max_{rows_max} {}
+  Result<void> columns(std::span<const ColumnInfo> columns) override {
+    return std::exchange(has_columns_, true) ? Result<void>{} : to_.columns(columns);
+  }
   Result<void> row(std::span<const ValueView> values) override {
-    constexpr size_t rows_max = 100;
-    if (!flows_ && rows.size() < rows_max) {
+    if (!flows_ && rows.size() < rows_max_) {
       std::ranges::transform(values, std::back_inserter(rows.emplace_back()), [](const ValueView& value) { return codec::to_owned(value); });
       return {};
     }
-    flows_ = true;
+    if (!std::exchange(flows_, true)) on_flow();
     for (const std::vector<Value>& held : std::exchange(rows, {})) {
       std::vector<ValueView> views;
       std::ranges::transform(held, std::back_inserter(views), [](const Value& value) { return codec::to_view(value); });
@@ -71,9 +72,12 @@ class HeldBack final : public RowSink {
     return to_.row(values);
   }
   std::vector<std::vector<Value>> rows;
+  std::function<void()> on_flow;  // before the first row is passed on
 
  private:
   RowSink& to_;
+  const size_t rows_max_;
+  bool has_columns_ = false;
   bool flows_ = false;
 };
 
@@ -280,7 +284,7 @@ void Executor::forget_plans() {
   planner_.use_schema(*schema_);
   actions_.clear();
   own_plans_.clear();
-  triggers_.use_schema(*schema_, temporary_.used(), stages_.uses_triggers());
+  triggers_.use_schema(planner_.schema(), temporary_.used(), stages_.uses_triggers());
 }
 
 /// The statements that are running refer to the transaction, so it lasts until the outermost one ends.
@@ -359,7 +363,6 @@ Result<void> Executor::change_savepoints(StatementKind kind, std::string_view na
   if (kind == StatementKind::rollback_to && !is_running()) forget_parts();
   if (kind == StatementKind::release) at_savepoints_.release(name);
   if (then != nullptr) defer_as(then->deferring), triggers_.forget_deferred(then->deferred_triggers);
-  if (staged_trigger_) *staged_trigger_ += kind == StatementKind::savepoint ? 1 : kind == StatementKind::release ? -1 : 0;
   if (is_writing_) return {};  // RT2: nothing changes before the savepoint ends
   leave_stage();
   if (kind == StatementKind::savepoint) return temporary_.savepoint(name);
@@ -429,17 +432,6 @@ void Executor::lock_all_reads() {
   if (isolation != env::Isolation::read_committed) return lock_reads(env::LockMode::update);
   locks_all_ = true;
   if (txn_) txn_->validate_reads(true);
-}
-
-/// P12: a foreign key holds at the commit, not only in the snapshot.
-template <class Check>
-Result<void> Executor::while_validating(const Check& check) {
-  if (isolation == env::Isolation::serializable || std::exchange(validates_, true)) return check();
-  txn_->validate_reads(true);
-  const auto checked = check();
-  txn_->validate_reads(locks_all_);
-  validates_ = false;
-  return checked;
 }
 
 /// Foreign keys and UNIQUE.
@@ -527,8 +519,7 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan(std::string_view sql) {
 
 SqlResult<std::shared_ptr<Plan>> Executor::make_plan(const ParsedStatement& s) {
   const bool needs_stage = s.head.kind != StatementKind::select && (is_writing_ || in_stage_) && is_nested() && !changes_shadow_table(s);
-  const Table* const target = needs_stage && !temporary_.owns(s.head.dml.schema, s.head.dml.table) ? schema_->find_table(s.head.dml.table) : nullptr;
-  if (auto may = needs_stage && (target == nullptr || !joins_run(target->id)) ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
+  if (auto may = needs_stage ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   if (auto may = permits(s); !may) return make_secured_plan(s, std::move(may.error()));
   const bool outer_joins = planner_.may_join_outer(s);
   read_tables_->expect_outer_joins(outer_joins);
@@ -659,7 +650,6 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
     counters.changes = 0;
     return std::unexpected(read_only_session());
   }
-  if (bound->plan->changes() && joins_run(bound->plan->table)) return change_in_run(*bound);
   if (auto may = is_nested() && bound->plan->changes() ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   const Plan& plan = *bound->plan;
   const Restore is_running{bound->plan->is_running, true};
@@ -700,15 +690,15 @@ SqlResult<Outcome> Executor::query_with_calls(const Bound& whole, env::LockMode 
   const Restore checks{now_.check_unique, true};
   const auto schema = schema_;
   const WriteBuffer::Mark mark = txn_->buffer().mark();
-  HeldBack held{sink};
-  auto outcome = [&]() -> SqlResult<Outcome> {
-    const Reading before{*this, *whole.plan, Reading::Cursors::closed};
-    const auto bound = call_ahead({whole.plan, whole.values, 1, {}});
-    if (!bound) return std::unexpected(bound.error());
-    const Restore is_running{bound->plan->is_running, true};
-    const Reading reading{*this, *bound->plan};
-    return query(*bound, locks, held);
-  }();
+  HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U};
+  held.on_flow = [this] { now_.marked->may_stop = false; };
+  SqlResult<Outcome> outcome;
+  const auto stepped = step_with_calls({whole.plan, whole.values, 1, {}}, [&](const Bound& bound) -> SqlResult<void> {
+    held.rows.clear();
+    outcome = query(bound, locks, held);
+    return outcome ? SqlResult<void>{} : std::unexpected(outcome.error());
+  });
+  if (!stepped) outcome = std::unexpected(stepped.error());
   if (outcome) outcome->rows = std::move(held.rows);
   else txn_->buffer().undo_to(mark);
   if (!txn_->has_savepoints() && !is_nested()) txn_->buffer().forget_marks();
@@ -945,10 +935,13 @@ Result<void> Executor::run_action_with_programs(const ForeignKeyChecks::Change& 
     auto plan = plan_own(verb + " WHERE " + change.where, true);
     if (!plan) return std::unexpected(plan.error());
     const Bound bound{.plan = *std::move(plan), .values = {change.parameters.begin(), change.parameters.end()}, .runs = 1, .owned = {}};
-    const Restore is_running{bound.plan->is_running, true}, pins{now_.pins_schema, true}, rests{now_.rests, false};
+    const Restore is_running{bound.plan->is_running, true}, rests{now_.rests, false};
+    const auto schema = schema_;  // a program may replace it, once the children are found
+    const bool pins = std::exchange(now_.pins_schema, true);
+    const auto begun = begin_triggers(*bound.plan);
+    now_.pins_schema = pins;
     std::vector<std::vector<Value>> rows;
-    if (auto begun = begin_triggers(*bound.plan); !begun) return std::unexpected(begun.error());
-    return change_rows(bound, rows);
+    return begun ? change_rows(bound, rows) : std::unexpected(begun.error());
   }();
   if (changed) return {};
   now_.raised = changed.error();
@@ -999,7 +992,7 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
   int64_t changed = 0;
   stages_.forget_noted();
   const bool at_once = foreign_keys && bound.plan->table != 0 && checks_.acts_at_once(bound.plan->table);
-  const Restore defers{now_.defers_actions, at_once && has_programs_below(bound.plan->table)};
+  const Restore defers{now_.defers_actions, now_.defers_actions || (at_once && has_programs_below(bound.plan->table))};
   const Restore writing{is_writing_, true}, rests{now_.rests, false};
   const bool follows = at_once && !now_.defers_actions;
   const bool by_keys = bound.plan->plain_erase && stages_.note_keys(bound.plan->table, foreign_keys);

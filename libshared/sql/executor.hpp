@@ -287,6 +287,19 @@ class Executor {
   class Reading;
   class Aside;
   class RowByRow;
+  class Bodies;
+  /// RT5, of a query that is being stepped.
+  struct MarkedCalls {
+    struct Call {
+      std::vector<Value> arguments;
+      Value result = {};
+      bool is_due = true;  // the query has not come to it since its last start
+    };
+    std::map<int64_t, Call> made = {};  // by their numbers
+    std::optional<int64_t> wanted = {};  // the query has stopped for it
+    bool may_stop = false;
+    uint64_t writes = 0;  // writes_within_ when it started
+  };
   /// Of the running statement, which a nested one sets aside.
   struct Frame {
     bool check_unique = false;            // for its nested statements
@@ -299,6 +312,9 @@ class Executor {
     const TriggerSet* fired = nullptr;    // for the next row that is written
     std::vector<Value> kept = {};         // by "$keep"()
     std::optional<SqlError> raised = {};  // by a function, and told to SQLite
+    std::optional<Raise> raise = {};      // by "$raise"()
+    MarkedCalls* marked = nullptr;
+    std::vector<uint64_t> bodies = {};    // ids of the triggers in SQLite's dialect that run
   };
   /// What a savepoint restores besides rows.
   struct AtSavepoint {
@@ -311,11 +327,10 @@ class Executor {
   bool is_nested() const { return now_.is_nested; }
   SqlResult<Outcome> run_nested(const Request& request, RowSink& sink);
   SqlResult<void> may_write_within();
-  /// RT2: a program that a trigger of SQLite's has fired may change this table now, as a part of that trigger's run.
-  bool joins_run(uint64_t table) const { return staged_trigger_ == 0 && stages_.is_ready_for_programs(table); }
-  SqlResult<Outcome> change_in_run(const Bound& bound);
-  SqlResult<Outcome> insert_in_run(const Bound& bound);
   SqlResult<Bound> call_ahead(Bound bound);
+  /// Has `step` step the query, which calls functions; again each time that it stops for one (RT5).
+  SqlResult<void> step_with_calls(Bound bound, const std::function<SqlResult<void>(const Bound&)>& step);
+  std::optional<SqlResult<Value>> marked_call(std::vector<ValueView>& arguments);
   void call(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable);
   void give(sqlite3_context* context, SqlResult<Value> result);
 
@@ -328,7 +343,6 @@ class Executor {
   SqlResult<void> end_triggers();
   bool defers(const Routines::Traits& traits) const;
   bool has_programs_below(uint64_t parent);
-  SqlResult<bool> before_staged_row(uint64_t table, Event event);
 
   SqlResult<Outcome> run_outermost(const Request& request, RowSink& sink, bool check_unique);
   SqlResult<Outcome> run_planned(const Request& request, RowSink& sink, bool check_unique);
@@ -445,7 +459,7 @@ class Executor {
   Frame now_;
   std::atomic<bool> nests_ = false;  // some statement of the session may have run programs
   bool is_writing_ = false;       // SQLite runs a change (RT2)
-  std::optional<int> staged_trigger_;  // a trigger of SQLite's has fired the running program, which has so many savepoints open
+  uint64_t writes_within_ = 0;    // nested statements that have changed rows or the schema
   void forget_parts() { continues_ = false, triggers_.forget_parts(); }
   bool continues_ = false;        // the change goes on in the next statement
   bool in_stage_ = false;         // a RowByRow has a run open

@@ -67,4 +67,15 @@ class Executor::Aside {
   ReadTables::Suspended reads_;
 };
 
+/// P12: a foreign key holds at the commit, not only in the snapshot.
+template <class Check>
+Result<void> Executor::while_validating(const Check& check) {
+  if (isolation == env::Isolation::serializable || std::exchange(validates_, true)) return check();
+  txn_->validate_reads(true);
+  const auto checked = check();
+  txn_->validate_reads(locks_all_);
+  validates_ = false;
+  return checked;
+}
+
 }  // namespace ddb::sql

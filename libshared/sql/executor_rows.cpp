@@ -1,12 +1,12 @@
 // Changes that run row by row (write/row_change.hpp), and the programs of their triggers.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <algorithm>
 #include <deque>
 
 #include "sql/executor.hpp"
+#include "sql/executor_bodies.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -60,15 +60,15 @@ class Executor::RowByRow {
     return result ? SqlResult<void>{} : std::unexpected(e_.in_words(std::move(result.error())));
   }
 
-  /// Steps the source, which sees none of the statement's writes (RT1).
-  SqlResult<void> scan(const std::function<SqlResult<void>(Values)>& take) {
+  /// Steps the source, which sees none of the statement's writes (RT1). `begin`: before the first row, and again if it starts anew.
+  SqlResult<void> scan(const std::function<void()>& begin, const std::function<SqlResult<void>(Values)>& take) {
     auto source = e_.plan_own(change_.source);
     if (!source) return std::unexpected(source.error());
-    const Reading before{e_, **source, Reading::Cursors::closed};
-    const auto rest = e_.call_ahead({.plan = *source, .values = bound_.values, .runs = 1, .owned = {}});
-    if (!rest) return std::unexpected(rest.error());
-    const Bound& bound = *rest;
-    const Reading reading{e_, *bound.plan};
+    return e_.step_with_calls({.plan = *source, .values = bound_.values, .runs = 1, .owned = {}},
+                              [&](const Bound& bound) { return begin(), step_source(bound, take); });
+  }
+
+  SqlResult<void> step_source(const Bound& bound, const std::function<SqlResult<void>(Values)>& take) {
     e_.optimizer_->choose(*bound.plan, {bound.values, false, &e_.lock_limits.interrupted});
     const Query& query = bound.plan->main;
     const ResetGuard guard{query};
@@ -85,7 +85,8 @@ class Executor::RowByRow {
   SqlResult<std::deque<Values>> all_rows() {
     std::deque<Values> rows;
     size_t bytes = 0;
-    auto scanned = scan([&](Values row) -> SqlResult<void> {
+    const auto begin = [&] { rows.clear(), bytes = 0; };
+    auto scanned = scan(begin, [&](Values row) -> SqlResult<void> {
       bytes += bytes_of(row);
       if (bytes > e_.options_.transaction_bytes_max)
         return checked(fail(Code::too_long, "the rows that the statement changes do not fit into one transaction",
@@ -106,13 +107,15 @@ class Executor::RowByRow {
     const bool locks = is_stored() && change_.event != Event::insert;
     const Restore rests{e_.now_.rests, e_.now_.rests && !locks && !plan_.claims};
     if (interleaves())
-      return scan([&](Values row) -> SqlResult<void> {
-        const Aside aside{e_};
-        auto done = locks ? lock({&stored_key(row), 1}) : SqlResult<void>{};
-        if (done) done = change_.event == Event::insert ? insert(std::move(row)) : change_found(std::move(row));
-        e_.leave_stage();
-        return done;
-      });
+      return scan([] {},
+                  [&](Values row) -> SqlResult<void> {
+                    e_.now_.marked->may_stop = false;
+                    const Aside aside{e_};
+                    auto done = locks ? lock({&stored_key(row), 1}) : SqlResult<void>{};
+                    if (done) done = change_.event == Event::insert ? insert(std::move(row)) : change_found(std::move(row));
+                    e_.leave_stage();
+                    return done;
+                  });
     auto rows = all_rows();
     if (!rows) return std::unexpected(rows.error());
     std::vector<Bytes> keys;
@@ -194,18 +197,48 @@ class Executor::RowByRow {
     return checked(e_.stages_.prepare(table->second.name, plan_.claims));
   }
 
-  /// `row`: by places. False: a trigger skips it.
-  SqlResult<bool> fire(Event event, std::span<const Value> old_row, Values& row) {
+  bool has_bodies() const { return plan_.triggers && !plan_.triggers->bodies.empty(); }
+
+  /// `row`: by places. `found`: as of the source, or empty. False: a trigger skips the row.
+  SqlResult<bool> fire(Event event, std::span<const Value> found, Values& row) {
     if (auto may = e_.take_turns(1); !may) return std::unexpected(may.error());
-    if (!plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, event)) return true;
-    ProgramTriggers::Change change{
-        .triggers = plan_.triggers, .event = event, .assigned = plan_.assigned, .old_row = {old_row.begin(), old_row.end()}};
+    if (!has_bodies() && (!plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, event))) return true;
+    ProgramTriggers::Change change{.triggers = plan_.triggers, .event = event, .assigned = plan_.assigned};
+    if (event != Event::insert) {
+      const auto old_row = found.subspan(change_.identity.size(), change_.columns.size());
+      change.old_row.assign(old_row.begin(), old_row.end());
+      if (const auto* const rowid = change_.rowid.empty() ? nullptr : std::get_if<int64_t>(found.data()))
+        change.old_rowid = change.new_rowid = *rowid;
+    }
     if (event != Event::erase) change.new_row.assign(row.begin(), row.end() - 1);
     for (size_t i = 0; i < change.new_row.size(); ++i)
       if (change_.columns[i].generated != Generated::no) change.new_row[i] = {};
+    if (auto goes_on = fire_bodies(Timing::before, change); !goes_on || !*goes_on) return goes_on;
     auto goes_on = e_.triggers_.before_row(change);
     std::ranges::move(change.new_row, row.begin());
     return goes_on;
+  }
+
+  SqlResult<bool> fire_bodies(Timing timing, ProgramTriggers::Change& change) {
+    if (!has_bodies()) return true;
+    const bool upserts = change.event != change_.event;
+    change.assigned = plan_.assigned;
+    Bodies bodies{e_, change, change_.columns, upserts ? " OR ABORT" : change_.policy};
+    auto goes_on = bodies.fire(timing);
+    if (!upserts) changed_ += bodies.changed_instead();
+    return goes_on;
+  }
+
+  /// A trigger in SQLite's dialect may have changed the row since the source gave it. As in SQLite it counts as it is now; false: it is gone.
+  SqlResult<bool> read_again(Values& found) {
+    const WriteBuffer::Entry* const own = is_stored() && has_bodies() ? e_.txn_->buffer().find(stored_key(found)) : nullptr;
+    if (own == nullptr || own->value == stored_value(found)) return true;
+    std::vector<Values> rows;
+    const auto read = query(change_.source_again, bound_.values.size(), std::span{found}.first(change_.identity.size()), &rows);
+    if (!read || rows.empty()) return read ? SqlResult<bool>{false} : std::unexpected(read.error());
+    std::move(rows.front().begin(), rows.front().end() - 2, found.begin());
+    std::move(rows.front().end() - 2, rows.front().end(), found.end() - 2);
+    return true;
   }
 
   SqlResult<void> insert(Values given) {
@@ -228,7 +261,7 @@ class Executor::RowByRow {
     Values rows{proposed - std::ssize(change_.columns), proposed};
     rows.push_back(change_.rowid.empty() ? Value{} : conflict.front());
     rows.insert(rows.end(), proposed, conflict.end());
-    if (auto done = query(change_.update_query(rows), rows, nullptr); !done) return done;
+    if (auto done = query(change_.update_query(rows), change_.parameters, rows, nullptr); !done) return done;
     conflict.resize(e_.now_.kept.empty() ? 0 : change_.found_width());
     std::ranges::move(std::exchange(e_.now_.kept, {}), std::back_inserter(conflict));
     return {};
@@ -240,10 +273,12 @@ class Executor::RowByRow {
       for (size_t i = 0; i < change_.identity.size(); ++i) identity.push_back(codec::to_view(found[i]));
       if (!seen_.insert(codec::encode_row(0, identity)).second) return {};
     }
+    if (const auto exists = read_again(found); !exists || !*exists)
+      return exists ? SqlResult<void>{} : std::unexpected(exists.error());
     if (change_.event == Event::update) return update(found, change_.given, is_stored());
     const std::span<const Value> old_row = std::span{found}.subspan(change_.identity.size(), change_.columns.size());
     Values none;
-    const auto goes_on = fire(Event::erase, old_row, none);
+    const auto goes_on = fire(Event::erase, found, none);
     if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
     return change_.target == Target::view ? return_only(old_row) : write(Event::erase, {}, none, found, is_stored());
   }
@@ -254,7 +289,7 @@ class Executor::RowByRow {
     Values row{old_row.begin(), old_row.end()};
     row.emplace_back();
     for (size_t i = 0; i < assigned.size(); ++i) row[assigned[i]] = found[change_.found_width() + i];
-    const auto goes_on = fire(Event::update, old_row, row);
+    const auto goes_on = fire(Event::update, found, row);
     if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
     if (change_.target == Target::view) return return_only(row);
     std::vector<size_t> places = all_places(true);
@@ -264,21 +299,27 @@ class Executor::RowByRow {
   }
 
   SqlResult<void> return_only(std::span<const Value> row) {
-    ++changed_;
+    if (!has_bodies() || plan_.triggers->has_for_rows(Timing::before, change_.event)) ++changed_;
     return change_.returning.empty() ? SqlResult<void>{} : compute_returning(row);
   }
 
   SqlResult<void> compute_returning(std::span<const Value> row) {
-    return query(change_.returning_query(row), row, plan_.columns.empty() ? nullptr : &returned_);
+    return query(change_.returning_query(row), change_.parameters, row, plan_.columns.empty() ? nullptr : &returned_);
   }
 
-  /// `values`: of the parameters behind the statement's own.
-  SqlResult<void> query(const std::string& text, std::span<const Value> values, std::vector<Values>* rows) {
+  /// Of one row. `values`: of the parameters behind the first `parameters` of the statement's own.
+  SqlResult<void> query(const std::string& text, size_t parameters, std::span<const Value> values, std::vector<Values>* rows) {
     const auto plan = e_.plan_own(text);
     if (!plan) return std::unexpected(plan.error());
-    const Reading reading{e_, **plan};
-    bind((*plan)->main, {}, {}, values);
-    return e_.step_to_end((*plan)->main, rows);
+    Bound bound{.plan = *plan,
+                .values = {bound_.values.begin(), bound_.values.begin() + static_cast<ptrdiff_t>(parameters)},
+                .runs = 1,
+                .owned = {}};
+    for (const Value& value : values) bound.values.push_back(codec::to_view(value));
+    return e_.step_with_calls(std::move(bound), [&](const Bound& rest) {
+      e_.bind_run(rest.plan->main, rest, 0);
+      return e_.step_to_end(rest.plan->main, rows);
+    });
   }
 
   void bind(const Query& query, std::span<const Value> row, std::span<const size_t> places,
@@ -312,6 +353,8 @@ class Executor::RowByRow {
         return absent;  // an earlier row has taken its key
     if (own == nullptr || own->value == stored_value(found))
       return checked(e_.stages_.page_in(change_.table, stored_key(found), stored_value(found)));
+    if (has_bodies())  // SQLite goes on with what a BEFORE trigger has left of the row
+      return own->value.empty() ? SqlResult<void>{} : checked(e_.stages_.page_in(change_.table, stored_key(found), own->value));
     return std::unexpected(
         SqlError{{Code::failed,
                   fmt::format("tuple to be {} was already modified by an operation triggered by the current command",
@@ -324,11 +367,14 @@ class Executor::RowByRow {
 
   SqlResult<void> write(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
                         bool pages = false) {
-    if (change_.late_returning.empty())
-      return store(event, places, row, found, pages, plan_.columns.empty() ? nullptr : &returned_);
-    std::vector<Values> written;
-    const auto stored = store(event, places, row, found, pages, &written);
-    return !stored || written.empty() ? stored : compute_returning(written.front());
+    const bool is_late = !change_.late_returning.empty();
+    std::vector<Values> returned;
+    auto done = store(event, places, row, found, pages, is_late ? &returned : plan_.columns.empty() ? nullptr : &returned_);
+    auto written = std::exchange(e_.triggers_.statement().written, std::nullopt);
+    if (done && !returned.empty()) done = compute_returning(returned.front());
+    if (!done || !written || written->event != event) return done;
+    const auto fired = fire_bodies(Timing::after, *written);
+    return fired ? SqlResult<void>{} : std::unexpected(fired.error());
   }
 
   SqlResult<void> store(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
@@ -389,6 +435,7 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan_own(const std::string& sql, bool
   read_tables_->expect_outer_joins(true);
   auto plan = planner_.make_own(parse_statement(sql), whole);
   if (!plan) return plan.error().position.reset(), plan;
+  (*plan)->source = {};  // its rows would be inserted by a statement that is judged
   if (last != nullptr) return *last = *plan;
   if (own_plans_.size() > plans_max) own_plans_.clear();
   return own_plans_[sql] = *plan;
@@ -436,51 +483,6 @@ bool Executor::has_programs_below(uint64_t parent) {
   return triggers_.any() && std::ranges::any_of(checks_.acting_below(parent), [&](const ForeignKey* key) {
            return triggers_.of(key->child->name, false) != nullptr;
          });
-}
-
-/// A trigger of SQLite's is about to write a row. If a program changes that row, this writes it instead.
-SqlResult<bool> Executor::before_staged_row(uint64_t id, Event event) {
-  Values kept = std::exchange(now_.kept, {});
-  const Table& table = schema_->tables.at(id);
-  ProgramTriggers::Change change{.triggers = triggers_.of(table.name, false), .event = event};
-  if (change.triggers == nullptr || (change.triggers.get() == now_.fired && std::exchange(now_.fired, nullptr) != nullptr))
-    return true;
-  const auto width = std::ssize(table.columns);
-  const auto rows = kept.begin() + 1;  // behind the rowid
-  if (event != Event::insert) change.old_row.assign(rows, rows + width);
-  if (event != Event::erase) change.new_row.assign(kept.end() - width, kept.end());
-  change.assigned = triggers_.assigned_in(change, table.columns);
-  const Values proposed = change.new_row;
-  auto goes_on = [&] {
-    const Restore staged{staged_trigger_, 0};
-    return triggers_.before_row(change);
-  }();
-  if (!goes_on || !*goes_on || change.new_row == proposed) return goes_on;
-  std::vector<std::string> names, key;
-  std::vector<ValueView> values;
-  for (size_t i = 0; i < table.columns.size(); ++i) {
-    if (table.columns[i].generated != Generated::no) continue;
-    names.push_back(quote_name(table.columns[i].name));
-    values.push_back(codec::to_view(change.new_row[i]));
-  }
-  const std::string rowid = rowid_name(table), stage = quote_name(stage_name(table.name));
-  if (!rowid.empty() && (event == Event::update || table.rowid_alias == 0))
-    key.push_back(quote_name(rowid)), values.push_back(codec::to_view(kept.front()));
-  for (size_t i = 0; rowid.empty() && event == Event::update && i < table.primary_key.size(); ++i) {
-    const size_t place = table.position(table.primary_key[i].column);
-    key.push_back(quote_name(table.columns[place].name)), values.push_back(codec::to_view(change.old_row[place]));
-  }
-  if (event == Event::insert) names.insert(names.end(), key.begin(), key.end());
-  const auto marks = [](size_t count) { return fmt::format("{}", fmt::join(std::vector<char>(count, '?'), ", ")); };
-  const auto query = Query::prepare(
-      db_.get(), event == Event::insert
-                     ? fmt::format("INSERT INTO {} ({}) VALUES ({})", stage, fmt::join(names, ", "), marks(names.size()))
-                     : fmt::format("UPDATE {} SET ({}) = ({}) WHERE ({}) = ({})", stage, fmt::join(names, ", "),
-                                   marks(names.size()), fmt::join(key, ", "), marks(key.size())));
-  now_.fired = change.triggers.get();
-  const bool written = query && query->run(values);
-  now_.fired = nullptr;
-  return written ? SqlResult<bool>{false} : std::unexpected(failure());
 }
 
 }  // namespace ddb::sql

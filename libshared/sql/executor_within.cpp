@@ -2,6 +2,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "sql/access/statement.hpp"
 #include "sql/catalog/schema_part.hpp"
@@ -17,6 +18,11 @@ namespace {
 
 std::unexpected<SqlError> not_within(std::string message, std::string hint) {
   return std::unexpected(SqlError{{Code::refused, std::move(message), std::move(hint), {}}, "0A000", std::nullopt});
+}
+
+/// RT5: the catalogs have no snapshot, so the second start of a query may take another way than the first.
+std::unexpected<SqlError> changed_own_query() {
+  return not_within("a function has changed the catalog rows that decide its own call", "call it from a block of PL/pgSQL");
 }
 
 SqlResult<void> check_is_query(const Executor& executor, std::string_view sql) {
@@ -100,59 +106,11 @@ bool Executor::renews_snapshot() const { return isolation == env::Isolation::rea
 
 SqlResult<void> Executor::may_write_within() {
   if (is_writing_)
-    return not_within("a function cannot change rows while a row is being written",
-                      "a CHECK or a trigger of SQLite's has called it: use an AFTER trigger");
+    return not_within("a function cannot change rows while a row is being written", "a CHECK has called it: use a trigger");
+  ++writes_within_;
   leave_stage();
   txn_->buffer().see(nullptr);
   return {};
-}
-
-/// As a statement of that trigger runs: its foreign keys are checked, and its AFTER triggers run, with those of the outer statement.
-SqlResult<Outcome> Executor::change_in_run(const Bound& bound) {
-  const Plan& plan = *bound.plan;
-  if (plan.source) return insert_in_run(bound);
-  const auto is_for_statement = [](const TriggerSet::One& one) { return one.timing == Timing::before && !one.traits.each_row; };
-  // The stage has other rows too, so a condition has to choose the same ones twice.
-  const bool may_differ = plan.load && (plan.calls || may_name(running_, "random"));
-  if (!plan.main || may_differ || (plan.triggers && std::ranges::any_of(plan.triggers->all, is_for_statement)))
-    return std::unexpected(may_write_within().error());
-  const Restore is_running{bound.plan->is_running, true};
-  const Restore staged{staged_trigger_, std::nullopt};
-  const PassTold told{options_.triggers_run};
-  if (options_.triggers_run) options_.triggers_run(TriggerPass::changes);
-  read_tables_->expect_outer_joins(true);
-  read_tables_->expect_other_values(true);
-  Outcome outcome;
-  int64_t changed = 0;
-  const Stages::Pass pass = stages_.set_pass(Stages::Pass::paging);
-  auto done = plan.load ? load(bound) : SqlResult<void>{};
-  stages_.set_pass(Stages::Pass::real);
-  for (size_t run = 0; done && run < bound.runs; ++run) {
-    bind_run(plan.main, bound, run);
-    done = step_to_end(plan.main, plan.columns.empty() ? nullptr : &outcome.rows);
-    changed += sqlite3_changes64(db_.get());
-  }
-  stages_.set_pass(pass);
-  if (!done) return std::unexpected(done.error());
-  outcome.result = {plan.kind, plan.tag, outcome.rows.size(), changed, stages_.last_insert_rowid()};
-  outcome.columns = plan.columns;
-  for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
-  return outcome;
-}
-
-/// INSERT from a query, which is read to its end first.
-SqlResult<Outcome> Executor::insert_in_run(const Bound& bound) {
-  const Restore is_running{bound.plan->is_running, true};
-  auto into = plan(bound.plan->row_text);
-  if (!into) return std::unexpected(into.error());
-  std::vector<std::vector<Value>> rows;
-  read_tables_->expect_outer_joins(true);
-  bind_run(bound.plan->source, bound, 0);
-  if (auto read = step_to_end(bound.plan->source, &rows); !read) return std::unexpected(read.error());
-  Bound all{.plan = *std::move(into), .values = {}, .runs = rows.size(), .owned = {}};
-  for (const std::vector<Value>& row : rows)
-    for (const Value& value : row) all.values.push_back(codec::to_view(value));
-  return change_in_run(all);
 }
 
 SqlResult<void> Executor::may_define_within() {
@@ -187,8 +145,7 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink) {
   const Restore kept{kept_changes_, false};
   const Restore kept_rows{kept_rows_, 0};
   const Restore waiting{waiting_, std::nullopt};
-  std::optional<Restore<ProgramTriggers::Statement>> fired;  // the AFTER triggers of a change in the run are the run's
-  if (!staged_trigger_) fired.emplace(triggers_.statement(), ProgramTriggers::Statement{});
+  const Restore fired{triggers_.statement(), {}};
   const Restore counted{counters, counters};
   const int64_t last_rowid = sqlite3_last_insert_rowid(db_.get());
   const Restore total{total_before_, std::nullopt};
@@ -228,6 +185,60 @@ SqlResult<Executor::Bound> Executor::call_ahead(Bound bound) {
   }
   optimizer_->choose(*bound.plan, {bound.values, false, nullptr});
   return bound;
+}
+
+SqlResult<void> Executor::step_with_calls(Bound bound, const std::function<SqlResult<void>(const Bound&)>& step) {
+  const Reading before{*this, *bound.plan, Reading::Cursors::closed};
+  auto rest = call_ahead(std::move(bound));
+  if (!rest) return std::unexpected(rest.error());
+  MarkedCalls marked;
+  const Restore current{now_.marked, &marked};
+  for (;;) {
+    marked.may_stop = !now_.pins_schema && rest->plan->has_cursors && !rest->plan->behind.empty();
+    marked.writes = writes_within_;
+    for (auto& [number, call] : marked.made) call.is_due = true;
+    auto stepped = [&] {
+      const Restore is_running{rest->plan->is_running, true};
+      const Reading reading{*this, *rest->plan};
+      return step(*rest);
+    }();
+    const auto is_left = [](const auto& call) { return call.second.is_due; };
+    if (stepped && std::ranges::any_of(marked.made, is_left)) return changed_own_query();
+    if (stepped || !marked.wanted) return stepped;
+    MarkedCalls::Call& call = marked.made.at(*std::exchange(marked.wanted, std::nullopt));
+    std::vector<ValueView> arguments;
+    for (const Value& value : call.arguments) arguments.push_back(codec::to_view(value));
+    const Restore stable{now_.is_stable, false};
+    const WriteBuffer::Past* const past = txn_->buffer().seen();
+    auto result = routines_->call(arguments);
+    txn_->buffer().see(past);
+    auto again = result ? plan_own(rest->plan->behind) : std::unexpected(result.error());
+    if (!again) return std::unexpected(again.error());
+    call.result = *std::move(result);
+    rest->plan = *std::move(again);
+    optimizer_->choose(*rest->plan, {rest->values, false, nullptr});
+  }
+}
+
+/// RT5. Takes the mark off the arguments. nullopt: the call is to be made here.
+std::optional<SqlResult<Value>> Executor::marked_call(std::vector<ValueView>& arguments) {
+  auto* const kinds = arguments.size() < 2 ? nullptr : std::get_if<std::string_view>(&arguments[1]);
+  if (kinds == nullptr || !kinds->starts_with(once_mark)) return std::nullopt;
+  int64_t number = 0;
+  std::from_chars(kinds->data() + once_mark.size(), kinds->data() + kinds->size(), number);
+  kinds->remove_prefix(kinds->find(' ') + 1);
+  if (now_.marked == nullptr) return std::nullopt;
+  std::vector<Value> owned;
+  for (const ValueView& value : arguments) owned.push_back(codec::to_owned(value));
+  if (const auto made = now_.marked->made.find(number); made != now_.marked->made.end()) {
+    if (!std::exchange(made->second.is_due, false)) return std::nullopt;
+    if (number < 0 && made->second.arguments != owned) return changed_own_query();
+    return made->second.result;
+  }
+  if (!now_.marked->may_stop || now_.marked->writes != writes_within_) return std::nullopt;
+  now_.marked->made[number].arguments = std::move(owned);
+  now_.marked->wanted = number;
+  return refuse("the query stops for a call");
 }
 
 SqlResult<void> Executor::as_owner(uint64_t view, const std::function<void(uint64_t)>& body) {
@@ -273,14 +284,16 @@ void Executor::use_routines(Routines* routines) {
     for (int i = 0; i < count; ++i) self(context).now_.kept.push_back(codec::to_owned(view_of(values[i])));
     sqlite3_result_int(context, 0);
   });
-  add(internal::before_function, 0, [](sqlite3_context* context, int, sqlite3_value** values) {
-    const auto goes_on = self(context).before_staged_row(static_cast<uint64_t>(sqlite3_value_int64(values[0])),
-                                                         static_cast<Event>(sqlite3_value_int(values[1])));
-    self(context).give(context, goes_on ? SqlResult<Value>{int64_t{*goes_on}} : std::unexpected(goes_on.error()));
+  add(internal::raise_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    self(context).now_.raise = static_cast<Raise>(sqlite3_value_int(values[0]));
+    const auto* const message = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;
+    sqlite3_result_error(context, message != nullptr ? message : "", -1);
+    sqlite3_result_error_code(context, SQLITE_CONSTRAINT_TRIGGER);
   });
-  // The stored text of a trigger on a temporary table asks whether it has to fail (RT4).
+  // The stored text of a trigger on a temporary table asks whether it has to fail (RT4). Without arguments: see temporary_trigger_guard.
   add("pg_fires", 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
     const Executor& executor = self(context);
+    if (count == 0) return sqlite3_result_int(context, executor.now_.fired != nullptr && !executor.now_.fired->bodies.empty());
     const auto* const relation = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;
     const auto triggers = relation == nullptr ? nullptr : executor.triggers_.of(relation, true);
     sqlite3_result_int(context, triggers != nullptr && triggers.get() != executor.now_.fired ? 1 : 0);
@@ -295,6 +308,7 @@ void Executor::call(sqlite3_context* context, std::span<sqlite3_value*> values, 
   const auto* const name = arguments.empty() ? nullptr : std::get_if<std::string_view>(arguments.data());
   if (name != nullptr && judges)
     if (auto may = may_call(rights_, *schema_, *name); !may) return give(context, std::unexpected(std::move(may.error())));
+  if (auto known = marked_call(arguments)) return give(context, *std::move(known));
   const Restore stable{now_.is_stable, is_stable};
   const WriteBuffer::Past* const past = txn_->buffer().seen();
   give(context, routines_->call(arguments));

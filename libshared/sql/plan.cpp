@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "sql/catalog/token_conditions.hpp"
 #include "sql/parse/decimal_results.hpp"
@@ -60,6 +61,37 @@ bool has_word(const ParsedStatement& s, std::string_view word) {
 }
 
 bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || has_word(s, "RIGHT") || has_word(s, "FULL"); }
+
+/// RT5. These are called once, so they need not see the rows that the statement writes.
+bool has_only_marked_calls(std::string_view sql) {
+  const auto count = [&](std::string_view part) { return std::ranges::distance(std::views::split(sql, part)); };
+  return sql.contains(once_mark) && count(once_mark) == count("pg_call(");
+}
+
+/// In lower case; also those within strings, where functions have their bodies.
+void add_words(std::string_view text, std::set<std::string>& words) {
+  const auto is_letter = [](char c) { return is_digit(c) || c == '_' || (c & 0x80) != 0 || (lower(c) >= 'a' && lower(c) <= 'z'); };
+  for (auto at = text.begin(); at != text.end();) {
+    const auto begin = std::find_if(at, text.end(), is_letter);
+    at = std::find_if_not(begin, text.end(), is_letter);
+    words.insert(to_lower(std::string_view{begin, at}));
+  }
+}
+
+/// False: the volatile functions that the query calls use no relation, so it is all the same when the rows are written.
+bool calls_depend_on_rows(std::string_view query, const Schema& schema) {
+  if (!query.contains("pg_call(")) return !query.contains(stable_call_function);  // a view may call some
+  std::set<std::string> words, in_bodies;
+  add_words(query, words);
+  for (size_t known = 0; std::exchange(known, words.size()) != words.size();) {
+    for (const auto& [id, view] : schema.views) {
+      const std::string_view name = std::string_view{view.name}.substr(0, view.name.find('('));
+      if (words.contains(to_lower(name.substr(name.rfind('.') + 1)))) add_words(view.sql, words), add_words(view.sql, in_bodies);
+    }
+  }
+  return std::ranges::any_of(std::array{"from", "update", "insert", "execute", "nextval", "currval", "lastval"},
+                             [&](const char* word) { return in_bodies.contains(word); });
+}
 
 }  // namespace
 
@@ -170,6 +202,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     plan.has_cursors = any_in(i, behind, "FROM");
     return;
   }
+  if (s.text.contains(once_mark)) plan.behind = s.text;
 }
 
 SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const {
@@ -184,11 +217,13 @@ SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Targ
   plan.assigned = assigned_by(s);
   plan.can_lift = false;
   const Event event = inserts ? Event::insert : plan.kind == StatementKind::update ? Event::update : Event::erase;
-  const bool before = plan.triggers && (plan.triggers->has(Timing::before, event) || (plan.assigned && plan.triggers->has(Timing::before, Event::update)));
+  const bool before = plan.triggers && (plan.triggers->needs_each_row(event) || (plan.assigned && plan.triggers->needs_each_row(Event::update)));
   if (!before && (!plan.calls || target == RowChange::Target::view)) return {};
   auto rows = RowChange::of(s, target, table, db_);
   if (!rows) return std::unexpected(rows.error());
-  plan.source_calls = plan.calls && may_call(parse_statement(rows->source));
+  plan.source_calls = plan.calls && may_call(parse_statement(rows->source)) && !has_only_marked_calls(rows->source);
+  // Without an open cursor the BEFORE triggers can change the schema (RT5).
+  if (before && plan.source_calls) plan.source_calls = calls_depend_on_rows(rows->source, *schema_);
   plan.rows = *std::move(rows);
   return {};
 }

@@ -68,7 +68,7 @@ struct Plan {
   bool reads_relations = true;                  // false: it certainly names no table or view
   bool has_cursors = true;                      // false: nor any other source of rows; of `ahead`, if there is one
   Query ahead{};                                // the argument of pg_ahead()
-  std::string behind{};                         // the statement with one more parameter in its place
+  std::string behind{};                         // the statement with one more parameter in its place; else its text, if RT5 needs it
   std::shared_ptr<const TriggerSet> triggers{};  // of the relation that it changes
   Assigned assigned{};                          // known if there are any
   std::optional<RowChange> rows{};              // it runs row by row

@@ -1,5 +1,7 @@
 // SQLite's CREATE TRIGGER, as clients write it and as rules become. PostgreSQL's grammar reads its condition and each of its
 // statements; what that refuses is SQLite's already.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "pg/define/readers.hpp"
@@ -8,7 +10,9 @@
 #include "pg/query/unnest.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/write/routines.hpp"
 
 namespace ddb::pg::define {
 
@@ -30,7 +34,11 @@ class TriggerWriter {
       rows_.push_back(queries::source_of(table_named(text_.schema(), table), row));
       rows_.back().name = sql::to_lower(row), rows_.back().joined = true;
     }
-    if (when + 1 < begin) rewrite(when + 1, begin, true);
+    const bool is_temporary = place_of(text_.schema(), table).schema == temporary_schema, has_condition = when + 1 < begin;
+    if (is_temporary && has_condition)
+      edits_.insert(text_.tokens()[when].end(), fmt::format(" {} AND (", sql::temporary_trigger_guard));
+    if (has_condition) rewrite(when + 1, begin, true);
+    if (is_temporary) edits_.insert(offset(begin), has_condition ? ") " : fmt::format("WHEN {} ", sql::temporary_trigger_guard));
     for (size_t first = begin + 1, end = first; first < last; first = end + 1) {
       end = std::min(keyword(first, ";"), last);
       if (end > first) rewrite(first, end, false);

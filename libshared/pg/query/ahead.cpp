@@ -2,13 +2,16 @@
 //
 // The function cannot change the schema while SQLite has a cursor open. So pg_ahead() marks what PostgreSQL is certain to compute, and only
 // once, for the session to compute it before the rest: functions in FROM, and the subqueries of a SELECT without FROM.
+// Other calls that run once, if at all, are marked so that the statement stops when it comes to them (RT5).
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "pg/parse/scan.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/schema_part.hpp"
+#include "sql/write/routines.hpp"
 
 namespace ddb::pg::queries {
 
@@ -32,7 +35,37 @@ void add_certain_subqueries(const Node& node, std::set<const Node*>& out) {
   for (const Node& argument : node["args"]) add_certain_subqueries(argument, out);
 }
 
+bool has_definition(const Callee& callee) {
+  const Tokens tokens = scan(callee.body);
+  return std::ranges::any_of(tokens, [&](const Token& token) {
+    const std::string word = sql::to_lower(std::string_view{callee.body}.substr(token.offset, token.size));
+    for (const std::string_view verb : {"create", "alter", "drop", "truncate", "refresh", "comment", "grant", "revoke"})
+      if (token.kind == sql::TokenKind::string ? word.contains(fmt::format("{} ", verb)) : word == verb) return true;
+    return false;
+  });
+}
+
 }  // namespace
+
+/// `runs_once`: the node is not computed for each row of a source. Of a call that takes columns only the first run is made so.
+void Writer::add_marked_calls(const Node& node, bool runs_once) {
+  if (node.is("FuncCall") && runs_once) marked_.emplace(&node, std::ssize(marked_) + 1);
+  if (node.is("RangeFunction")) runs_once = true;
+  const bool is_query = std::ranges::count(node, "limitOption", &Node::member) > 0;  // the sides of a UNION have no type
+  if (is_query || node.is("UpdateStmt") || node.is("DeleteStmt"))
+    runs_once = is_query && std::ranges::count(node, "fromClause", &Node::member) == 0;
+  for (const Node& child : node)
+    add_marked_calls(child, runs_once || child.member() == "limitCount" || child.member() == "limitOffset");
+}
+
+/// What goes before the second argument of pg_call(). `is_free`: the call takes no columns.
+std::string Writer::mark_of(const Node& call, const Callee& callee, bool is_free) const {
+  const auto found = marked_.find(&call);
+  if (found == marked_.end() || callee.volatility != 'v' ||
+      (!is_free && std::ranges::none_of(with_callees(callee), has_definition)))
+    return {};
+  return fmt::format("{}{} ", sql::once_mark, is_free ? found->second : -found->second);
+}
 
 void Writer::add_volatile_calls(const Node& node) {
   if (node.is("FuncCall"))
@@ -73,6 +106,9 @@ std::string Writer::once_in_from(const Node& call, const std::string& sql) {
 void Writer::plan_calls(const Node& statement) {
   add_volatile_calls(statement);
   if (volatile_calls_.empty() || statement.is("CallStmt")) return;
+  const auto may_define = [](const Callee& one) { return has_definition(one) || sql::may_name(one.body, "execute"); };
+  if (std::ranges::any_of(volatile_calls_, [&](const Callee& one) { return std::ranges::any_of(with_callees(one), may_define); }))
+    add_marked_calls(statement, true);
   const Node& node = statement.is("InsertStmt") ? statement["selectStmt"] : statement;
   const Node &sources = node[node.is("DeleteStmt") ? "usingClause" : "fromClause"], &where = node["whereClause"];
   where_ = &where;

@@ -72,13 +72,16 @@ size_t polymorph_of(std::string_view type, bool range = false) {
 }
 
 /// The second argument of pg_call(). `more`: the fields of records.
-Value told_kinds(const Polymorphs& polymorphs, std::span<const NamedKind> more = {}) {
+Value told_kinds(const Polymorphs& polymorphs, std::span<const NamedKind> more = {}, const std::string& mark = {}) {
   std::vector<NamedKind> told{{"", polymorphs.front()}};
   for (size_t i = 1; i < polymorphs.size(); ++i)
     if (polymorphs[i].type != oid::unknown) told.push_back({fmt::format("$any{}", i), polymorphs[i]});
   told.insert(told.end(), more.begin(), more.end());
-  return text_constant(told.size() > 1 || polymorphs.front().type != oid::unknown ? kinds_text(told) : "");
+  return text_constant(mark + (told.size() > 1 || polymorphs.front().type != oid::unknown ? kinds_text(told) : ""));
 }
+
+/// To its columns, and to those of the queries around it.
+size_t references_in(const Scope& scope) { return scope.references + (scope.outer == nullptr ? 0 : references_in(*scope.outer)); }
 
 bool is_aggregate(const Callee& callee) { return callee.aggregate.has_value(); }
 
@@ -613,6 +616,7 @@ std::optional<Value> Writer::user_aggregate(const Node& call, Scope& scope) {
 std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope, const Node* columns, bool procedure) {
   if (!node["funcname"] || node["agg_star"] || node["over"] || node["agg_order"] || node["agg_distinct"] || node["agg_filter"])
     return std::nullopt;
+  const size_t references = references_in(scope);
   auto choice = choose(node, scope, procedure);
   if (!choice) return std::nullopt;
   auto& [callee, given, polymorphs] = *choice;
@@ -635,7 +639,7 @@ std::optional<Writer::UserCall> Writer::user_call(const Node& node, Scope& scope
                        sql::quote_text(callee.stored_name()));
   for (size_t i = 0; i < given.size(); ++i)  // only the call knows the fields of an anonymous record
     if (given[i].type() == oid::record && given[i].kind.fields) told.push_back({fmt::format("${}", i + 1), given[i].kind});
-  given.insert(given.begin(), told_kinds(polymorphs, told));
+  given.insert(given.begin(), told_kinds(polymorphs, told, mark_of(node, callee, references_in(scope) == references)));
   return UserCall{std::move(callee), {.sql = fmt::format("{}, {})", head, listed(given)), .kind = std::move(result.kind)}};
 }
 

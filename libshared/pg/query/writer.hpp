@@ -206,6 +206,8 @@ class Writer {
   // ahead.cpp
   void plan_calls(const Node& statement);
   void add_volatile_calls(const Node& node);
+  void add_marked_calls(const Node& node, bool runs_once);
+  std::string mark_of(const Node& call, const Callee& callee, bool is_free) const;
   void add_gates(const Node& condition, std::vector<Value>& gates);
   std::string once_in_from(const Node& call, const std::string& sql);
   Value ahead(Value value) const;
@@ -326,10 +328,11 @@ class Writer {
   std::list<sql::Table> changed_views_;
   Returning* returning_ = nullptr;
   Variables* variables_ = context_.variables;
-  std::vector<std::string> inlining_;   // the functions whose bodies are being read
-  std::vector<Callee> volatile_calls_;  // the users' functions that the statement may call, and that may write
-  const Node* where_ = nullptr;         // of the statement itself
-  std::set<const Node*> ahead_;         // what is computed before the statement
+  std::vector<std::string> inlining_;      // the functions whose bodies are being read
+  std::vector<Callee> volatile_calls_;     // the users' functions that the statement may call, and that may write
+  const Node* where_ = nullptr;            // of the statement itself
+  std::set<const Node*> ahead_;            // what is computed before the statement
+  std::map<const Node*, int64_t> marked_;  // the calls that it may stop for, with their numbers (RT5)
   bool records_reads_ = false;
   bool in_definition_ = false;
   const Node* tested_ = nullptr;  // the last one that was read as a condition, and not for its value

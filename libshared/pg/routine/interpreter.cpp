@@ -10,7 +10,6 @@
 #include "pg/parse/scan.hpp"
 #include "pg/routine/activation.hpp"
 #include "pg/routine/built_in_triggers.hpp"
-#include "pg/routine/rules.hpp"
 #include "pg/translate/escaped_strings.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
@@ -181,10 +180,7 @@ SqlResult<void> Interpreter::run(const std::shared_ptr<const Block>& block) {
   });
 }
 
-void Interpreter::use_schema(sqlite3*, const sql::Schema& schema) { rules_ = interpreted_rules(schema); }
-
 std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& trigger) {
-  if (rules_.contains(trigger.sql)) return Traits{};
   const auto command = trigger_command(trigger);
   if (!command) return std::nullopt;
   return Traits{command->each_row, command->deferrable, command->deferred, command->function + "()"};
@@ -206,7 +202,6 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   } else {
     out->row = cache.values.declared(sql::quote_name(stored.table), {}).kind;
   }
-  if (command.function.empty()) return cache.triggers[stored.sql] = std::move(out);
   const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
   out->function = built_in
                       ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
@@ -223,7 +218,6 @@ SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {
     const Level level{*this, true};
     const auto held = cache();
     const auto fired = trigger(*held, firing.trigger);
-    if (fired->function == nullptr) return fire_rule(host_, firing, fired->row);
     Activation activation{*this, fired->function};
     if (!activation.prepare(fired, firing)) return true;
     bool goes_on = false;

@@ -3,7 +3,6 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -32,7 +31,7 @@ struct Cache {
   };
   struct Trigger {
     TriggerCommand command;
-    std::shared_ptr<const Function> function;  // nullptr: it is a rule
+    std::shared_ptr<const Function> function;
     Kind row;
     std::vector<std::vector<Variable>> variables;  // TG_NAME and its like: for the relation, then for each of its partitions
     std::shared_ptr<Statement> partition = {};     // gives the place among these from `key`; nullptr: the function does not ask
@@ -51,7 +50,6 @@ class Interpreter final : public sql::Routines {
   /// `stack_bytes`: how much of the stack nested calls may take (54001). A gateway's fibers have twice the default.
   explicit Interpreter(Host& host, size_t stack_bytes = size_t{1} << 20) : host_{host}, stack_bytes_{stack_bytes} {}
 
-  void use_schema(sqlite3* db, const sql::Schema& schema) override;
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override;
   SqlResult<bool> fire(const sql::Firing& firing) override;
   SqlResult<Value> call(std::span<const codec::ValueView> arguments) override;
@@ -78,7 +76,6 @@ class Interpreter final : public sql::Routines {
   const char* stack_ = nullptr;  // where the outermost call stands; nullptr: none runs
   std::shared_ptr<const sql::Schema> schema_;
   std::map<std::string, std::shared_ptr<Cache>> caches_;  // of that, by Host::settings()
-  std::set<std::string> rules_;                           // as interpreted_rules()
   Cursors cursors_;
   int64_t trigger_depth_ = 0;
   uint64_t steps_ = 0;

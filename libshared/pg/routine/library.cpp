@@ -69,7 +69,6 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   void use_schema(sqlite3* db, const sql::Schema& schema) override {
     db_ = db;
-    interpreter_.use_schema(db, schema);
     for (const auto& [id, view] : schema.views)
       if (sql::calls_routine(view.sql)) prepare_for(view.sql);
   }

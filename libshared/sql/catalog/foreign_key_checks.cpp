@@ -177,6 +177,8 @@ void ForeignKeyChecks::read_keys() {
   at_once_ = parents_that_show(schema, keys);
   add(std::move(keys));
   if (schema.beyond != nullptr) add(keys_beyond(schema, *schema.beyond));
+  std::erase_if(gone_, [&](const Gone& gone) { return !keys_.contains(gone.key); });
+  std::erase_if(demands_, [&](const Demand& demand) { return !keys_.contains(demand.first); });
 }
 
 /// By the columns that refer: the parent may be renamed, or come later.
@@ -262,12 +264,14 @@ void ForeignKeyChecks::demand(KeyId key, std::vector<ValueView> values) { demand
 
 Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_all, const FindParents& find) {
   defers_all_ = defer_all;
+  if (!gone_.empty() || !demands_.empty()) read_keys();
   if (auto free = end_run(); !free) return free;
   if (auto acted = act_on_gone(run); !acted) return acted;
   if (!broken_) return std::exchange(broken_, {});
   // A load may bring the table yet, or the index that makes its columns a key.
   if (const auto lacking = std::exchange(lacking_, {}); lacking && !defer_all) return not_there(keys_.at(*lacking));
   std::set<Demand> now;
+  if (!demands_.empty()) read_keys();
   for (const Demand& demand : std::exchange(demands_, {})) {
     const ForeignKey& key = keys_.at(demand.first);
     (defer_all || key.deferred || (defers_ && key.deferrable) ? deferred_ : now).insert(demand);
@@ -278,7 +282,7 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
 Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
   ++depth_;
   Result<void> done;
-  while (done && !gone_.empty()) {
+  while (done && !gone_.empty() && (read_keys(), !gone_.empty())) {
     const auto newer = std::exchange(newer_, {});
     done = act_on_all(std::exchange(gone_, {}), newer, run);
   }
@@ -337,6 +341,7 @@ std::vector<const ForeignKey*> ForeignKeyChecks::acting_below(uint64_t parent) {
 
 /// Where no trigger runs on the way it is enough that the children have followed before the next row of the statement.
 Result<void> ForeignKeyChecks::act_now(const RunAction& run, bool defer_all) {
+  if (!gone_.empty()) read_keys();
   if (gone_.empty() || depth_ == depth_max) return {};
   const auto shows = at_once_.find(keys_.at(gone_.front().key).parent->id);
   if (depth_ > 0 && (shows == at_once_.end() || !shows->second)) return {};
@@ -429,6 +434,7 @@ Result<void> ForeignKeyChecks::act_on_all(const std::vector<Gone>& all, const Ne
 
 /// All of one constraint, deleted or updated.
 Result<void> ForeignKeyChecks::act(std::span<const Gone> all, const NewerRows& newer, const RunAction& run) {
+  if (read_keys(); !keys_.contains(all.front().key)) return {};  // a trigger of an earlier action may have changed the schema
   const ForeignKey& key = keys_.at(all.front().key);
   const KeyAction action = action_of(all.front());
   if (action == KeyAction::no_action || action == KeyAction::set_default) {  // it may be the default
@@ -443,6 +449,7 @@ Result<void> ForeignKeyChecks::act(std::span<const Gone> all, const NewerRows& n
 }
 
 Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run) {
+  if (read_keys(); !keys_.contains(gone.key)) return {};
   const ForeignKey& key = keys_.at(gone.key);
   const KeyAction action = action_of(gone);
   const bool deleted = gone.after.empty();
@@ -472,11 +479,11 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
 }
 
 Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const NewerRows& newer, const RunAction& run) {
-  const ForeignKey& key = keys_.at(all.front().key);
   const KeyAction action = action_of(all.front());
   const bool cascades = action == KeyAction::cascade;
-  const size_t most = ParentSet::has_index(key) ? looked_up_max : SIZE_MAX;
-  for (auto at = all.begin(); at != all.end();) {
+  for (auto at = all.begin(); at != all.end() && (read_keys(), keys_.contains(at->key));) {
+    const ForeignKey& key = keys_.at(at->key);
+    const size_t most = ParentSet::has_index(key) ? looked_up_max : SIZE_MAX;
     parents_.begin(key);
     // A key that has gone twice may have left children twice.
     bool loaded = true;

@@ -421,7 +421,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     if (!s.is_name(i) || !s.at(i).contains('$') || !may_name_object(s, i)) continue;
     const std::string name = to_lower(s.name(i));
     for (const auto taken : {internal::rowid_function, internal::load_function, internal::find_function, internal::claim_function,
-                             internal::keep_function, internal::before_function,
+                             internal::keep_function, internal::raise_function,
                              internal::live_function, internal::count_function, internal::act_function, internal::text_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
       if (quote_name(name) == taken) return token;
     }
@@ -482,12 +482,18 @@ Edits rename_target(const ParsedStatement& s, const DmlHead& head, const Table& 
 namespace {
 
 /// The parts of CREATE TRIGGER that change on a stage.
-struct TriggerHead {
-  TokenSpan table;             // behind ON
-  TokenSpan when;              // behind WHEN
-  size_t begin = 0;            // BEGIN
-  std::vector<TokenSpan> body;  // its statements
-};
+/// The trigger's own rows are the user's doing only in the real pass.
+void guard(const ParsedStatement& s, const TriggerHead& head, Edits& edits) {
+  const std::string live = std::string{internal::live_function} + "() = 1";
+  if (head.when.empty()) {
+    edits.insert(s.tokens[head.begin].offset, "WHEN " + live + " ");
+  } else {
+    edits.insert(begin_of(s, head.when), live + " AND (");
+    edits.insert(end_of(s, head.when), ")");
+  }
+}
+
+}  // namespace
 
 TriggerHead parse_trigger(const ParsedStatement& s) {
   TriggerHead head;
@@ -507,19 +513,6 @@ TriggerHead parse_trigger(const ParsedStatement& s) {
   }
   return head;
 }
-
-/// The trigger's own rows are the user's doing only in the real pass.
-void guard(const ParsedStatement& s, const TriggerHead& head, Edits& edits) {
-  const std::string live = std::string{internal::live_function} + "() = 1";
-  if (head.when.empty()) {
-    edits.insert(s.tokens[head.begin].offset, "WHEN " + live + " ");
-  } else {
-    edits.insert(begin_of(s, head.when), live + " AND (");
-    edits.insert(end_of(s, head.when), ")");
-  }
-}
-
-}  // namespace
 
 bool sets_new_values(const ParsedStatement& s, TokenSpan statement) {
   return s.is(statement.first, "SELECT") && s.is(statement.first + 1, internal::new_values_function) && s.symbol(statement.first + 2, "(");

@@ -56,7 +56,7 @@ constexpr std::string_view live_function = "\"$live\"";    // () -> 1 in the rea
 constexpr std::string_view count_function = "\"$count\"";  // (1): a trigger's statement is over, and changes() is about it; (0): the trigger begins
 constexpr std::string_view act_function = "\"$act\"";      // (): foreign keys act on what has changed so far
 constexpr std::string_view keep_function = "\"$keep\"";    // (values...) -> 0: passes them to the executor (write/row_change.hpp)
-constexpr std::string_view before_function = "\"$before\"";  // (table id, event, kept): runs BEFORE triggers that are programs; 0: skip the row
+constexpr std::string_view raise_function = "\"$raise\"";  // (kind, message): RAISE() of a trigger that the executor runs (write/trigger_body.hpp)
 constexpr std::string_view ahead_function = "pg_ahead";    // (value): it is computed before the query is opened
 constexpr std::string_view text_function = "\"$text\"";    // (table id, is a command, rowid): see write/text_writer.hpp
 constexpr std::string_view narrow_function = "$narrow";    // (hidden column, condition): see catalog/token_conditions.hpp
@@ -123,6 +123,15 @@ bool needs_claims(const DmlHead& head, const Table& table);
 
 /// A statement in a trigger's body: SELECT set_new('column', value), ... . Whoever writes the row has done it before (write/new_values.hpp).
 bool sets_new_values(const ParsedStatement& s, TokenSpan statement);
+
+/// The parts of CREATE TRIGGER.
+struct TriggerHead {
+  TokenSpan table;             // behind ON
+  TokenSpan when;              // behind WHEN
+  size_t begin = 0;            // BEGIN
+  std::vector<TokenSpan> body;  // its statements
+};
+TriggerHead parse_trigger(const ParsedStatement& s);
 
 /// CREATE TRIGGER as it is installed on a stage, or on a view.
 struct RewrittenTrigger {

@@ -1,10 +1,10 @@
 #include "sql/write/program_triggers.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <iterator>
 #include <utility>
 
-#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
 
@@ -14,12 +14,31 @@ namespace {
 
 using Change = ProgramTriggers::Change;
 
+constexpr uint64_t first_temporary_trigger = uint64_t{1} << 63;  // above the ids of all triggers of a schema
+
 bool is_fired_by(const TriggerSet::One& one, Timing timing, const Change& change) {
-  if (one.timing != timing || one.event != change.event || one.traits.each_row == change.is_statement()) return false;
-  const auto is_assigned = [&](const std::string& column) {
-    return std::ranges::any_of(*change.assigned, [&](const std::string& other) { return same_name(column, other); });
-  };
-  return one.columns.empty() || change.assigned == nullptr || std::ranges::any_of(one.columns, is_assigned);
+  return one.traits.each_row != change.is_statement() && one.is_for(timing, change.event, change.assigned);
+}
+
+/// With its timing and its event.
+TriggerSet::One head_of(const Trigger& trigger, Routines::Traits traits) {
+  TriggerSet::One one{.trigger = trigger, .traits = std::move(traits), .timing = Timing::before};
+  const ParsedStatement s = parse_statement(trigger.sql);
+  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+  for (size_t i = 0; i < on; ++i) {
+    if (s.is(i, "AFTER")) one.timing = Timing::after;
+    if (s.is(i, "DELETE")) one.event = Event::erase;
+    if (!s.is(i, "UPDATE")) continue;
+    one.event = Event::update;
+    for (i += 2; i < on; i += 2) one.columns.push_back(s.name(i));
+  }
+  return one;
+}
+
+TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, const std::string& relation) {
+  auto& set = sets[to_lower(relation)];
+  if (set == nullptr) set = std::make_shared<TriggerSet>(relation);
+  return *set;
 }
 
 std::vector<Value> owned_values(const RowView* row, size_t& bytes) {
@@ -37,8 +56,17 @@ std::vector<Value> owned_values(const RowView* row, size_t& bytes) {
 
 }  // namespace
 
-bool TriggerSet::has(Timing timing, Event event) const {
-  return std::ranges::any_of(all, [&](const One& one) { return one.timing == timing && one.event == event; });
+bool TriggerSet::One::is_for(Timing when, Event change, const Assigned& assigned) const {
+  const auto is_assigned = [&](const std::string& column) {
+    return std::ranges::any_of(*assigned, [&](const std::string& other) { return same_name(column, other); });
+  };
+  return timing == when && event == change &&
+         (columns.empty() || assigned == nullptr || std::ranges::any_of(columns, is_assigned));
+}
+
+bool TriggerSet::needs_each_row(Event event) const {
+  return std::ranges::count(bodies, event, &One::event) > 0 ||
+         std::ranges::any_of(all, [&](const One& one) { return one.timing == Timing::before && one.event == event; });
 }
 
 bool TriggerSet::has_for_rows(Timing timing, Event event) const {
@@ -49,31 +77,58 @@ bool TriggerSet::has_for_rows(Timing timing, Event event) const {
 void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool enabled) {
   stored_.clear();
   temporary_.clear();
+  with_bodies_.clear();
   if (routines_ == nullptr || !enabled) return;
-  for (const auto& [id, trigger] : schema.triggers) add(trigger, stored_);
+  std::vector<const Trigger*> bodies;
+  for (const auto& [id, trigger] : schema.triggers)
+    if (!add_program(trigger, stored_)) bodies.push_back(&trigger);
   const auto own =
       has_temporary ? Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'") : Query{};
-  while (own && *own && own->next().value_or(false))
-    add({.name = own->text(0), .table = own->text(1), .sql = own->text(2)}, temporary_);
+  std::deque<Trigger> temporary;
+  while (own && *own && own->next().value_or(false)) {
+    temporary.push_back(
+        {.id = first_temporary_trigger + temporary.size(), .name = own->text(0), .table = own->text(1), .sql = own->text(2)});
+    if (!add_program(temporary.back(), temporary_) && temporary.back().sql.contains(temporary_trigger_guard))
+      bodies.push_back(&temporary.back());
+  }
+  add_bodies(schema, bodies, has_temporary);
 }
 
-void ProgramTriggers::add(const Trigger& trigger, Sets& sets) const {
+bool ProgramTriggers::add_program(const Trigger& trigger, Sets& sets) const {
   const auto traits = routines_->traits_of(trigger);
-  if (!traits) return;
-  TriggerSet::One one{.trigger = trigger, .traits = *traits};
-  const ParsedStatement s = parse_statement(trigger.sql);
-  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-  for (size_t i = 0; i < on; ++i) {
-    if (s.is(i, "BEFORE") || s.is(i, "INSTEAD")) one.timing = Timing::before;
-    if (s.is(i, "DELETE")) one.event = Event::erase;
-    if (!s.is(i, "UPDATE")) continue;
-    one.event = Event::update;
-    for (i += 2; i < on; i += 2) one.columns.push_back(s.name(i));
-  }
-  auto& set = sets[to_lower(trigger.table)];
-  if (set == nullptr) set = std::make_shared<TriggerSet>(trigger.table);
+  if (!traits) return false;
+  std::vector<TriggerSet::One>& all = set_of(sets, trigger.table).all;
   const auto name_of = [](const TriggerSet::One& other) -> const std::string& { return other.trigger.name; };
-  set->all.insert(std::ranges::upper_bound(set->all, trigger.name, {}, name_of), std::move(one));
+  all.insert(std::ranges::upper_bound(all, trigger.name, {}, name_of), head_of(trigger, *traits));
+  return true;
+}
+
+/// `bodies`: the oldest first.
+void ProgramTriggers::add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, bool has_temporary) {
+  std::set<std::string> with_programs, hidden;
+  for (const Sets* const sets : {&stored_, &temporary_})
+    for (const auto& [relation, set] : *sets) with_programs.insert(relation);
+  with_bodies_ = relations_with_bodies(schema, with_programs, bodies);
+  const auto is_stored = [&](const std::string& name) {
+    return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+  };
+  const auto names =
+      has_temporary && !with_bodies_.empty() ? Query::prepare(db_, "SELECT name FROM temp.sqlite_schema") : Query{};
+  while (names && *names && names->next().value_or(false))
+    if (is_stored(names->text(0))) hidden.insert(to_lower(names->text(0)));
+  for (const Trigger* const trigger : bodies) {
+    if (!has_bodies(trigger->table)) continue;
+    const bool is_temporary = trigger->id >= first_temporary_trigger || !is_stored(trigger->table);
+    TriggerSet::One one = head_of(*trigger, {});
+    one.body.emplace(*trigger, schema, [&](const std::string& name) { return !is_temporary && hidden.contains(to_lower(name)); });
+    one.body->is_temporary = is_temporary;
+    std::vector<TriggerSet::One>& all = set_of(is_temporary ? temporary_ : stored_, trigger->table).bodies;
+    const auto follows = [&](const TriggerSet::One& other) {
+      return !other.body->is_rule || (one.body->is_rule && other.trigger.name > trigger->name);
+    };
+    const auto place = std::ranges::find_if(all, follows);
+    all.insert(place, std::move(one));
+  }
 }
 
 std::string ProgramTriggers::function_of(std::string_view create) const {
@@ -134,8 +189,16 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
                 .event = before == nullptr  ? Event::insert
                          : after == nullptr ? Event::erase
                                             : Event::update};
-  if (change.triggers == nullptr || muted_) return;
-  // A trigger of SQLite's writes without begin().
+  if (change.triggers == nullptr) return;
+  if (size_t bytes = 0; !change.triggers->bodies.empty())
+    statement_.written = {.triggers = change.triggers,
+                          .event = change.event,
+                          .old_row = owned_values(before, bytes),
+                          .new_row = owned_values(after, bytes),
+                          .old_rowid = before == nullptr ? -1 : before->rowid,
+                          .new_rowid = after == nullptr ? -1 : after->rowid};
+  if (muted_) return;
+  // REPLACE and the actions of foreign keys write without begin().
   const auto is_same = [&](const Change& other) {
     return other.event == change.event && other.triggers->relation == change.triggers->relation;
   };
@@ -170,28 +233,6 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
 }
 
 /// What ran after the savepoint has to run again, because its effects are undone.
-std::vector<const Table*> tables_named_before_rows(const TriggerSet& triggers, const Schema& schema) {
-  std::vector<const View*> functions;
-  for (const TriggerSet::One& one : triggers.all)
-    if (const View* const function = schema.find_view(one.traits.function))
-      if (one.timing == Timing::before && one.traits.each_row) functions.push_back(function);
-  const auto is_named = [&](std::string_view stored) {
-    stored = stored.substr(0, stored.find('('));
-    const std::string_view name = stored.substr(stored.rfind('.') + 1);
-    return std::ranges::any_of(functions, [&](const View* function) { return may_name(function->sql, name); });
-  };
-  for (size_t known = 0; known != functions.size();) {
-    known = functions.size();
-    for (const auto& [id, view] : schema.views)
-      if (view.name.ends_with(')') && std::ranges::count(functions, &view) == 0 && is_named(view.name))
-        functions.push_back(&view);
-  }
-  std::vector<const Table*> tables;
-  for (const auto& [id, table] : schema.tables)
-    if (!table.text && is_named(table.name)) tables.push_back(&table);
-  return tables;
-}
-
 void ProgramTriggers::forget_deferred(size_t keep) {
   for (; !ran_.empty() && ran_.back().second > keep; ran_.pop_back()) deferred_[ran_.back().first].done = false;
   deferred_.resize(std::min(keep, deferred_.size()));

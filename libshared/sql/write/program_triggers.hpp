@@ -1,4 +1,4 @@
-// The triggers that an interpreter runs (routines.hpp): which a relation has, their order, and those that wait for the end of their
+// The triggers that SQLite does not run (routines.hpp, trigger_body.hpp): which a relation has, their order, and those that wait for the end of their
 // statement (RT3) or transaction.
 #pragma once
 
@@ -6,16 +6,22 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "sql/row/rows.hpp"
 #include "sql/write/routines.hpp"
+#include "sql/write/trigger_body.hpp"
 
 namespace ddb::sql {
 
 enum class Timing : uint8_t { before, after };  // INSTEAD OF counts as before
+
+/// The columns that an UPDATE assigns.
+using Assigned = std::shared_ptr<const std::vector<std::string>>;
 
 /// Those of one table or view, sorted by name.
 struct TriggerSet {
@@ -25,19 +31,19 @@ struct TriggerSet {
     Timing timing = Timing::after;
     Event event = Event::insert;
     std::vector<std::string> columns = {};  // of UPDATE OF; empty: any
+    std::optional<TriggerBody> body = {};
+
+    /// `assigned`: nullptr if the columns are unknown.
+    bool is_for(Timing when, Event change, const Assigned& assigned) const;
   };
   std::string relation;
-  std::vector<One> all = {};
+  std::vector<One> all = {};     // the programs
+  std::vector<One> bodies = {};  // the newest first, as SQLite runs them; rules by name
 
-  bool has(Timing timing, Event event) const;
+  /// Some have to run between the rows of such a change (RT2).
+  bool needs_each_row(Event event) const;
   bool has_for_rows(Timing timing, Event event) const;
 };
-
-/// The tables whose names occur in the functions of its BEFORE triggers for rows, or in the functions that these name. Without full-text tables.
-std::vector<const Table*> tables_named_before_rows(const TriggerSet& triggers, const Schema& schema);
-
-/// The columns that an UPDATE assigns.
-using Assigned = std::shared_ptr<const std::vector<std::string>>;
 
 /// Of one session. Not thread-safe.
 class ProgramTriggers {
@@ -49,6 +55,7 @@ class ProgramTriggers {
     Assigned assigned = {};
     std::vector<Value> old_row = {};
     std::vector<Value> new_row = {};
+    int64_t old_rowid = -1, new_rowid = -1;
 
     bool is_statement() const { return old_row.empty() && new_row.empty(); }
   };
@@ -59,6 +66,7 @@ class ProgramTriggers {
     size_t bytes = 0;                // of the rows
     std::string target = {};         // the relation that is being updated, and how
     Assigned assigned = {};
+    std::optional<Change> written = {};  // the last row of a relation with bodies
   };
   /// Whether a deferrable trigger waits for the commit.
   using Defers = std::function<bool(const Routines::Traits&)>;
@@ -73,6 +81,7 @@ class ProgramTriggers {
   /// While on, none fires: TRUNCATE deletes no rows, as they see it.
   void mute(bool on) { muted_ = on; }
   bool runs(const Trigger& trigger) const { return routines_ != nullptr && routines_->traits_of(trigger); }
+  bool has_bodies(std::string_view relation) const { return with_bodies_.contains(to_lower(relation)); }
   /// The stored name of the function that this CREATE TRIGGER has the interpreter call; empty: none.
   std::string function_of(std::string_view create) const;
   /// nullptr: it has none.
@@ -112,13 +121,16 @@ class ProgramTriggers {
   };
   using Sets = std::map<std::string, std::shared_ptr<TriggerSet>>;  // by the relation, in lower case
 
-  void add(const Trigger& trigger, Sets& sets) const;
+  /// False: it is no program.
+  bool add_program(const Trigger& trigger, Sets& sets) const;
+  void add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, bool has_temporary);
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change) const;
 
   sqlite3* db_;
   Routines* routines_ = nullptr;
   bool muted_ = false;
   Sets stored_, temporary_;
+  std::set<std::string> with_bodies_;
   Statement statement_, parts_;
   std::vector<Deferred> deferred_;
   std::vector<std::pair<size_t, size_t>> ran_;  // of deferred_: the place, and its size when that one ran

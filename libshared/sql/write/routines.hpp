@@ -7,9 +7,11 @@
 //        function, which sees what its caller sees.
 //   RT2. Nothing is written while SQLite runs another write, because SQLite can neither open a savepoint nor keep a new stage then. So a
 //        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK can call only programs that read.
-//        A BEFORE trigger that one of SQLite's fires writes as a part of that run, to stages that were made for it beforehand.
+//        A trigger in SQLite's dialect that may lead to a program runs between the rows too, statement by statement (trigger_body.hpp).
 //   RT3. AFTER triggers run when their statement has written all rows, and its foreign keys have acted.
 //   RT4. A session without an interpreter runs the stored text of such a trigger, which fails. So no trigger is ever skipped.
+//   RT5. The schema cannot change while SQLite has a cursor open. So a query stops before a call that is marked, makes the call without
+//        cursors, and starts again with the result. It does so only while it has had no effect.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +32,11 @@ class Session;
 
 constexpr std::string_view call_function = "pg_call";
 constexpr std::string_view stable_call_function = "pg_call_stable";
+/// SQLite always runs a trigger of a temporary table. With this before its condition it leaves the trigger to the executor where RT2 needs that.
+constexpr std::string_view temporary_trigger_guard = "NOT pg_fires()";
+/// RT5: the second argument of a marked pg_call() begins with this, a number for the call, and a blank. The number is negative if the call
+/// takes columns.
+constexpr std::string_view once_mark = "$once";
 /// It may be wrong about a text within a literal, which costs only time.
 inline bool calls_routine(std::string_view sql) { return sql.contains(call_function); }
 

@@ -126,6 +126,13 @@ void plan_inserted_rows(RowChange& change, const ParsedStatement& s, const Table
                                    : fmt::format("{} SELECT * FROM ({})", cut(d.with), cut(d.source));
 }
 
+std::string row_condition(const RowChange& change, size_t number) {
+  std::string out;
+  for (const std::string& column : change.identity)
+    out += fmt::format("{} {} = ?{}", out.empty() ? " WHERE" : " AND", column, ++number);
+  return out;
+}
+
 void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
   const DmlHead& d = s.head.dml;
   const std::string& alias = change.alias;
@@ -141,6 +148,10 @@ void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* t
       fmt::format("{} SELECT {} FROM {}{} AS {}{}{}{}{} {}", cut(d.with), fmt::join(values, ", "),
                   table != nullptr ? "main." : "", table != nullptr ? quote_name(d.table) : cut(d.target), alias,
                   d.from.empty() ? "" : ", ", cut(d.from), d.where.empty() ? "" : " WHERE ", cut(d.where), cut(d.order_limit));
+  if (table == nullptr) return;
+  if (change.repeats_rows) values.erase(values.begin() + static_cast<ptrdiff_t>(change.found_width()), values.end() - 2);
+  change.source_again = fmt::format("{} SELECT {} FROM main.{} AS {}{}", cut(d.with), fmt::join(values, ", "),
+                                    quote_name(d.table), alias, row_condition(change, parameter_names(s).size()));
 }
 
 bool may_write(std::string_view sql) { return sql.contains(fmt::format("{}(", call_function)); }
@@ -208,13 +219,6 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
   change.upsert = fmt::format(" {} {} = NULL WHERE CASE WHEN {} THEN {} END {}", cut({d.upsert.first, set.first}),
                               quote_name(assignments.front().column), condition, kept_values(values), cut({next, d.upsert.last}));
   return {};
-}
-
-std::string row_condition(const RowChange& change, size_t number) {
-  std::string out;
-  for (const std::string& column : change.identity)
-    out += fmt::format("{} {} = ?{}", out.empty() ? " WHERE" : " AND", column, ++number);
-  return out;
 }
 
 std::string column_at(const RowChange& change, size_t place) {

@@ -46,6 +46,8 @@ struct RowChange {
   /// INSERT: the values of `given`. Otherwise identity, all columns, those values, and of a stored table the row's key and value.
   std::string source = {};
   std::vector<size_t> given = {};
+  /// The same of one stored row, without the values if there is a join. Its parameters are those of the original, then those of `identity`.
+  std::string source_again = {};
   bool repeats_rows = false;  // a join may find a row twice
   /// A query of one row: the DEFAULTs of `defaulted`.
   std::string defaults = {};

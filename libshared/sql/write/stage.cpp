@@ -15,7 +15,6 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/write/plain_stage.hpp"
-#include "sql/write/row_change.hpp"
 #include "sql/write/text_writer.hpp"
 
 namespace ddb::sql {
@@ -294,7 +293,7 @@ struct Stages::Hooks {
                         sqlite3_int64 new_rowid) {
     Stages& self = *static_cast<Stages*>(stages);
     if (std::string_view{schema} != "temp") return self.on_change(operation, table, old_rowid, new_rowid);
-    if (self.programs_.any()) self.on_temporary_change(operation, table);
+    if (self.programs_.any()) self.on_temporary_change(operation, table, old_rowid, new_rowid);
     if (self.watcher_ != nullptr) self.watcher_->changes_temporary(operation, table, old_rowid, new_rowid);
     if (self.temporary_keys_ != nullptr) self.temporary_keys_->on_change(operation, table, old_rowid, new_rowid);
   }
@@ -346,7 +345,6 @@ void Stages::forget() {
   stages_.clear();
   triggers_ready_.clear();
   shadow_tables_.clear();
-  program_tables_.clear();
   last_changed_ = nullptr;
   always_claims_ = false;
 }
@@ -461,12 +459,12 @@ Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
 
 Result<void> Stages::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
-    if (programs_.runs(*trigger) && schema_->find_view(table_or_view) == nullptr) continue;
+    if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_view(table_or_view) == nullptr)
+      continue;
     const RewrittenTrigger rewritten = rewrite_trigger(runnable_sql(*trigger), *schema_);
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));
-      if (auto made = create_program_stages(schema_->tables.at(id), writes); !made) return made;
     }
     for (const std::string& view : rewritten.views) {
       writes.push_back(to_lower(view));
@@ -484,44 +482,7 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
   if (table != nullptr && !shadow_tables_.empty() &&
       std::ranges::any_of(writes, [&](const std::string& name) { return schema_->find_view(name) != nullptr; }))
     if (auto done = create_claims(*stages_.at(table->id)); !done) return done;
-  if (auto made = table != nullptr ? create_programs(*table) : Result<void>{}; !made) return made;
   return table != nullptr && foreign_keys_.acts_at_once(table->id) ? create_actions(*table, writes) : Result<void>{};
-}
-
-/// For the rows that SQLite's own triggers write. All others have met their BEFORE triggers before they come here.
-Result<void> Stages::create_programs(const Table& table) {
-  const auto triggers = programs_.of(table.name, false);
-  for (const auto& [event, verb] : {std::pair{Event::insert, "INSERT"}, {Event::update, "UPDATE"}, {Event::erase, "DELETE"}}) {
-    if (triggers == nullptr || !triggers->has_for_rows(Timing::before, event)) continue;
-    const std::string rowid = rowid_name(table);
-    std::vector<std::string> values{rowid.empty() ? "NULL" : (event == Event::insert ? "NEW." : "OLD.") + quote_name(rowid)};
-    for (const std::string_view row : {"OLD.", "NEW."}) {
-      if (event == (row == "OLD." ? Event::insert : Event::erase)) continue;
-      for (const Column& column : table.columns) values.push_back(std::string{row} + quote_name(column.name));
-    }
-    const std::string sql = fmt::format(
-        "CREATE TRIGGER IF NOT EXISTS {} BEFORE {} ON {} WHEN {}() = 1 BEGIN SELECT RAISE(IGNORE) WHERE NOT {}({}, {}, {}); END",
-        quote_name("$" + table.name + "$before$" + verb), verb, quote_name(stage_name(table.name)), internal::live_function,
-        internal::before_function, table.id, static_cast<int>(event), kept_values(values));
-    if (auto made = run_once(sql); !made) return made;
-  }
-  return {};
-}
-
-/// For all that the BEFORE triggers of `table` may change, and theirs in turn. No stage can be made once they run.
-Result<void> Stages::create_program_stages(const Table& table, std::vector<std::string>& writes) {
-  const auto triggers = programs_.of(table.name, false);
-  if (triggers == nullptr) return {};
-  for (const Table* named : tables_named_before_rows(*triggers, *schema_)) {
-    const auto stage = stage_of(named->id);
-    if (!stage) continue;  // the program may only read it
-    if (auto done = create_claims(**stage); !done) return done;
-    always_claims_ = true;
-    writes.push_back(to_lower(named->name));
-    if (!program_tables_.insert(named->id).second) continue;
-    if (auto made = create_program_stages(*named, writes); !made) return made;
-  }
-  return {};
 }
 
 /// If the view stands in for a module's table. No stage can be made once the trigger runs.
@@ -540,7 +501,7 @@ Result<void> Stages::create_shadow_stages(const std::string& view, std::vector<s
   return {};
 }
 
-void Stages::on_temporary_change(int operation, const char* table) {
+void Stages::on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid) {
   if (programs_.of(table, true) == nullptr) return;
   const auto read = [&](int (*get)(sqlite3*, int, sqlite3_value**)) {
     std::vector<ValueView> values(static_cast<size_t>(sqlite3_preupdate_count(db_)));
@@ -551,7 +512,7 @@ void Stages::on_temporary_change(int operation, const char* table) {
   };
   const auto old_values = operation == SQLITE_INSERT ? std::vector<ValueView>{} : read(sqlite3_preupdate_old);
   const auto new_values = operation == SQLITE_DELETE ? std::vector<ValueView>{} : read(sqlite3_preupdate_new);
-  const RowView before{0, old_values}, after{0, new_values};
+  const RowView before{old_rowid, old_values}, after{new_rowid, new_values};
   programs_.note_row(table, true, {}, operation == SQLITE_INSERT ? nullptr : &before,
                      operation == SQLITE_DELETE ? nullptr : &after);
 }

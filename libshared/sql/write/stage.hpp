@@ -88,9 +88,6 @@ class Stages {
   /// A trigger that is prepared changes a module's table (read/virtual_table.hpp), which keeps its data in this one.
   bool is_shadow_table(uint64_t table) const { return shadow_tables_.contains(table); }
 
-  /// RT2: a trigger of SQLite's that is prepared may fire a program that names this table.
-  bool is_ready_for_programs(uint64_t table) const { return program_tables_.contains(table); }
-
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
   /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
   void begin_statement(bool stays_open);
@@ -170,10 +167,8 @@ class Stages {
   Result<void> run_once(const std::string& sql);
   Result<Stage*> stage_of(uint64_t table);
   Result<void> create_triggers(const std::string& table_or_view, std::vector<std::string>& writes);
-  Result<void> create_programs(const Table& table);
-  void on_temporary_change(int operation, const char* table);
+  void on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid);
   Result<void> create_shadow_stages(const std::string& view, std::vector<std::string>& writes);
-  Result<void> create_program_stages(const Table& table, std::vector<std::string>& writes);
   Result<void> empty_stages();
   Result<void> create_text(Stage& stage);
   Result<void> call_text(Stage& stage, bool command, int64_t number);
@@ -257,7 +252,6 @@ class Stages {
   std::vector<std::pair<Stage*, IndexEntry>> claimed_;  // in the dry pass
   std::set<uint64_t> written_;
   std::set<uint64_t> shadow_tables_;
-  std::set<uint64_t> program_tables_;
   std::vector<ValueView> old_values_, new_values_;
   std::optional<Error> error_;
   std::optional<int64_t> counted_;  // rows that a trigger's last statement has changed

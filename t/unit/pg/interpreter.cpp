@@ -1,6 +1,9 @@
 // What scripts/calls.txt and scripts/triggers.txt cannot show: requests, COPY, other protocols, and what earlier releases stored.
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
+#include <array>
+#include <random>
 #include <string>
 
 #include "sql/catalog/schema_level.hpp"
@@ -70,7 +73,7 @@ TEST_CASE("interpreter: a BEFORE trigger writes when a trigger of SQLite's fires
                "CREATE TABLE total (id int PRIMARY KEY, n int); INSERT INTO total VALUES (1, 0), (2, 0);"
                "CREATE FUNCTION add(k int) RETURNS int LANGUAGE sql AS 'UPDATE total SET n = n + k WHERE id = 1 RETURNING n';"
                "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO log VALUES (NEW.n);"
-               "IF NEW.n = 4 THEN BEGIN DELETE FROM log; EXCEPTION WHEN division_by_zero THEN END; END IF;"
+               "IF NEW.n = 4 THEN BEGIN DELETE FROM log; PERFORM 1 / 0; EXCEPTION WHEN no_data_found THEN END; END IF;"
                "NEW.seen := add(NEW.n); RETURN NEW; END $$;"
                "CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.twice := 2 * NEW.n; RETURN NEW; END $$;"
                "CREATE FUNCTION h() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
@@ -82,7 +85,7 @@ TEST_CASE("interpreter: a BEFORE trigger writes when a trigger of SQLite's fires
   CHECK(talk.sql("INSERT INTO a VALUES (1), (2)").starts_with("C INSERT 0 2"));
   CHECK(talk.sql("INSERT INTO a VALUES (3), (1)").starts_with("E 23505"));
   CHECK(talk.sql("INSERT INTO a VALUES (3), (9)").starts_with("E 23503"));
-  CHECK(talk.sql("INSERT INTO a VALUES (4)").starts_with("E 0A000"));
+  CHECK(talk.sql("INSERT INTO a VALUES (4)").starts_with("E 22012"));
   CHECK(rows(talk, "SELECT * FROM b ORDER BY 1") == "1|1 2|3");
   CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == "1|2 2|4");
   CHECK(rows(talk, "SELECT * FROM late ORDER BY 1") == "2 4");
@@ -98,6 +101,101 @@ TEST_CASE("interpreter: a BEFORE trigger writes when a trigger of SQLite's fires
   CHECK(rows(talk, "SELECT * FROM total ORDER BY 1") == "1|3 2|2 3|2");
   CHECK(rows(talk, "SELECT * FROM late ORDER BY 1") == "1 2 2 4");
   CHECK(rows(talk, "SELECT (SELECT count(*) FROM b), count(*) FROM log") == "0|0");
+}
+
+TEST_CASE("interpreter: a trigger that one of SQLite's fires can do what any other can (RT2)") {
+  const std::pair<const char*, const char*> cases[]{
+      {"BEGIN INSERT INTO log VALUES (NEW.n); PERFORM 1 / (NEW.n - 1); EXCEPTION WHEN division_by_zero THEN END", "2"},
+      {"INSERT INTO log VALUES (NEW.n); UPDATE log SET n = same(n) + 10 WHERE n = same(NEW.n) AND random() < 2", "11 12"},
+      {"INSERT INTO shown VALUES (NEW.n)", "1 2"},
+      {"INSERT INTO own VALUES (NEW.n); INSERT INTO log SELECT sum(n) FROM own", "1 3"},
+      {"INSERT INTO counted VALUES (NEW.n)", "0 0"},
+      {"EXECUTE 'INSERT INTO l' || 'og VALUES ($1)' USING NEW.n", "1 2"},
+      {"EXECUTE format('CREATE TABLE t%s AS SELECT 5 AS n', NEW.n); INSERT INTO log SELECT * FROM t1", "5 5"}};
+  for (const auto& one : cases) {
+    CAPTURE(one.first);
+    Talk talk;
+    REQUIRE(does(talk,
+                 "CREATE TABLE a (n int); CREATE TABLE b (n int); CREATE TABLE log (n int); CREATE TABLE counted (n int);"
+                 "CREATE VIEW shown AS SELECT n FROM log; CREATE TEMP TABLE own (n int);"
+                 "CREATE FUNCTION same(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN n; END';"
+                 "CREATE FUNCTION s() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO log VALUES (0); RETURN NULL; END';"
+                 "CREATE TRIGGER s BEFORE INSERT ON counted EXECUTE FUNCTION s()"));
+    REQUIRE(does(talk, "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + std::string{one.first} +
+                           "; RETURN NEW; END $$; CREATE TRIGGER f BEFORE INSERT ON b FOR EACH ROW EXECUTE FUNCTION f()"));
+    REQUIRE(does(talk, "CREATE TRIGGER r AFTER INSERT ON a BEGIN INSERT INTO b VALUES (new.n); END"));
+    CHECK(talk.sql("INSERT INTO a VALUES (1), (2)").starts_with("C INSERT 0 2"));
+    CHECK(rows(talk, "SELECT * FROM b ORDER BY 1") == "1 2");
+    CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == one.second);
+  }
+}
+
+TEST_CASE("interpreter: triggers in SQLite's dialect do the same whether SQLite or the executor runs them (RT2)") {
+  const char* const definitions[]{
+      "CREATE TABLE log (id INTEGER PRIMARY KEY, what TEXT)",
+      "CREATE TABLE seen (n INT UNIQUE, name TEXT)",
+      "CREATE TABLE item (id INTEGER PRIMARY KEY, place INT, name TEXT COLLATE NOCASE, edits INT DEFAULT 0)",
+      "CREATE TABLE part (item INT REFERENCES item ON DELETE CASCADE ON UPDATE CASCADE)",
+      "CREATE VIEW shown AS SELECT id, name FROM item",
+      "CREATE TRIGGER guard BEFORE INSERT ON item BEGIN SELECT RAISE(IGNORE) WHERE new.name = 'SKIP';"
+      "SELECT RAISE(ABORT, 'nine') WHERE new.place = 9; SELECT RAISE(FAIL, 'eight') WHERE new.place = 8;"
+      "INSERT INTO part VALUES (new.id); END",
+      "CREATE TRIGGER added AFTER INSERT ON item BEGIN INSERT INTO seen VALUES (new.place, new.name);"
+      "INSERT INTO log (what) VALUES ('added ' || new.id || ' ' || changes() || ' ' || (SELECT count(*) FROM item)); END",
+      "CREATE TRIGGER newer AFTER INSERT ON item WHEN new.rowid = (SELECT rowid FROM item WHERE id = new.id) BEGIN "
+      "INSERT INTO log (what) VALUES ('newer'); UPDATE log SET what = what || '!' WHERE id = last_insert_rowid(); END",
+      "CREATE TRIGGER edited AFTER UPDATE OF name, edits ON item BEGIN UPDATE item SET edits = edits + 1 WHERE id = new.id; END",
+      "CREATE TRIGGER gone AFTER DELETE ON item BEGIN UPDATE item SET place = place - 1 WHERE place > old.place;"
+      "DELETE FROM item WHERE id = old.id + 1 AND old.id = 3; DELETE FROM seen WHERE name = old.name;"
+      "INSERT INTO log (what) SELECT 'gone ' || old.place || ' ' || count(*) FROM part WHERE item = old.id; END",
+      "CREATE TRIGGER through INSTEAD OF UPDATE ON shown BEGIN UPDATE item SET name = new.name WHERE id = old.id; END"};
+  Talk native, interpreted;
+  const std::array sessions{native.memory.session(), interpreted.memory.session()};
+  for (const auto& session : sessions)
+    for (const char* const definition : definitions) REQUIRE(session->execute(definition));
+  REQUIRE(does(interpreted,
+               "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
+               "CREATE TRIGGER f AFTER INSERT ON log FOR EACH ROW EXECUTE FUNCTION f()"));
+  std::mt19937 random{1};
+  const auto digit = [&] { return random() % 10; };
+  const auto name = [&] { return std::array{"a", "b", "c", "skip"}[random() % 4]; };
+  const auto row = [&] { return fmt::format("({}, '{}', '{}')", digit(), digit(), name()); };
+  for (int step = 0; step < 120; ++step) {
+    const std::array statements{
+        fmt::format("INSERT INTO item (id, place, name) VALUES {}", row()),
+        fmt::format("INSERT INTO item (id, place, name) VALUES {}, {}", row(), row()),
+        fmt::format("INSERT OR IGNORE INTO item (id, place, name) VALUES {}, {}", row(), row()),
+        fmt::format("REPLACE INTO item (id, place, name) VALUES {}", row()),
+        fmt::format("INSERT INTO item (id, place, name) VALUES {} ON CONFLICT (id) DO UPDATE SET name = 'up'", row()),
+        fmt::format("UPDATE item SET name = '{}' WHERE id < {}", name(), digit()),
+        fmt::format("UPDATE shown SET name = '{}' WHERE id = {}", name(), digit()),
+        fmt::format("DELETE FROM item WHERE id BETWEEN {0} AND {0} + 2", digit())};
+    const std::string& statement = statements[random() % statements.size()];
+    CAPTURE(statement);
+    const auto outcome = [&](size_t side, Talk& talk) {
+      const auto done = sessions[side]->execute(statement);
+      return fmt::format("{}; {}; {}; {}; {}", done ? std::to_string(done->changes) : done.error().error.message,
+                         rows(talk, "SELECT * FROM item ORDER BY id"), rows(talk, "SELECT * FROM part ORDER BY 1"),
+                         rows(talk, "SELECT * FROM seen ORDER BY 1"),
+                         rows(talk, "SELECT what FROM log ORDER BY id DESC LIMIT 8"));
+    };
+    REQUIRE(outcome(1, interpreted) == outcome(0, native));
+  }
+}
+
+TEST_CASE("interpreter: a rule has its owner's rights, and one of a temporary table its maker's") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE visitor; CREATE TABLE secret (n int); CREATE TABLE door (n int); GRANT INSERT ON door TO visitor;"
+               "CREATE RULE r AS ON INSERT TO door DO INSTEAD INSERT INTO secret VALUES (new.n)"));
+  REQUIRE(does(talk, "SET ROLE visitor"));
+  CHECK(talk.sql("INSERT INTO door VALUES (1)").starts_with("C INSERT 0 1"));
+  CHECK(talk.sql("INSERT INTO secret VALUES (2)").starts_with("E 42501"));
+  CHECK_FALSE(
+      does(talk,
+           "CREATE TEMP TABLE own (n int); CREATE RULE r AS ON INSERT TO own DO INSTEAD INSERT INTO secret VALUES (new.n);"
+           "INSERT INTO own VALUES (3)"));
+  CHECK(rows(talk, "RESET ROLE; SELECT * FROM secret") == "1");
 }
 
 TEST_CASE("interpreter: the condition of a trigger sees tableoid") {

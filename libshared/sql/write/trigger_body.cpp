@@ -1,0 +1,124 @@
+#include "sql/write/trigger_body.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/write/routines.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+bool is_rule(const Trigger& trigger) { return trigger.name.starts_with("rule ") && trigger.name.contains(" on "); }
+
+bool runs_before(const ParsedStatement& s, const TriggerHead& head) {
+  return find_word(s, {0, head.table.first}, "AFTER") == head.table.first;
+}
+
+bool replaces_change(const Trigger& trigger, const ParsedStatement& s, const TriggerHead& head) {
+  return is_rule(trigger) && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && runs_before(s, head);
+}
+
+/// A parameter that compares as the column does. `converts`: the row has not been written yet, so its values lack their affinities.
+std::string field_text(size_t number, const Column* column, bool converts) {
+  std::string text = fmt::format("?{}", number);
+  if (column == nullptr) return text;
+  const char* const type = column->affinity == Affinity::text ? "TEXT" : column->affinity == Affinity::real ? "REAL" : "NUMERIC";
+  if (converts && column->affinity != Affinity::blob)
+    text = fmt::format("iif(CAST({0} AS {1}) = {0}, CAST({0} AS {1}), {0})", text, type);
+  return column->collation == Collation::binary ? text : fmt::format("({} COLLATE {})", text, collation_name(column->collation));
+}
+
+/// RAISE(kind[, message]) at this token.
+void replace_raise(const ParsedStatement& s, size_t i, Edits& edits) {
+  const Raise kind = s.is(i + 2, "IGNORE")     ? Raise::ignore
+                     : s.is(i + 2, "FAIL")     ? Raise::fail
+                     : s.is(i + 2, "ROLLBACK") ? Raise::rollback
+                                               : Raise::abort;
+  edits.replace(s.tokens[i].offset, s.tokens[i + 2].end(),
+                fmt::format("{}({}", internal::raise_function, static_cast<int>(kind)));
+  if (kind != Raise::ignore && s.is_identifier(i + 4) && s.symbol(i + 5, ")"))
+    edits.replace(s.tokens[i + 4].offset, s.tokens[i + 4].end(), quote_text(s.name(i + 4)));
+}
+
+}  // namespace
+
+TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std::function<bool(const std::string&)>& is_hidden) {
+  const std::string sql = runnable_sql(trigger);
+  const ParsedStatement s = parse_statement(sql);
+  const TriggerHead head = parse_trigger(s);
+  is_rule = sql::is_rule(trigger), is_before = runs_before(s, head), replaces = replaces_change(trigger, s, head);
+  const Table* const table = schema.find_table(trigger.table);
+  Edits edits{s.text};
+  const auto qualify = [&](size_t name) {
+    if (is_hidden(s.name(name))) edits.insert(s.tokens[name].offset, "main.");
+  };
+  for (const SourceName& source : sources_of(s))
+    if (source.schema == source.name) qualify(source.name);
+  const auto step_of = [&](TokenSpan span, const Head& statement) {
+    Step step{.kind = statement.kind, .verb = {}, .rest = {}, .fields = {}};
+    if (step.kind == StatementKind::insert || step.kind == StatementKind::update) {
+      const size_t behind = span.first + (s.is(span.first + 1, "OR") ? 3 : 1);
+      step.verb = s.cut({std::exchange(span.first, behind), behind});
+      qualify(statement.dml.target.first);
+    }
+    for (size_t i = span.first; i + 2 < span.last; ++i) {
+      if (s.is(i, "RAISE") && s.symbol(i + 1, "(")) replace_raise(s, i, edits);
+      const bool is_new = s.is_name(i) && same_name(s.name(i), "new"), is_old = s.is_name(i) && same_name(s.name(i), "old");
+      if ((!is_new && !is_old) || !s.symbol(i + 1, ".")) continue;
+      step.fields.push_back({is_new, s.name(i + 2)});
+      const Column* const column = table == nullptr ? nullptr : table->find_column(s.name(i + 2));
+      edits.replace(s.tokens[i].offset, s.tokens[i + 2].end(), field_text(step.fields.size(), column, is_new && is_before));
+    }
+    step.rest = edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end());
+    return step;
+  };
+  if (!head.when.empty()) {
+    condition = step_of(head.when, {});
+    condition->kind = StatementKind::select;
+    condition->rest.insert(0, "SELECT 1 WHERE ");
+  }
+  for (const TokenSpan span : head.body)
+    if (!sets_new_values(s, span)) steps.push_back(step_of(span, parse_head(s, span)));
+}
+
+std::set<std::string> relations_with_bodies(const Schema& schema, const std::set<std::string>& with_programs,
+                                            const std::vector<const Trigger*>& bodies) {
+  std::set<std::string> out;
+  const auto may_be_one = [](const Trigger* trigger) { return is_rule(*trigger) || calls_routine(trigger->sql); };
+  if (bodies.empty() || (with_programs.empty() && std::ranges::none_of(bodies, may_be_one))) return out;
+  std::multimap<std::string, std::string> writers;  // by what they change: the relations of these triggers
+  for (const Trigger* const trigger : bodies) {
+    const ParsedStatement s = parse_statement(trigger->sql);
+    const TriggerHead head = parse_trigger(s);
+    const std::string host = to_lower(trigger->table);
+    for (const TokenSpan span : head.body) writers.emplace(to_lower(parse_head(s, span).dml.table), host);
+    // SQLite never sees the rows of a view that has a program.
+    const bool shares_view = with_programs.contains(host) && find_word(s, {0, head.table.first}, "INSTEAD") < head.table.first;
+    if (shares_view || trigger->sql.contains(fmt::format("{}(", call_function)) || replaces_change(*trigger, s, head))
+      out.insert(host);
+  }
+  std::multimap<std::string, std::string> parents;  // by the child that their changes act on
+  for (const ForeignKey& key : foreign_keys(schema))
+    if (key.on_delete != KeyAction::no_action || key.on_update != KeyAction::no_action)
+      parents.emplace(to_lower(key.child->name), to_lower(key.parent_name));
+  std::vector<std::string> todo{out.begin(), out.end()};
+  todo.insert(todo.end(), with_programs.begin(), with_programs.end());
+  for (std::set<std::string> seen; !todo.empty();) {
+    const std::string name = std::move(todo.back());
+    todo.pop_back();
+    if (!seen.insert(name).second) continue;
+    for (auto [at, end] = writers.equal_range(name); at != end; ++at) out.insert(at->second), todo.push_back(at->second);
+    for (auto [at, end] = parents.equal_range(name); at != end; ++at) todo.push_back(at->second);
+  }
+  return out;
+}
+
+}  // namespace ddb::sql
