@@ -10,6 +10,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/definer/view_renewal.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/defaults.hpp"
@@ -107,6 +108,7 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
   if (auto may = may_alter(command); !may) return std::unexpected(may.error());
   const auto triggers = routines_.take_triggers(command);
   if (!triggers) return std::unexpected(triggers.error());
+  const bool renews = has_views_of_rows(*schema(), command.table);
   for (const auto& [said, column, wanted, called, dropped, new_name, relief, makes] : command.actions) {
     if (relief) {
       if (auto done = switch_triggers(command.table, *relief); !done) return std::unexpected(done.error());
@@ -146,7 +148,7 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
     }
     if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
       return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
-    const bool sole = own && triggers->empty() && command.actions.size() == 1;
+    const bool sole = own && triggers->empty() && !renews && command.actions.size() == 1;
     const auto keyed =
         !constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole);
     if (!keyed) return std::unexpected(keyed.error());
@@ -171,6 +173,8 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
       std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
     if (auto done = run_together(statements, sole); !done) return std::unexpected(done.error());
   }
+  if (auto done = renews ? execute(renewed_views_of_rows(*schema(), command.table, state())) : SqlResult<void>{}; !done)
+    return std::unexpected(done.error());
   if (auto given = routines_.give_triggers(*triggers); !given) return std::unexpected(given.error());
   if (own) {
     if (auto ended = transaction().end_implicit(); !ended) return std::unexpected(ended.error());

@@ -9,6 +9,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/definer/view_renewal.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -75,8 +76,17 @@ bool is_unique_in(const sql::Table& parent, const std::vector<std::string>& colu
 Tag RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
   const bool comments = schemas().has_partitions() && command.tag == "COMMENT";
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
-  if (auto done = run_together(command.statements, alone); !done) return std::unexpected(done.error());
-  return command.tag;
+  const auto before = schema();
+  const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
+  const sql::View* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_view(head.object.back());
+  const bool own = is_own(alone);
+  auto done = run_together(command.statements, alone && replaced == nullptr);
+  if (done && replaced != nullptr) {
+    done = execute(kept_by_successor(*replaced, *before, state()));
+    if (done) done = execute(renewed_views_of_rows(*schema(), replaced->name, state()));
+    if (done && own) done = transaction().end_implicit();
+  }
+  return done ? Tag{command.tag} : std::unexpected(done.error());
 }
 
 Tag RelationDefiner::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {

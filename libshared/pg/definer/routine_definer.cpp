@@ -13,6 +13,7 @@
 #include "pg/define/read_definition.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/definer/function_dependents.hpp"
+#include "pg/definer/view_renewal.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/routine/built_in_triggers.hpp"
 #include "pg/translate/block.hpp"
@@ -81,22 +82,6 @@ SqlResult<void> check_aggregate(const Routine& routine, const sql::Schema& schem
       edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
   auto read = read_query({.text = edits.apply(), .schema = schema});
   return read ? SqlResult<void>{} : (read.error().position.reset(), std::unexpected(read.error()));
-}
-
-/// The statements that give a new view the owner and the grants of the one that it replaces.
-std::vector<std::string> kept_rights(const sql::Access& grants, const sql::Access& roles, uint64_t before,
-                                     const std::string& view, uint64_t self) {
-  std::vector<std::string> out;
-  for (const sql::Grant& grant : grants.grants) {
-    if (grant.object != before) continue;
-    if (has(grant.rights, sql::Right::restricted)) out.push_back("REVOKE EXECUTE ON FUNCTION " + view + " FROM PUBLIC");
-    if (const sql::Role* const role = has(grant.rights, sql::Right::execute) ? roles.find(grant.role) : nullptr)
-      out.push_back(fmt::format("GRANT EXECUTE ON FUNCTION {} TO {}{}", view, sql::quote_name(role->name),
-                                has(grant.grantable, sql::Right::execute) ? " WITH GRANT OPTION" : ""));
-  }
-  if (const sql::Role* const owner = grants.owner_of(before) != self ? roles.find(grants.owner_of(before)) : nullptr)
-    out.push_back(fmt::format("ALTER VIEW {} OWNER TO {}", view, sql::quote_name(owner->name)));
-  return out;
 }
 
 /// 42601: a body in PL/pgSQL cannot be parsed. 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
@@ -227,10 +212,7 @@ Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
     return refuse("42809", "cannot change routine kind");
   std::vector statements{routine.create_text()};
   if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
-  if (const auto roles = state().roles(); exists && roles && schema->access)
-    std::ranges::move(
-        kept_rights(*schema->access, *roles, stored->id, sql::quote_name(routine.stored_name()), state().environment.role),
-        std::back_inserter(statements));
+  if (exists) std::ranges::move(kept_by_successor(*stored, *schema, state()), std::back_inserter(statements));
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
   const bool own = is_own(alone);
   auto done = run_together(statements, alone && !renews);

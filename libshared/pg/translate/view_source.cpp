@@ -104,18 +104,23 @@ std::string kept_query(const sql::View& view) {
   return at == std::string::npos ? std::string{} : kept_source(view.sql, at);
 }
 
-std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
+std::optional<std::string> translated_again(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
   const sql::ParsedStatement stored = sql::parse_statement(view.sql);
   const size_t at = query_offset(stored);
   const std::string source = at == std::string::npos ? std::string{} : kept_source(view.sql, at);
-  if (source.empty()) return view.sql;
-  const std::string create = view.sql.substr(0, view.sql.rfind(begin_mark, at)) + source;
+  if (source.empty()) return std::nullopt;
   // Other releases wrote other SQL for it. But SQLite puts new names into the SQL alone, so then that names an object which the source does not.
   const auto again = stored_query(source, {.text = source, .schema = schema, .zone = zone}, true);
   const bool columns = !source.contains('*');
   const bool same =
       again && std::ranges::includes(objects_in(again->sql, schema, columns), objects_in(query_of(stored), schema, columns));
-  return same ? create : view.sql;
+  return same ? std::optional{view.sql.substr(0, at) + again->sql} : std::nullopt;
+}
+
+std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
+  if (!translated_again(view, schema, zone)) return view.sql;
+  const size_t at = query_offset(sql::parse_statement(view.sql));
+  return view.sql.substr(0, view.sql.rfind(begin_mark, at)) + kept_source(view.sql, at);
 }
 
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone) {

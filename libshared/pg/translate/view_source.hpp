@@ -34,5 +34,7 @@ std::string kept_query(const sql::View& view);
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone);
 /// Its CREATE VIEW, in the words of its maker if they were kept and nothing has been renamed since.
 std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone);
+/// Its CREATE VIEW with the SQL that the kept words give now. nullopt: there are none, or they no longer mean the view.
+std::optional<std::string> translated_again(const sql::View& view, const sql::Schema& schema, const Zone& zone);
 
 }  // namespace ddb::pg
