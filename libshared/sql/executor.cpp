@@ -298,7 +298,8 @@ void Executor::end(bool keep) {
   defer_as({});
   at_savepoints_.clear();
   triggers_.forget_deferred();
-  forget_parts();
+  triggers_.parts(false).reset();
+  triggers_.parts(true).reset();
   locks_all_ = repeats_ = hangs_on_rows_ = false;
   judged_ = {};
   if (!txn_) return;
@@ -360,7 +361,8 @@ Result<void> Executor::use_triggers(bool on) {
 Result<void> Executor::change_savepoints(StatementKind kind, std::string_view name) {
   const AtSavepoint* const then = kind == StatementKind::rollback_to ? at_savepoints_.roll_back_to(name) : nullptr;
   if (kind == StatementKind::savepoint) at_savepoints_.set(name, {deferring(), triggers_.deferred(), temporary_.uses()});
-  if (kind == StatementKind::rollback_to && !is_running()) forget_parts();
+  if (kind == StatementKind::rollback_to) triggers_.parts(true).reset();
+  if (kind == StatementKind::rollback_to && !is_running()) triggers_.parts(false).reset();
   if (kind == StatementKind::release) at_savepoints_.release(name);
   if (then != nullptr) defer_as(then->deferring), triggers_.forget_deferred(then->deferred_triggers);
   if (is_writing_) return {};  // RT2: nothing changes before the savepoint ends

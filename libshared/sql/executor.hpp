@@ -207,7 +207,9 @@ class Executor {
   SqlResult<void> run_deferred_triggers(bool all = true);
   ProgramTriggers& program_triggers() { return triggers_; }
   /// As Session's.
-  void continue_change() { continues_ = true; }
+  void continue_change();
+  /// Between two statements: that was said of the next one.
+  bool continues_change() { return triggers_.parts(false) != nullptr && triggers_.parts(false)->continues; }
 
   /// The last statement has ended the whole transaction: ON CONFLICT ROLLBACK, or a schema that moved on.
   bool transaction_lost() const { return transaction_lost_; }
@@ -460,8 +462,6 @@ class Executor {
   std::atomic<bool> nests_ = false;  // some statement of the session may have run programs
   bool is_writing_ = false;       // SQLite runs a change (RT2)
   uint64_t writes_within_ = 0;    // nested statements that have changed rows or the schema
-  void forget_parts() { continues_ = false, triggers_.forget_parts(); }
-  bool continues_ = false;        // the change goes on in the next statement
   bool in_stage_ = false;         // a RowByRow has a run open
   uint64_t lasting_changes_ = 0;  // by nested statements, which the failure of their caller does not undo
   bool left_changes_ = false;     // the last statement has had some

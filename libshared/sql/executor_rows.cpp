@@ -288,7 +288,13 @@ class Executor::RowByRow {
     const std::span<const Value> old_row = std::span{found}.subspan(change_.identity.size(), change_.columns.size());
     Values row{old_row.begin(), old_row.end()};
     row.emplace_back();
-    for (size_t i = 0; i < assigned.size(); ++i) row[assigned[i]] = found[change_.found_width() + i];
+    for (size_t i = 0; i < assigned.size();) {
+      const Value& value = found[change_.found_width() + i];
+      const auto* const encoded = change_.shared_by[i] > 0 ? std::get_if<codec::Blob>(&value) : nullptr;
+      if (codec::RowReader cells; encoded != nullptr && cells.open(encoded->bytes))
+        for (uint32_t cell = 0; cell < cells.cells(); ++cell) row[assigned[i++]] = codec::to_owned(cells.cell(cell).value());
+      else row[assigned[i++]] = value;
+    }
     const auto goes_on = fire(Event::update, found, row);
     if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
     if (change_.target == Target::view) return return_only(row);
@@ -442,7 +448,7 @@ SqlResult<std::shared_ptr<Plan>> Executor::plan_own(const std::string& sql, bool
 }
 
 SqlResult<void> Executor::begin_triggers(const Plan& plan) {
-  if (!is_nested() && triggers_.any() && triggers_.statement().begun.empty()) triggers_.begin_part();
+  triggers_.begin_part(is_nested());
   if (!plan.triggers) return {};
   const Event event = plan.kind == StatementKind::insert   ? Event::insert
                       : plan.kind == StatementKind::update ? Event::update
@@ -455,10 +461,14 @@ SqlResult<void> Executor::begin_triggers(const Plan& plan) {
 
 bool Executor::defers(const Routines::Traits& traits) const { return !no_deferring && (traits.deferred || checks_.defers()); }
 
+void Executor::continue_change() {
+  auto& parts = triggers_.parts(is_running());
+  if (parts == nullptr) parts = std::make_shared<ProgramTriggers::Parts>();
+  parts->continues = true;
+}
+
 SqlResult<void> Executor::end_triggers() {
-  if (!is_nested() && triggers_.any()) triggers_.end_part(!continues_);
-  if (!is_nested()) continues_ = false;
-  if (triggers_.statement().begun.empty()) return {};
+  if (triggers_.statement().begun.empty() && triggers_.statement().parts == nullptr) return {};
   if (triggers_.statement().bytes > options_.transaction_bytes_max)
     return std::unexpected(to_sql_error(
         {Code::too_long, "the rows for AFTER triggers do not fit into one transaction", "change fewer at a time", {}}));

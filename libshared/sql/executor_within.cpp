@@ -145,7 +145,7 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink) {
   const Restore kept{kept_changes_, false};
   const Restore kept_rows{kept_rows_, 0};
   const Restore waiting{waiting_, std::nullopt};
-  const Restore fired{triggers_.statement(), {}};
+  const Restore fired{triggers_.statement(), {.parts = triggers_.parts(true)}};
   const Restore counted{counters, counters};
   const int64_t last_rowid = sqlite3_last_insert_rowid(db_.get());
   const Restore total{total_before_, std::nullopt};
@@ -283,6 +283,12 @@ void Executor::use_routines(Routines* routines) {
   add(internal::keep_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
     for (int i = 0; i < count; ++i) self(context).now_.kept.push_back(codec::to_owned(view_of(values[i])));
     sqlite3_result_int(context, 0);
+  });
+  add(internal::encode_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
+    std::vector<ValueView> cells;
+    std::transform(values, values + count, std::back_inserter(cells), [](sqlite3_value* one) { return view_of(one); });
+    const Bytes row = codec::encode_row(0, cells);
+    sqlite3_result_blob64(context, row.data(), row.size(), SQLITE_TRANSIENT);
   });
   add(internal::raise_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
     self(context).now_.raise = static_cast<Raise>(sqlite3_value_int(values[0]));

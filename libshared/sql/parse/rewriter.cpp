@@ -421,7 +421,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     if (!s.is_name(i) || !s.at(i).contains('$') || !may_name_object(s, i)) continue;
     const std::string name = to_lower(s.name(i));
     for (const auto taken : {internal::rowid_function, internal::load_function, internal::find_function, internal::claim_function,
-                             internal::keep_function, internal::raise_function,
+                             internal::keep_function, internal::encode_function, internal::raise_function,
                              internal::live_function, internal::count_function, internal::act_function, internal::text_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
       if (quote_name(name) == taken) return token;
     }

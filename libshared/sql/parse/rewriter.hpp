@@ -56,6 +56,7 @@ constexpr std::string_view live_function = "\"$live\"";    // () -> 1 in the rea
 constexpr std::string_view count_function = "\"$count\"";  // (1): a trigger's statement is over, and changes() is about it; (0): the trigger begins
 constexpr std::string_view act_function = "\"$act\"";      // (): foreign keys act on what has changed so far
 constexpr std::string_view keep_function = "\"$keep\"";    // (values...) -> 0: passes them to the executor (write/row_change.hpp)
+constexpr std::string_view encode_function = "\"$encode\"";  // (values...) -> a row as codec/row.hpp has it
 constexpr std::string_view raise_function = "\"$raise\"";  // (kind, message): RAISE() of a trigger that the executor runs (write/trigger_body.hpp)
 constexpr std::string_view ahead_function = "pg_ahead";    // (value): it is computed before the query is opened
 constexpr std::string_view text_function = "\"$text\"";    // (table id, is a command, rowid): see write/text_writer.hpp

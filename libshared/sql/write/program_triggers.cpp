@@ -210,15 +210,23 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
   statement_.rows.push_back(std::move(change));
 }
 
-void ProgramTriggers::end_part(bool is_last) {
-  std::ranges::move(statement_.rows, std::back_inserter(parts_.rows));
-  parts_.begun = std::move(statement_.begun);
-  parts_.bytes += statement_.bytes;
-  statement_ = is_last ? std::exchange(parts_, {}) : Statement{};
+void ProgramTriggers::begin_part(bool nested) {
+  if (!nested) statement_.parts = parts_;
+  if (statement_.parts == nullptr || !statement_.begun.empty()) return;
+  statement_.begun = statement_.parts->begun;
+  statement_.bytes = statement_.parts->bytes;
 }
 
 SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
   Statement ended = std::exchange(statement_, {});
+  if (Parts* const parts = ended.parts.get(); parts != nullptr && std::exchange(parts->continues, false)) {
+    std::ranges::move(ended.rows, std::back_inserter(parts->rows));
+    parts->begun = std::move(ended.begun);
+    parts->bytes = ended.bytes;
+    return {};
+  }
+  // A copy, because the last part may be repeated if a trigger fails.
+  if (ended.parts != nullptr) ended.rows.insert(ended.rows.begin(), ended.parts->rows.begin(), ended.parts->rows.end());
   for (std::vector<Change>* const changes : {&ended.rows, &ended.begun}) {
     for (Change& change : *changes) {
       for (size_t place = 0; place < change.triggers->all.size(); ++place) {
@@ -229,6 +237,7 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
       }
     }
   }
+  if (ended.parts != nullptr) *ended.parts = {};
   return {};
 }
 

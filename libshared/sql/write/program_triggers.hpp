@@ -59,6 +59,12 @@ class ProgramTriggers {
 
     bool is_statement() const { return old_row.empty() && new_row.empty(); }
   };
+  /// What the earlier parts of a statement have done: batches of COPY, or changes in a WITH.
+  struct Parts {
+    std::vector<Change> rows = {}, begun = {};
+    size_t bytes = 0;
+    bool continues = false;  // the next one is not the last
+  };
   /// What one statement has done so far.
   struct Statement {
     std::vector<Change> rows = {};
@@ -67,6 +73,8 @@ class ProgramTriggers {
     std::string target = {};         // the relation that is being updated, and how
     Assigned assigned = {};
     std::optional<Change> written = {};  // the last row of a relation with bodies
+    std::shared_ptr<Parts> parts = {};   // that it is one of; nullptr: it is whole
+    std::shared_ptr<Parts> nested = {};  // of a statement that its programs run
   };
   /// Whether a deferrable trigger waits for the commit.
   using Defers = std::function<bool(const Routines::Traits&)>;
@@ -98,13 +106,11 @@ class ProgramTriggers {
                 const RowView* after);
   /// The columns that the running statement assigns in this row, or else those whose values differ.
   Assigned assigned_in(const Change& change, std::span<const Column> columns) const;
-  /// For a statement that runs in parts: a part begins, and ends. After the last one statement() has the rows of all.
-  void begin_part() { statement_.begun = parts_.begun; }
-  void end_part(bool is_last);
-  void forget_parts() {
-    if (!parts_.rows.empty() || !parts_.begun.empty()) parts_ = {};
-  }
-  /// RT3.
+  /// Between the parts of a statement; nullptr: there is none. `nested`: within the running statement.
+  std::shared_ptr<Parts>& parts(bool nested) { return nested ? statement_.nested : parts_; }
+  /// A change begins, perhaps as a part.
+  void begin_part(bool nested);
+  /// RT3. For a part that is not the last, they wait.
   SqlResult<void> end_statement(const Defers& defers);
 
   /// Those that wait for the commit. A savepoint remembers their number.
@@ -131,7 +137,8 @@ class ProgramTriggers {
   bool muted_ = false;
   Sets stored_, temporary_;
   std::set<std::string> with_bodies_;
-  Statement statement_, parts_;
+  Statement statement_;
+  std::shared_ptr<Parts> parts_;
   std::vector<Deferred> deferred_;
   std::vector<std::pair<size_t, size_t>> ran_;  // of deferred_: the place, and its size when that one ran
 };

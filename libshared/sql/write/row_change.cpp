@@ -17,9 +17,12 @@ namespace ddb::sql {
 
 namespace {
 
+constexpr size_t arguments_max = 100;
+
 struct Assignment {
   std::string column;
   std::string value;
+  size_t shared_by = 0;  // the value is an encoded row, for so many columns from this one on
 };
 
 /// Cuts parts out of a statement, with its parameters numbered.
@@ -44,12 +47,14 @@ class NumberedText {
       const std::vector<TokenSpan> values = split_row(s_, {equals + 2, part.last - 1});
       std::vector<std::string> numbers;
       for (size_t i = 0; i < names.size(); ++i) numbers.push_back(fmt::format("\"${}\"", i + 1));
+      const std::string right = (*this)({equals + 1, part.last});
       for (size_t i = 0; i < names.size(); ++i) {
-        const std::string right = (*this)({equals + 1, part.last});
-        out.push_back({s_.name(names[i].first), names.size() == 1 ? right
-                                                : is_query ? fmt::format("(WITH \"$set\"({}) AS {} SELECT {} FROM \"$set\")",
-                                                                         fmt::join(numbers, ", "), right, numbers[i])
-                                                           : (*this)(values.at(i))});
+        Assignment& one = out.emplace_back(Assignment{s_.name(names[i].first), "NULL"});
+        if (names.size() == 1 || !is_query) one.value = names.size() == 1 ? right : (*this)(values.at(i));
+        if (names.size() == 1 || !is_query || i % arguments_max != 0) continue;
+        one.shared_by = std::min(arguments_max, names.size() - i);
+        one.value = fmt::format("(WITH \"$set\"({}) AS {} SELECT {}({}) FROM \"$set\")", fmt::join(numbers, ", "), right,
+                                internal::encode_function, fmt::join(std::span{numbers}.subspan(i, one.shared_by), ", "));
       }
     }
     return out;
@@ -139,6 +144,7 @@ void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* t
   std::vector<std::string> values = found_values(change, alias);
   for (Assignment& one : d.set.empty() ? std::vector<Assignment>{} : cut.assignments(d.set)) {
     change.given.push_back(place_in(change, one.column, table));
+    change.shared_by.push_back(one.shared_by);
     values.push_back(std::move(one.value));
   }
   for (const std::string_view hidden : {internal::key_column, internal::row_column})
@@ -207,6 +213,7 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
   const std::vector<Assignment> assignments = cut.assignments(set);
   for (const Assignment& one : assignments) {
     change.upserted.push_back(place_in(change, one.column, table));
+    change.shared_by.push_back(one.shared_by);
     assigned.push_back(one.value);
   }
   std::string condition = set.last < next ? cut({set.last + 1, next}) : "true";
@@ -309,7 +316,6 @@ Assigned assigned_by(const ParsedStatement& s) {
 }
 
 std::string kept_values(std::span<const std::string> values) {
-  constexpr size_t arguments_max = 100;
   std::vector<std::string> calls;
   for (size_t first = 0; first < values.size(); first += arguments_max)
     calls.push_back(fmt::format("{}({})", internal::keep_function,

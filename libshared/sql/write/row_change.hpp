@@ -55,6 +55,9 @@ struct RowChange {
   /// What DO UPDATE assigns. It writes nothing, but passes the row in the way to "$keep"(), and then the new values or, if there is a
   /// `late_update`, the proposed row.
   std::vector<size_t> upserted = {};
+  /// For each assigned value. Unless it is zero, the value is NULL or an encoded row with so many values from there on, so that the
+  /// query of SET (a, b) = (SELECT ...) runs once.
+  std::vector<size_t> shared_by = {};
 
   std::string with = {};
   std::string policy = {};  // " OR IGNORE"

@@ -64,6 +64,20 @@ TEST_CASE("interpreter: COPY is one statement to triggers, however many batches 
   CHECK(rows(talk, "SELECT * FROM log ORDER BY 1") == "a|0 b|299 c|400 c|400 d|400");
 }
 
+TEST_CASE("interpreter: AFTER triggers wait for the last part of a WITH also when the transaction is repeated") {
+  Talk talk;
+  Talk other{talk};
+  REQUIRE(does(talk,
+               "CREATE TABLE a (n int); CREATE TABLE b (n int); CREATE TABLE log (seen bigint);"
+               "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+               "INSERT INTO log SELECT count(*) FROM b; RETURN NULL; END $$;"
+               "CREATE TRIGGER note AFTER INSERT ON a FOR EACH ROW EXECUTE FUNCTION note()"));
+  REQUIRE(does(talk, "BEGIN; WITH one AS (INSERT INTO a VALUES (1) RETURNING n) INSERT INTO b SELECT n FROM one"));
+  REQUIRE(does(other, "INSERT INTO b VALUES (2)"));
+  REQUIRE(does(talk, "COMMIT"));
+  CHECK(rows(talk, "SELECT seen FROM log") == "2");
+}
+
 TEST_CASE("interpreter: a BEFORE trigger writes when a trigger of SQLite's fires it (RT2)") {
   Talk talk;
   REQUIRE(does(talk,
