@@ -231,12 +231,25 @@ test_expect_success 'a slow node is no busy row to a program without a busy time
 	test "$(ask promised.db "SELECT n FROM slow")" = 1
 '
 
-test_expect_success 'a writer whose lock is lost with its node fails rather than overwrite the next one' '
-	ask app.db "REPLACE INTO account VALUES (1, 1)" && mkfifo commands && test_start holder sh -c "exec ddb-sqlite run -- sqlite3 app.db <commands" &&
-	exec 9>commands && echo "BEGIN IMMEDIATE; UPDATE account SET n = n + 1 RETURNING n;" >&9 && test_within 30 grep -x 2 holder.out &&
-	cluster_kill node-1 && cluster_up -n 1 -m 1 9>&- && ask -cmd ".timeout 60000" app.db "UPDATE account SET n = n + 10" &&
-	echo "COMMIT;" >&9 && exec 9>&- && { wait "$(cat holder.pid)"; rm holder.pid; } && grep "database is locked" holder.err &&
-	test "$(ask app.db "SELECT n FROM account")" = 11
+# Starts a program whose open transaction has read and changed the account, and whose input is descriptor 9.
+hold() {
+	ask app.db "REPLACE INTO account VALUES (1, 1)" && rm -f commands && mkfifo commands &&
+	test_start holder sh -c "exec ddb-sqlite run -- sqlite3 app.db <commands" && exec 9>commands &&
+	echo "BEGIN IMMEDIATE; UPDATE account SET n = n + 1 RETURNING n;" >&9 && test_within 30 grep -x 2 holder.out
+}
+end_holder() { echo "COMMIT;" >&9 && exec 9>&- && { wait "$(cat holder.pid)"; rm holder.pid; }; }
+
+test_expect_success 'K19: a writer keeps its lock when the node fails' '
+	hold && test_start rival ddb-sqlite run -- sqlite3 -cmd ".timeout 60000" app.db "UPDATE account SET n = n * 10" 9>&- &&
+	cluster_kill node-1 && cluster_up -n 1 -m 1 9>&- && test "$(ask app.db "SELECT n FROM account")" = 1 &&
+	! ask -cmd ".timeout 1500" app.db "UPDATE account SET n = 0" && end_holder && test_cmp /dev/null holder.err &&
+	wait "$(cat rival.pid)" && rm rival.pid && test "$(ask app.db "SELECT n FROM account")" = 20
+'
+
+test_expect_success 'one that is stopped meanwhile loses it, and fails rather than overwrite the next one' '
+	hold && kill -STOP "$(cat holder.pid)" && cluster_kill node-1 && cluster_up -n 1 -m 1 9>&- &&
+	ask -cmd ".timeout 60000" app.db "UPDATE account SET n = n + 10" && kill -CONT "$(cat holder.pid)" && end_holder &&
+	grep "database is locked" holder.err && test "$(ask app.db "SELECT n FROM account")" = 11
 '
 
 # The node stands still, so the first one cannot finish.

@@ -1,28 +1,51 @@
-// The lock by which transactions that begin with BEGIN IMMEDIATE take turns, on all machines.
+// A hold on the lock by which the writers of a database take turns, on all machines: a row lock (K5) on a key that nobody writes.
+// It only orders transactions. Each is still validated at its commit, so a lock that is lost costs an error at worst.
 #pragma once
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string_view>
 
-#include "codec/key.hpp"
-#include "env/kv.hpp"
+#include "client/cluster.hpp"
+#include "client/scheduler.hpp"
+
+namespace ddb::client {
+class Txn;
+}
 
 namespace ddb::gateway {
 
-/// In a fiber. Takes the lock of a database, whose name is empty for the main one, until the result is destroyed. The lock only
-/// orders transactions: each is still validated at its commit. Errors: busy if it is not free within `wait`; of env::KvTxn.
-inline Result<std::unique_ptr<env::KvTxn>> lock_database(env::Kv& kv, std::string_view database, Duration wait,
-                                                         const std::atomic<bool>& interrupted) {
-  constexpr uint64_t database_locks = 3;  // an index of the system table
-  Bytes key;
-  codec::append_key_prefix(key, codec::system_table, database_locks);
-  codec::append_key_part(key, database);
-  auto holder = kv.begin({.interrupted = &interrupted});
-  if (!holder) return holder;
-  (*holder)->lock_timeout(wait);
-  if (auto locked = (*holder)->lock({&key, 1}, env::LockMode::update); !locked) return std::unexpected(locked.error());
-  return holder;
-}
+/// Holds the lock as long as it lives, and asks for it again several times a second, so that a new leader learns of it (K19).
+/// Belongs to one loop and its thread.
+class DatabaseLock {
+ public:
+  struct Wait {
+    std::optional<Duration> most;          // nullopt: as long as it takes
+    const std::atomic<bool>& interrupted;  // outlives the lock
+    uint64_t session = 0;                  // as env::TxnOptions's
+  };
+  /// In a fiber. The main database's name is empty. Errors: busy if the lock is not free in time; as env::KvTxn::lock().
+  static Result<std::unique_ptr<DatabaseLock>> take(client::ClusterClient& cluster, client::Scheduler& scheduler,
+                                                    std::string_view database, const Wait& wait);
+  ~DatabaseLock();
+  DatabaseLock(const DatabaseLock&) = delete;
+  DatabaseLock& operator=(const DatabaseLock&) = delete;
+
+  /// Another writer was found to have it, because this process was stopped or cut off.
+  bool is_lost() const;
+
+ private:
+  struct Claim;
+  DatabaseLock(client::ClusterClient& cluster, std::string_view database, const Wait& wait);
+  void reclaim();
+
+  client::ClusterClient& cluster_;
+  const Bytes key_;
+  const uint64_t session_;
+  std::unique_ptr<client::Txn> first_;  // has the lock until the first reclaim()
+  std::shared_ptr<Claim> claim_;        // from then on
+  net::Timer timer_;
+};
 
 }  // namespace ddb::gateway

@@ -8,6 +8,7 @@
 #include "client/admin_client.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/writer_turn.hpp"
 #include "keeper/space.hpp"
 #include "policy/locality.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
@@ -78,7 +79,7 @@ Result<std::unique_ptr<OpenDatabase>> Gateway::find(const std::string& database)
     if (found->record.kind == sql::DatabaseKind::own) {
       auto meta = std::make_unique<sql::DatabaseMeta>(meta_, found->record.number);
       const Bytes version_key = meta->outside(sql::SchemaStore::version_key);
-      return std::make_unique<OpenDatabase>(cluster_, fibers_, std::move(meta), version_key, trouble_);
+      return std::make_unique<OpenDatabase>(cluster_, fibers_, std::move(meta), version_key, trouble_, database);
     }
   }
   return std::make_unique<OpenDatabase>(cluster_, fibers_, std::make_unique<sql::JournaledMeta>(oracle_meta_, kv_),
@@ -132,14 +133,19 @@ void Gateway::close() {
 Result<std::unique_ptr<sql::Session>> Gateway::session(sql::SessionOptions options) { return session(kv_, std::move(options)); }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session(env::Kv& kv, sql::SessionOptions options) {
-  return numbered(sql::Session::open(kv, catalog(), completed(std::move(options))));
+  return with_turns(*main_, session_without_turns(*main_, kv, std::move(options)));
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, sql::SessionOptions options) {
-  return session_in(database, kv_, std::move(options));
+  return with_turns(database, session_without_turns(database, kv_, std::move(options)));
 }
 
-Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
+Result<std::unique_ptr<sql::Session>> Gateway::with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session) {
+  if (session && !database.name().empty()) (*session)->take_turns(std::make_unique<WriterTurn>(cluster_, fibers_, database));
+  return session;
+}
+
+Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
   if (main_ && &database != main_.get()) options.roles = &catalog();
   return numbered(sql::Session::open(kv, database.catalog(), completed(std::move(options))));
 }

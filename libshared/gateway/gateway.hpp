@@ -8,6 +8,7 @@
 #include "client/cluster.hpp"
 #include "client/fiber.hpp"
 #include "client/kv_client.hpp"
+#include "gateway/database_lock.hpp"
 #include "gateway/open_database.hpp"
 #include "gateway/other_databases.hpp"
 #include "gateway/timed_fibers.hpp"
@@ -60,7 +61,12 @@ class Gateway {
   OtherDatabases& others() { return others_; }
   /// In one of them, which outlives it. Without has_main() it knows no roles.
   Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, sql::SessionOptions options);
-  Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options);
+  /// The same for a caller that takes the database's write lock itself. All other sessions do so by WL8.
+  Result<std::unique_ptr<sql::Session>> session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options);
+  /// As DatabaseLock::take().
+  Result<std::unique_ptr<DatabaseLock>> lock_database(std::string_view name, const DatabaseLock::Wait& wait) {
+    return DatabaseLock::take(cluster_, fibers_, name, wait);
+  }
 
   /// In a fiber. Of all databases, so many at most. Errors: as client::row_locks().
   Result<std::vector<proto::RowLock>> row_locks(uint32_t most, bool awaited);
@@ -76,6 +82,7 @@ class Gateway {
   void yield();
   sql::CatalogOptions catalog_options();
   sql::SessionOptions completed(sql::SessionOptions options);
+  Result<std::unique_ptr<sql::Session>> with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session);
   Result<std::unique_ptr<OpenDatabase>> find(const std::string& database);
   void look_after_others();
 

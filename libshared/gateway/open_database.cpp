@@ -20,12 +20,13 @@ constexpr uint32_t awaited_locks_max = 20'000;
 }  // namespace
 
 OpenDatabase::OpenDatabase(client::ClusterClient& cluster, client::Fibers& fibers, std::unique_ptr<env::Meta> meta,
-                           Bytes version_key, std::function<void(const Error&)> trouble)
+                           Bytes version_key, std::function<void(const Error&)> trouble, std::string name)
     : cluster_{cluster},
       fibers_{fibers},
       meta_{std::move(meta)},
       version_key_{std::move(version_key)},
       trouble_{std::move(trouble)},
+      name_{std::move(name)},
       ticker_{cluster.oracle().loop()} {}
 
 OpenDatabase::~OpenDatabase() = default;
@@ -39,10 +40,11 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
     look_now();
   });
   watch_schema();
+  const auto await_writers = follow_writers();
   auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
-  if (!catalog) {
+  if (const auto known = catalog ? await_writers() : std::unexpected(catalog.error()); !known) {
     unwatch_all();
-    return std::unexpected(catalog.error());
+    return known;
   }
   catalog_ = *std::move(catalog);
   catalog_->open_writers().wait_context().row_locks = [this](bool awaited) {
@@ -50,6 +52,27 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   };
   tick_later();
   return {};
+}
+
+/// The watch begins before the read, so what it has reported is at least as new. The result waits for the read.
+std::function<Result<void>()> OpenDatabase::follow_writers() {
+  if (name_.empty()) return [] { return Result<void>{}; };
+  watch(writers_key, {}, [this](BytesView value) {
+    writers_ = decode_writers(value);
+    if (catalog_ && writers_ == Writers::concurrent) catalog_->row_ids().end_turns();
+  });
+  const auto ask = [&](client::Done<env::MetaRange> done) { cluster_.oracle().range(outside(writers_key), {}, std::move(done)); };
+  return [this, answer = client::begin_wait<env::MetaRange>(fibers_, ask)]() -> Result<void> {
+    const auto stored = answer();
+    if (!stored) return std::unexpected(stored.error());
+    if (!writers_ && !stored->entries.empty()) writers_ = decode_writers(stored->entries.front().value);
+    return {};
+  };
+}
+
+/// The same database's keys have the same prefix.
+Bytes OpenDatabase::outside(BytesView key) const {
+  return version_key_.substr(0, version_key_.size() - BytesView{sql::SchemaStore::version_key}.size()) + Bytes{key};
 }
 
 void OpenDatabase::look_now() {
@@ -74,8 +97,7 @@ void OpenDatabase::watch_schema() {
 }
 
 void OpenDatabase::watch(BytesView key, Revision from, std::function<void(BytesView value)> heard) {
-  // The same database's keys have the same prefix.
-  const Bytes whole = version_key_.substr(0, version_key_.size() - BytesView{sql::SchemaStore::version_key}.size()) + Bytes{key};
+  const Bytes whole = outside(key);
   watches_[whole] = cluster_.oracle().watch(whole, {}, from,
                                             {.changed =
                                                  [heard](const proto::WatchReply& reply) {

@@ -4,9 +4,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include "client/cluster.hpp"
 #include "client/fiber.hpp"
+#include "gateway/writers.hpp"
 #include "sql/catalog/catalog.hpp"
 
 namespace ddb::gateway {
@@ -15,9 +18,9 @@ namespace ddb::gateway {
 class OpenDatabase {
  public:
   /// `meta`: the metadata as this database's catalog sees it; `version_key`: of its schema, in the cluster's. `trouble` hears what the
-  /// upkeep met; it goes on by itself.
+  /// upkeep met; it goes on by itself. `name`: empty for the main database, and where nobody asks for writers().
   OpenDatabase(client::ClusterClient& cluster, client::Fibers& fibers, std::unique_ptr<env::Meta> meta, Bytes version_key,
-               std::function<void(const Error&)> trouble);
+               std::function<void(const Error&)> trouble, std::string name = {});
   ~OpenDatabase();  // closed
   OpenDatabase(const OpenDatabase&) = delete;
   OpenDatabase& operator=(const OpenDatabase&) = delete;
@@ -33,11 +36,16 @@ class OpenDatabase {
   /// Only between open() and close().
   sql::Catalog& catalog() { return *catalog_; }
   env::Meta& meta() { return *meta_; }
+  const std::string& name() const { return name_; }
+  /// The rule as it is now. The main database is never adopted.
+  Writers writers() const { return writers_.value_or(Writers::concurrent); }
   /// What is put under a key of meta()'s, from a revision on until close(), each value in its turn. If the watch falls so far behind that
   /// changes are no longer kept, it goes on with what comes then.
   void watch(BytesView key, Revision from, std::function<void(BytesView value)> heard);
 
  private:
+  Bytes outside(BytesView key) const;
+  std::function<Result<void>()> follow_writers();
   void watch_schema();
   void unwatch_all();
   void look_now();
@@ -50,6 +58,8 @@ class OpenDatabase {
   const std::unique_ptr<env::Meta> meta_;
   const Bytes version_key_;
   const std::function<void(const Error&)> trouble_;
+  const std::string name_;
+  std::optional<Writers> writers_;
   std::function<void(Duration)> sleep_;
   net::Timer ticker_;
   bool ticking_ = false;  // a fiber is

@@ -31,7 +31,7 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   auto meta = std::make_unique<sql::DatabaseMeta>(room_.meta, number);
   sql::DatabaseMeta* const own = meta.get();
   const Bytes version_key = own->outside(sql::SchemaStore::version_key);
-  auto database = std::make_shared<OpenDatabase>(room_.cluster, room_.fibers, std::move(meta), version_key, room_.trouble);
+  auto database = std::make_shared<OpenDatabase>(room_.cluster, room_.fibers, std::move(meta), version_key, room_.trouble, name);
   if (auto opened = database->open(room_.kv, room_.options()); !opened) return std::unexpected(opened.error());
   const auto [held, is_first] =
       open_.try_emplace(number, Held{database, own, net::Loop::now(), net::Loop::now(), name, net::Loop::now()});

@@ -27,13 +27,6 @@ Writers decode_writers(BytesView value) {
   return number >= 0 && number < std::ssize(writers_names) ? static_cast<Writers>(number) : Writers::single;
 }
 
-Result<StoredWriters> read_writers(env::Meta& meta) {
-  const auto range = meta.range(writers_key, {});
-  if (!range) return std::unexpected(range.error());
-  return StoredWriters{range->entries.empty() ? Writers::concurrent : decode_writers(range->entries.front().value),
-                       range->revision};
-}
-
 Result<void> store_writers(env::Meta& meta, Writers writers) {
   const Bytes value = codec::encode(static_cast<int64_t>(writers));
   const auto put = meta.txn({}, {{.key = Bytes{writers_key}, .value = value, .end = {}, .lease = {}}});

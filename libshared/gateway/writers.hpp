@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "env/clock.hpp"
 #include "env/meta.hpp"
 
 namespace ddb::gateway {
@@ -19,6 +20,9 @@ enum class Writers : uint8_t {
   single = 2,      // every writer takes it, and keeps it
 };
 
+/// With Writers::turns.
+inline constexpr Duration idle_before_lending = std::chrono::milliseconds{200};
+
 inline constexpr std::string_view writers_key = "setting/sqlite_writers";
 
 std::string_view name_of(Writers writers);
@@ -27,12 +31,7 @@ Result<Writers> parse_writers(std::string_view name);
 /// A value that only a later release knows counts as `single`, which keeps every promise about a transaction.
 Writers decode_writers(BytesView value);
 
-struct StoredWriters {
-  Writers writers = Writers::concurrent;
-  Revision read_at{};
-};
 /// `meta` is the database's own. Errors: of env::Meta.
-Result<StoredWriters> read_writers(env::Meta& meta);
 Result<void> store_writers(env::Meta& meta, Writers writers);
 
 }  // namespace ddb::gateway

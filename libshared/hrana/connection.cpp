@@ -39,7 +39,7 @@ bool is_write(std::string_view text) {
 
 void Connection::log_in(uint64_t role, const gateway::LoginAttempt& who, const std::string& name, Database database) {
   locker_ = std::move(database.lock);
-  meta_ = database.meta;
+  other_ = database.other;
   session_.log_in(role, who, name, std::move(database.open_session));
 }
 
@@ -73,22 +73,17 @@ sql::SqlResult<void> Connection::begun(std::string_view text) {
 }
 
 sql::SqlResult<void> Connection::lock_for(std::string_view text) {
-  if (meta_ == nullptr || lock_ || forbids_changes_ || writers_ == gateway::Writers::concurrent || !is_write(text)) return {};
-  if (!writers_) {
-    const auto stored = gateway::read_writers(*meta_);
-    if (!stored) return std::unexpected(sql::to_sql_error(stored.error()));
-    writers_ = stored->writers;
-  }
-  return writers_ == gateway::Writers::concurrent ? sql::SqlResult<void>{} : lock_database();
+  return takes_turns() && !lock_ && !forbids_changes_ && is_write(text) ? lock_database() : sql::SqlResult<void>{};
 }
 
 /// A session that has read nothing yet will see what the last holder has committed.
 sql::SqlResult<void> Connection::lock_database() {
   awaits_lock_ = true;
-  auto locked = locker_(timeout_ > Duration{} ? timeout_ : lock_patience, interrupted_);
+  auto locked = locker_({timeout_ > Duration{} ? timeout_ : lock_patience, interrupted_});
   awaits_lock_ = false;
   if (locked) {
     lock_ = *std::move(locked);
+    if (takes_turns()) other_->catalog().row_ids().begin_turn();  // WL2
     return {};
   }
   if (locked.error().code == Code::busy)
@@ -138,7 +133,7 @@ void Connection::abandon() {
 
 void Connection::close() {
   session_.close();
-  meta_ = nullptr;
+  other_ = nullptr;
   lock_.reset();
   lost_.reset();
 }

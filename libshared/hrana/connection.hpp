@@ -12,19 +12,19 @@
 #include <memory>
 #include <optional>
 
-#include "env/meta.hpp"
+#include "gateway/database_lock.hpp"
+#include "gateway/open_database.hpp"
 #include "gateway/served_session.hpp"
-#include "gateway/writers.hpp"
 
 namespace ddb::hrana {
 
-/// As gateway::lock_database(), for one database.
-using DatabaseLocker = std::function<Result<std::unique_ptr<env::KvTxn>>(Duration wait, const std::atomic<bool>& interrupted)>;
+/// As gateway::DatabaseLock::take(), for one database.
+using DatabaseLocker = std::function<Result<std::unique_ptr<gateway::DatabaseLock>>(const gateway::DatabaseLock::Wait& wait)>;
 
 struct Database {
   gateway::SessionOpener open_session;
   DatabaseLocker lock;
-  env::Meta* meta = nullptr;  // lives as long as open_session; nullptr: the main database, which is never adopted
+  gateway::OpenDatabase* other = nullptr;  // lives as long as open_session; nullptr: the main database, which is never adopted
 };
 
 /// Used on its loop's thread. The calls are those of gateway::ServedSession.
@@ -48,6 +48,7 @@ class Connection {
 
  private:
   sql::SqlResult<void> begun(std::string_view text);
+  bool takes_turns() const { return other_ != nullptr && other_->writers() != gateway::Writers::concurrent; }
   sql::SqlResult<void> lock_for(std::string_view text);
   sql::SqlResult<void> lock_database();
   sql::SqlResult<void> forbid_changes();
@@ -56,14 +57,13 @@ class Connection {
 
   gateway::ServedSession session_;
   DatabaseLocker locker_;
-  env::Meta* meta_ = nullptr;
-  std::optional<gateway::Writers> writers_;  // read at the first write
+  gateway::OpenDatabase* other_ = nullptr;
   Duration timeout_{};
-  std::unique_ptr<env::KvTxn> lock_;  // HR1
   bool awaits_lock_ = false;
-  std::atomic<bool> interrupted_ = false;  // ends that wait
-  std::optional<sql::SqlError> lost_;      // HR2: the error that has ended the transaction
-  bool forbids_changes_ = false;           // HR3: PRAGMA query_only is on for this transaction alone
+  std::atomic<bool> interrupted_ = false;        // ends that wait
+  std::unique_ptr<gateway::DatabaseLock> lock_;  // HR1
+  std::optional<sql::SqlError> lost_;            // HR2: the error that has ended the transaction
+  bool forbids_changes_ = false;                 // HR3: PRAGMA query_only is on for this transaction alone
 };
 
 }  // namespace ddb::hrana

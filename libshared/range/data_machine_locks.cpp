@@ -1,9 +1,10 @@
-// Row locks (K5 to K12, K16, K17), as far as requests have to do with them.
+// Row locks (K5 to K12, K16, K17, K19), as far as requests have to do with them.
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/database_keys.hpp"
 #include "env/span.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/level.hpp"
@@ -15,6 +16,7 @@ namespace {
 
 constexpr size_t bequeathed_max = 20'000;                    // locks that a successor hears of
 constexpr Duration bequest_lasts = std::chrono::seconds{5};  // an older one is of another leader
+constexpr Duration reclaim_time = std::chrono::seconds{1};   // K19
 
 Error long_queue(BytesView key) {
   return {Code::try_again, "too many transactions wait to lock key " + to_hex(key), "repeat the request a little later",
@@ -69,6 +71,10 @@ bool DataMachine::fit_rows(const Task& task) {
 bool DataMachine::awaits_rows(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (task.has_rows || read == nullptr || !read->update_id || !DDB_KEEPS("K5")) return false;
+  // K19. The client repeats its request after a pause, so nothing is kept for it here.
+  if (read->keys.size() == 1 && !read->holds_turns && (!floor_known_ || host_.now() - term_began_ < reclaim_time) &&
+      codec::is_database_lock(read->keys.front()))
+    return finish(id, redirect()), true;
   const bool waits = read->waits && read->keys.size() == 1;
   task.busy.clear();
   task.modes.clear();

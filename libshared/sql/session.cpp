@@ -27,8 +27,11 @@ SqlResult<StatementResult> Session::Impl::execute(const Request& request, Delive
     executor.commit_through(nullptr);
     named.reset();
   }
-  auto result = execute_any(request, delivery);
+  const bool had_turn = turn && turn->is_taken();
+  const auto turned = turn ? take_turn_for(request.sql) : Result<void>{};
+  auto result = turned ? execute_any(request, delivery) : std::unexpected(to_sql_error(turned.error()));
   if (result && result->kind == StatementKind::erase && !executor.lowered.empty()) lower_counters();
+  if (turn) pause_turn(had_turn || result);  // or a role without the right to write could keep the lock
   if (!result && named) return std::unexpected(in_view_of_name(std::move(result.error())));
   return result;
 }
@@ -186,7 +189,8 @@ SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& deli
   if (auto fired = outcome && !opened_within ? executor.run_deferred_triggers() : SqlResult<void>{}; !fired) return std::unexpected(fired.error());
   if (!opened_within && (outcome || executor.kept_changes())) {
     bool still_open = false;
-    if (auto committed = executor.commit(still_open); !committed) {
+    const auto turned = take_turn_to_commit();
+    if (auto committed = turned ? executor.commit(still_open) : std::unexpected(to_sql_error(turned.error())); !committed) {
       outcome = std::unexpected(executor.unless_freed(std::move(committed.error())));
       executor.counters = before;
       executor.counters.changes = 0;
@@ -324,6 +328,7 @@ std::shared_ptr<const Schema> Session::present_schema() const { return impl_->ex
 bool Session::in_transaction() const { return impl_->open; }
 void Session::rollback() {
   impl_->close();
+  impl_->pause_turn();
   impl_->lost.reset();
 }
 void Session::check_unique(UniqueCheck when) {
@@ -374,7 +379,10 @@ void Session::lock_reads(env::LockMode mode) {
 Result<bool> Session::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
   if (!waits) impl_->replayable = false;  // a repetition would wait for them
   if (auto begun = impl_->executor.begin(impl_->as_of); !begun) return std::unexpected(begun.error());
-  return impl_->executor.lock_rows(keys, mode, waits);
+  if (auto turned = impl_->take_turn(WriteTurn::Need::rows); !turned) return std::unexpected(turned.error());
+  auto locked = impl_->executor.lock_rows(keys, mode, waits);
+  impl_->pause_turn();
+  return locked;
 }
 void Session::lock_timeout(std::optional<Duration> most) { impl_->executor.lock_limits.timeout = most; }
 void Session::lock_all_reads() {
@@ -386,7 +394,11 @@ SqlResult<void> Session::lock_definition(std::string_view ddl) {
   if (auto settled = impl_->settle(); !settled) return settled;
   const ParsedStatement s = parse_statement(ddl);
   if (impl_->as_of || !impl_->may_define(s)) return {};  // the definition itself will be refused
+  const bool takes_turn = impl_->turn && impl_->open && !impl_->executor.temporary().owns(s);
+  if (auto turned = takes_turn ? impl_->take_turn(WriteTurn::Need::rows) : Result<void>{}; !turned)
+    return std::unexpected(to_sql_error(turned.error()));
   const auto locked = impl_->lock_definition(s);
+  impl_->pause_turn();
   return locked ? SqlResult<void>{} : std::unexpected(locked.error());
 }
 void Session::unlock_since_savepoint() {

@@ -25,6 +25,7 @@ class PausingRows;
 class PolicyReader;
 class Routines;
 class RowWatcher;
+class WriteTurn;
 struct Schema;
 struct Table;
 
@@ -178,6 +179,8 @@ class Session {
   Result<Timestamp> snapshot();
   /// Who others are told that has locked rows, from the next transaction on: as env::TxnOptions's session.
   void identify(uint64_t session);
+  /// From now on its changes wait for this turn, whenever that is required. Between transactions.
+  void take_turns(std::unique_ptr<WriteTurn> turn);
   /// LOCK TABLE has been said: all that it reads from now on is.
   void lock_all_reads();
   /// Later changes commit only while the gateway has this lease, because the client's locks depend on it; otherwise they fail with conflict.

@@ -16,6 +16,7 @@
 #include "sql/read/route.hpp"
 #include "sql/session.hpp"
 #include "sql/shown_rows.hpp"
+#include "sql/write_turn.hpp"
 
 namespace ddb::sql {
 
@@ -262,6 +263,14 @@ struct Session::Impl {
   size_t log_bytes = 0;
   bool replayable = false;  // the log has all that it has done, and all that the client has seen
   static constexpr size_t log_bytes_max = 1 << 20;
+
+  // The turn to write (session_turn.cpp). Errors: as WriteTurn::take().
+  Result<void> take_turn_for(std::string_view sql);  // only if there is a `turn`
+  Result<void> take_turn_to_commit();
+  Result<void> take_turn(WriteTurn::Need need);
+  /// After a statement. Without `keeps` the turn ends although the transaction goes on.
+  void pause_turn(bool keeps = true);
+  std::unique_ptr<WriteTurn> turn;  // nullptr: nobody takes turns in this database
 };
 
 }  // namespace ddb::sql

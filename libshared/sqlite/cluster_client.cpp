@@ -8,7 +8,6 @@
 #include <mutex>
 
 #include "cli/settings.hpp"
-#include "gateway/database_lock.hpp"
 #include "net/keys.hpp"
 #include "sql/statistics/statistics.hpp"
 
@@ -106,7 +105,7 @@ Result<Seat> ClusterClient::open(const std::string& database, sql::SessionOption
   if (!opened) return std::unexpected(opened.error());
   seat.database = *std::move(opened);
   seat.database->catalog().statistics().sample_on_demand();
-  auto session = gateway_.session_in(*seat.database, *seat.kv, std::move(options));
+  auto session = gateway_.session_without_turns(*seat.database, *seat.kv, std::move(options));
   if (!session) return std::unexpected(session.error());
   seat.session = *std::move(session);
   return seat;
@@ -119,7 +118,6 @@ Result<std::shared_ptr<gateway::OpenDatabase>> ClusterClient::open_database(Shar
   auto found = shared.name.empty() ? nullptr : gateway_.open_other(shared.name);
   if (found && !*found) found = main();
   if (!found) return found;
-  if (shared.open.lock() != *found) shared.writers.reset();
   shared.open = *found;
   shared.looked_up = now;
   return found;
@@ -135,24 +133,6 @@ Result<std::shared_ptr<gateway::OpenDatabase>> ClusterClient::main() {
   if (!opened) return std::unexpected(opened.error());
   main_.reset(&gateway_.main(), [](gateway::OpenDatabase*) {});
   return main_;
-}
-
-Result<Writers> ClusterClient::writers(const Seat& seat) {
-  SharedDatabase& shared = *seat.shared;
-  if (shared.writers) return *shared.writers;
-  const auto stored = gateway::read_writers(seat.database->meta());
-  if (!stored) return std::unexpected(stored.error());
-  if (shared.writers) return *shared.writers;  // another thread was faster
-  shared.writers = stored->writers;
-  seat.database->watch(gateway::writers_key, stored->read_at.next(), [weak = std::weak_ptr{seat.shared}](BytesView value) {
-    if (const auto watched = weak.lock()) watched->writers = gateway::decode_writers(value);
-  });
-  return stored->writers;
-}
-
-Result<std::unique_ptr<env::KvTxn>> ClusterClient::lock_database(const std::string& database, Duration wait,
-                                                                 const std::atomic<bool>& interrupted) {
-  return gateway::lock_database(gateway_.kv(), database, wait, interrupted);
 }
 
 bool ClusterClient::is_inherited() const { return forks_ != forks; }

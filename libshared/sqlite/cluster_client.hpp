@@ -39,14 +39,14 @@ class ClusterClient {
   Result<Seat> open(const std::string& database, sql::SessionOptions options);
   /// Needs the loop lock. Opens the main database, which has the roles, unless it is open.
   Result<std::shared_ptr<gateway::OpenDatabase>> main();
-  /// Needs the loop lock. The database's rule: it is read once, and then watched.
-  Result<Writers> writers(const Seat& seat);
   /// Needs the loop lock. Errors: exists.
   Result<void> create(const std::string& database) { return gateway_.others().create(database); }
   /// Needs the loop lock. Takes the database's write lock (write_lock.hpp) until the result is destroyed. Errors: busy if it is not
   /// free within `wait`.
-  Result<std::unique_ptr<env::KvTxn>> lock_database(const std::string& database, Duration wait,
-                                                    const std::atomic<bool>& interrupted);
+  Result<std::unique_ptr<gateway::DatabaseLock>> lock_database(const std::string& database, Duration wait,
+                                                               const std::atomic<bool>& interrupted) {
+    return gateway_.lock_database(database, {wait, interrupted});
+  }
   /// Needs the loop lock, and yields it to other threads meanwhile.
   void sleep(Duration time) { gateway_.sleep(time); }
   Result<Timestamp> now() { return gateway_.kv().now(); }

@@ -279,6 +279,8 @@ class Connection {
   Ran execute(const Request& request, Answer& answer);
   sql::SqlResult<Duration> lock_for(const Request& request, const Attempts& attempts);
   sql::SqlResult<void> take_write_lock(Duration wait);
+  bool lends_for_row(const Request& request, const Attempts& attempts) const;
+  void wait_without_lock(const Bytes& row);
   void break_transaction();
   void end_statement(Effect effect, const Answer& answer);
   /// With the loop lock: the query that waits in the session computes its next batch.

@@ -90,7 +90,7 @@ void Connection::end_statement(Effect effect, const Answer& answer) {
     kv.end_statement(!answer.columns().empty());
     keeps_lock_ = keeps_lock_ || (effect > Effect::changes && write_lock_->is_held());
     using enum WriteLock::Lending;
-    const bool keeps = keeps_lock_ || seat_.shared->writers == Writers::single || kv.exposure() == SessionKv::Exposure::rows;
+    const bool keeps = keeps_lock_ || write_lock_->writers() == Writers::single || kv.exposure() == SessionKv::Exposure::rows;
     const bool is_safe = kv.exposure() == SessionKv::Exposure::none && !rows_.drew_autoincrement();
     write_lock_->end_statement(keeps ? never : is_safe ? when_idle : within_thread);  // WL3, WL4
   } else {
@@ -165,8 +165,28 @@ Connection::Ran Connection::run_patiently(const Request& request, Answer& answer
     answer.clear();
     Ran result = attempt(request, answer, attempts);
     if (!result && !has_written && is_passing(result.error())) write_lock_->release();  // WL5
-    if (result || !tries_again(result.error(), attempts)) return result;
+    if (!result && has_written && result.error().error.code == Code::busy && lends_for_row(request, attempts)) {
+      ++attempts.failed;
+      wait_without_lock(result.error().error.detail);
+    } else if (result || !tries_again(result.error(), attempts)) {
+      return result;
+    }
   }
+}
+
+/// WL7. Once for a statement, so that two writers do not pass the lock back and forth.
+bool Connection::lends_for_row(const Request& request, const Attempts& attempts) const {
+  return request.effect == Effect::changes && attempts.failed == 0 && !keeps_lock_ && write_lock_->lends_for_row();
+}
+
+/// WL7. After a deadlock with the row's owner (K11), this transaction gives up its rows and is repeated.
+void Connection::wait_without_lock(const Bytes& row) {
+  if (row.empty() || health_ != Health::whole || rows_.drew_autoincrement()) return;
+  const Duration wait = write_lock_->least_wait_of_writer();
+  write_lock_->lend();
+  seat_.session->lock_timeout(wait);
+  const auto locked = seat_.session->lock_rows({&row, 1}, env::LockMode::update, true);
+  if (!locked && (locked.error().code == Code::deadlock || locked.error().code == Code::conflict)) break_transaction();
 }
 
 bool Connection::tries_again(const sql::SqlError& error, Attempts& attempts) {
@@ -182,19 +202,15 @@ sql::SqlResult<Duration> Connection::lock_for(const Request& request, const Atte
   WriteLock& lock = *write_lock_;
   if (health_ == Health::lost || request.effect == Effect::rolls_back) return wait(least_wait);
   if (lock.is_held() || lock.is_lent()) {
-    if (auto taken = take_write_lock(wait(WriteLock::least_wait_of_writer)); !taken) return std::unexpected(taken.error());
-    return wait(seat_.shared->writers == Writers::turns ? WriteLock::least_wait_for_row : least_wait);
+    if (auto taken = take_write_lock(wait(lock.least_wait_of_writer())); !taken) return std::unexpected(taken.error());
+    if (lends_for_row(request, attempts)) return least_wait;
+    return wait(lock.writers() == Writers::turns ? lock.least_wait_of_writer() : least_wait);
   }
   if (request.effect == Effect::queries && in_transaction_ && state_ == SQLITE_TXN_NONE && !read_only && !query_only)
     lock.take_early(request.sql);
   if (!needs_write_lock(request.effect)) return wait(least_wait);
-  const auto writers = lock.writers();
-  if (!writers) return std::unexpected(sql::to_sql_error(writers.error()));
-  if (*writers == Writers::concurrent && request.effect != Effect::locks) {
-    seat_.database->catalog().row_ids().end_turns();
-    return wait(least_wait);
-  }
-  const bool may_be_lent = *writers == Writers::turns;
+  if (lock.writers() == Writers::concurrent && request.effect != Effect::locks) return wait(least_wait);
+  const bool may_be_lent = lock.writers() == Writers::turns;
   if (auto taken = take_write_lock(wait(may_be_lent ? WriteLock::least_wait : least_wait)); !taken)
     return std::unexpected(taken.error());
   return may_be_lent && request.effect == Effect::changes ? least_wait : wait(least_wait);  // WL5
@@ -213,7 +229,7 @@ sql::SqlResult<void> Connection::take_write_lock(Duration wait) {
     taken = lock.take(wait - WriteLock::least_wait);
   }
   if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
-  counters_.begin_turn(seat_.shared->writers != Writers::concurrent);
+  counters_.begin_turn(write_lock_->writers() != Writers::concurrent);
   if (is_current || !seat_.kv->snapshot()) return {};
   const bool has_old_schema =
       !before_definitions_ && session.present_schema()->version != seat_.database->catalog().schema()->version;
@@ -236,10 +252,16 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   if (const auto about = limits.empty() ? std::unexpected(sql::SqlError{}) : session.describe(request.sql)) {
     if (about->kind == sql::StatementKind::select || changes_rows(about->kind)) limited.emplace(inner_, limits);
   }
-  if (request.effect == Effect::queries && !session.in_transaction())
-    seat_.kv->prefetch.emplace(seat_.shared->known_reads, home_->fibers(), digest_of_run(request.sql, request.parameters));
+  // The tables of a transaction with definitions get rows and entries outside of its snapshot.
+  if (request.effect == Effect::queries && !before_definitions_) {
+    const Prefetch::Context context{home_->loop(), home_->fibers(), seat_.shared->known_reads, seat_.shared->tables, session};
+    seat_.kv->prefetch.emplace(context, std::string{request.sql},
+                               session.in_transaction() ? 0 : digest_of_run(request.sql, request.parameters));
+  } else {
+    seat_.kv->prefetch.reset();
+  }
   // Rows that it locks may have changed, and then the whole query has to run again.
-  if (history_.is_immediate() && seat_.shared->writers == Writers::concurrent && answer.query) answer.query->prefer_all();
+  if (history_.is_immediate() && write_lock_->writers() == Writers::concurrent && answer.query) answer.query->prefer_all();
   const bool sets_counters = request.effect == Effect::changes && changes_counters(request.sql);
   if (sets_counters) counters_.before_change(seat_.database->catalog());
   Ran result = history_.run(session, request.sql, request.parameters, answer);

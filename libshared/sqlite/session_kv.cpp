@@ -11,8 +11,8 @@ class SessionKv::Txn final : public env::KvTxn {
   using Values = Result<std::vector<std::optional<Bytes>>>;
   using Value = Result<std::optional<Bytes>>;
 
-  Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn, bool reads_past)
-      : owner_{owner}, txn_{std::move(txn)}, reads_past_{reads_past} {}
+  Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn, const env::TxnOptions& options)
+      : owner_{owner}, txn_{std::move(txn)}, reads_past_{options.read_ts}, snapshot_{owner.kv_, *txn_, options.counts} {}
   ~Txn() override {
     if (is_open()) owner_.open_ = nullptr;
   }
@@ -32,8 +32,9 @@ class SessionKv::Txn final : public env::KvTxn {
 
   Values get(std::span<const Bytes> keys) override { return get_columns(keys, {}); }
   Values get_columns(std::span<const Bytes> keys, const Bytes& select) override {
-    if (prefetches()) return fetch<Values::value_type>(GetRequest{{keys.begin(), keys.end()}, select});
-    return noted(keys, txn_->get_columns(keys, select), env::LockMode::none);
+    if (!prefetches()) return noted(keys, txn_->get_columns(keys, select), env::LockMode::none);
+    Values values = fetch<Values::value_type>(GetRequest{{keys.begin(), keys.end()}, select});
+    return owner_.prefetch->is_in_transaction() ? noted(keys, std::move(values), env::LockMode::none) : std::move(values);
   }
   Values lock(std::span<const Bytes> keys, env::Lock how) override { return noted(keys, txn_->lock(keys, how), how); }
   Value get_for_update(const Bytes& key) override {
@@ -41,10 +42,12 @@ class SessionKv::Txn final : public env::KvTxn {
     if (value) note(key, value->has_value(), env::LockMode::no_key_update);
     return value;
   }
-  Value get_now(const Bytes& key) override { return txn_->get_now(key); }  // only outside of a transaction
+  /// Only outside of a transaction.
+  Value get_now(const Bytes& key) override {
+    return !prefetches() || owner_.prefetch->may_read_now() ? txn_->get_now(key) : KvTxn::get_now(key);
+  }
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
-    if (prefetches()) return fetch<env::ScanPage>(request);
-    auto page = txn_->scan(request);
+    auto page = prefetches() ? fetch<env::ScanPage>(request) : txn_->scan(request);
     if (page) note(request.span, request.reverse);
     return page;
   }
@@ -93,7 +96,7 @@ class SessionKv::Txn final : public env::KvTxn {
 
   template <class T>
   Result<T> fetch(ReadRequest request) {
-    auto result = owner_.prefetch->read(*txn_, std::move(request));
+    auto result = owner_.prefetch->read(snapshot_, std::move(request));
     return result ? Result<T>{std::get<T>(*std::move(result))} : std::unexpected(std::move(result.error()));
   }
   Values noted(std::span<const Bytes> keys, Values values, env::Lock how) {
@@ -112,13 +115,14 @@ class SessionKv::Txn final : public env::KvTxn {
   SessionKv& owner_;
   const std::unique_ptr<env::KvTxn> txn_;
   const bool reads_past_;
+  Snapshot snapshot_;
   std::variant<std::monostate, Bytes, env::ScanRequest> first_read_;
 };
 
 Result<std::unique_ptr<env::KvTxn>> SessionKv::begin(const env::TxnOptions& options) {
   auto begun = kv_.begin(options);
   if (!begun) return begun;
-  auto txn = std::make_unique<Txn>(*this, *std::move(begun), static_cast<bool>(options.read_ts));
+  auto txn = std::make_unique<Txn>(*this, *std::move(begun), options);
   if (options.lease != nullptr) open_ = txn.get();  // only statements run under the schema's lease
   return txn;
 }

@@ -35,7 +35,7 @@ class SessionKv final : public env::Kv {
   /// Moves that to the present. Errors: conflict if something that it has read has changed; those of a read.
   Result<void> move_to_present();
 
-  /// While a query runs outside of a transaction, its reads go through this.
+  /// While a query runs, its reads go through this.
   std::optional<Prefetch> prefetch;
   /// Called with the timestamp of each commit that writes.
   std::function<void(Timestamp)> on_commit;

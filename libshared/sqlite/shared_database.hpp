@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <thread>
@@ -20,14 +19,15 @@ using gateway::Writers;
 /// Needs the loop lock. It outlives the connections, because a web server opens its database again for each page.
 struct SharedDatabase {
   std::string name;
-  std::weak_ptr<gateway::OpenDatabase> open{};  // whose watch keeps `writers` up to date
-  Instant looked_up{};                          // when the cluster last said that the name means `open`
-  std::optional<Writers> writers{};             // read when a connection first writes
-  WriteLock* holder = nullptr;                  // of the write lock, if that is in this process
+  std::weak_ptr<gateway::OpenDatabase> open{};
+  Instant looked_up{};          // when the cluster last said that the name means `open`
+  WriteLock* holder = nullptr;  // of the write lock, if that is in this process
+  std::set<const WriteLock*> lenders{};
   std::thread::id first_writer{};
   bool has_other_writers = false;       // threads besides the first
   std::set<uint64_t> begins_readers{};  // digests of first queries whose last transaction did not write
   KnownReads known_reads{};
+  TableCache tables{};
 };
 
 }  // namespace ddb::sqlite

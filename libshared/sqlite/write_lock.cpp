@@ -9,6 +9,10 @@ namespace ddb::sqlite {
 
 namespace {
 
+constexpr Duration writer_patience = std::chrono::seconds{30};
+/// If this thread has left the other writer idle, only another one could end it, or have it give up its rows (WL5).
+constexpr Duration writer_patience_within_thread = 3 * WriteLock::least_wait;
+
 /// Queries that differ only in their literals have the same.
 uint64_t digest_of_shape(std::string_view query) {
   uint64_t digest = 1;
@@ -24,8 +28,6 @@ WriteLock::WriteLock(ClusterClient& home, const Seat& seat, const std::atomic<bo
     : home_{home}, seat_{seat}, shared_{*seat.shared}, interrupted_{interrupted}, idle_timer_{home.loop()} {}
 
 Result<void> WriteLock::take(Duration wait) {
-  const auto rule = writers();
-  if (!rule) return std::unexpected(rule.error());
   wanted_to_write_ = true;
   const std::thread::id self = std::this_thread::get_id();
   if (shared_.first_writer == std::thread::id{}) shared_.first_writer = self;
@@ -40,13 +42,14 @@ Result<void> WriteLock::take(Duration wait) {
   }
   if (auto taken = lock_ ? Result<void>{} : acquire(wait); !taken) return taken;
   state_ = State::held;
-  if (*rule != Writers::concurrent) seat_.database->catalog().row_ids().begin_turn();  // WL2
+  shared_.lenders.erase(this);
+  if (writers() != Writers::concurrent) seat_.database->catalog().row_ids().begin_turn();  // WL2
   return {};
 }
 
 void WriteLock::take_early(std::string_view query) {
   if (first_query_ != 0 || state_ != State::free) return;
-  if (shared_.writers != Writers::turns) return;
+  if (writers() != Writers::turns || shared_.first_writer == std::thread::id{}) return;
   first_query_ = digest_of_shape(query);
   const bool would_wait_in_vain = shared_.holder != nullptr && shared_.holder->thread_ == std::this_thread::get_id();
   if (shared_.begins_readers.contains(first_query_) || would_wait_in_vain || !acquire(least_wait)) return;
@@ -68,15 +71,29 @@ WriteLock* WriteLock::lender() const {
   return holder->lending_ != Lending::never || is_lent() ? holder : nullptr;
 }
 
+bool WriteLock::shares_thread_with_lender() const {
+  return std::ranges::any_of(
+      shared_.lenders, [&](const WriteLock* other) { return other != this && other->thread_ == std::this_thread::get_id(); });
+}
+
+Duration WriteLock::least_wait_of_writer() const {
+  return shares_thread_with_lender() && !is_lent() ? writer_patience_within_thread : writer_patience;
+}
+
+bool WriteLock::lends_for_row() const { return is_held() && lending_ == Lending::when_idle && !shares_thread_with_lender(); }
+
 void WriteLock::lend() {
   const bool has_written = is_held();
   release();
-  if (has_written) state_ = State::lent;
+  if (!has_written) return;
+  state_ = State::lent;
+  shared_.lenders.insert(this);
 }
 
 void WriteLock::release() {
   lock_.reset();
   state_ = State::free;
+  shared_.lenders.erase(this);
   if (shared_.holder == this) shared_.holder = nullptr;
 }
 
@@ -92,6 +109,11 @@ void WriteLock::end_transaction() {
   }
   first_query_ = 0;
   wanted_to_write_ = false;
+}
+
+void WriteLock::begin_statement() {
+  is_idle_ = false;
+  if (lock_ && lock_->is_lost()) lend();
 }
 
 void WriteLock::end_statement(Lending lending) {

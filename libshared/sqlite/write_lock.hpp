@@ -1,8 +1,8 @@
-// A connection's hold on the write lock of its database: a row lock (K5) on a key that nobody writes. The lock only orders transactions.
-// Each is still validated at its commit, so a lock that is lost costs an error at worst.
+// A connection's hold on the write lock of its database (gateway/database_lock.hpp). Clients of other protocols keep to WL8
+// (gateway/writer_turn.hpp) and HR1.
 //
 //   free --a first query, WL6--> early --a write--> held <--the next statement-- lent
-//   free --a write--------------------------------> held --WL3 or WL4----------> lent
+//   free --a write--------------------------------> held --WL3, WL4 or WL7-----> lent
 //   early --its time is up--> free                  all --the transaction ends--> free
 //
 // WL1. A writer takes the lock before its first write, and keeps it until it ends. Then it moves its snapshot to the present. If a read has
@@ -16,6 +16,8 @@
 //      locked row gives the lock back instead, because the owner of that row may have lent it, and was there first.
 // WL6. In a process that writes, a transaction takes the lock for a short time before its first query, unless the last one that began so
 //      only read. A file's reader writes microseconds later and seldom meets another writer; here it would often fail by WL1.
+// WL7. A holder that meets a locked row lends the lock while it waits, if WL3 allows that. The row's owner needs the lock to end, and would
+//      otherwise have to give up its rows by WL5. A transaction that has written waits far beyond its busy timeout, for a row and for the lock.
 #pragma once
 
 #include <atomic>
@@ -23,7 +25,7 @@
 #include <string_view>
 #include <thread>
 
-#include "env/kv.hpp"
+#include "gateway/database_lock.hpp"
 #include "net/loop.hpp"
 #include "sqlite/cluster_client.hpp"
 
@@ -33,13 +35,9 @@ namespace ddb::sqlite {
 class WriteLock {
  public:
   /// WL3, and how long the lock is held early (WL6).
-  static constexpr Duration idle_before_lending = std::chrono::milliseconds{200};
+  static constexpr Duration idle_before_lending = gateway::idle_before_lending;
   /// Where writers take turns, the shortest wait for the lock, also without a busy timeout: the holder may be about to lend it.
   static constexpr Duration least_wait = 2 * idle_before_lending;
-  /// The same for a transaction that has lent it.
-  static constexpr Duration least_wait_of_writer = std::chrono::seconds{5};
-  /// And that of the holder for a row, whose owner may be about to give it up (WL5).
-  static constexpr Duration least_wait_for_row = 3 * least_wait;
 
   /// All must outlive it. `interrupted` ends its waits.
   WriteLock(ClusterClient& home, const Seat& seat, const std::atomic<bool>& interrupted);
@@ -47,8 +45,11 @@ class WriteLock {
   WriteLock(const WriteLock&) = delete;
   WriteLock& operator=(const WriteLock&) = delete;
 
-  /// The database's rule. Errors: of env::Meta, at the first call in a process.
-  Result<Writers> writers() { return home_.writers(seat_); }
+  Writers writers() const { return seat_.database->writers(); }
+  /// WL7: the shortest wait of a transaction that has written. It ends at all because the other writer may be waiting for this program.
+  Duration least_wait_of_writer() const;
+  /// WL7.
+  bool lends_for_row() const;
   bool is_held() const { return state_ == State::held; }
   bool is_early() const { return state_ == State::early; }
   bool is_lent() const { return state_ == State::lent; }
@@ -57,6 +58,8 @@ class WriteLock {
   Result<void> take(Duration wait);
   /// WL6. Goes on without the lock if that is not free soon.
   void take_early(std::string_view query);
+  /// Its transaction takes the lock back with its next statement, if it has written.
+  void lend();
   /// Its transaction lets go of the lock, and does not get it back unasked.
   void release();
   /// The same at the end of a transaction.
@@ -64,7 +67,7 @@ class WriteLock {
 
   enum class Lending : uint8_t { never, within_thread, when_idle };
   /// Around each statement of an open transaction.
-  void begin_statement() { is_idle_ = false; }
+  void begin_statement();
   void end_statement(Lending lending);
 
  private:
@@ -74,7 +77,7 @@ class WriteLock {
   Result<void> acquire(Duration wait);
   /// WL4: the holder that this one may take the lock from; nullptr: none.
   WriteLock* lender() const;
-  void lend();
+  bool shares_thread_with_lender() const;
   void lend_if_idle();
 
   ClusterClient& home_;
@@ -82,7 +85,7 @@ class WriteLock {
   SharedDatabase& shared_;
   const std::atomic<bool>& interrupted_;
   State state_ = State::free;
-  std::unique_ptr<env::KvTxn> lock_;  // while early or held
+  std::unique_ptr<gateway::DatabaseLock> lock_;  // while early or held
   Lending lending_ = Lending::never;
   bool is_idle_ = false;
   Instant idle_since_{};

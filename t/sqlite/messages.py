@@ -6,12 +6,16 @@ the loopback interface each message is one.
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import os
+import random
 import socket
 import sqlite3
 import struct
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 from collections.abc import Callable
@@ -19,6 +23,17 @@ from collections.abc import Callable
 PATH = sys.argv.pop(1)
 DATA_SEGMENTS_OUT = 156  # the offset in Linux's struct tcp_info
 JOIN = "SELECT * FROM item JOIN shelf ON shelf.item = item.id LEFT JOIN room ON room.id = shelf.room ORDER BY 1"
+# Each has dependent reads, or more than one page. Its parameter is one that no earlier run has had.
+DEPENDENT = [
+    "SELECT * FROM item JOIN shelf ON shelf.item = item.id JOIN room ON room.id = shelf.room WHERE item.id <> {}",
+    "SELECT (SELECT count(*) FROM shelf WHERE room = room.id), (SELECT name FROM item WHERE id = floor + 1) FROM room WHERE id < {}",
+    "SELECT * FROM item WHERE id IN (SELECT item FROM shelf WHERE room IN (SELECT id FROM room WHERE floor < {}))",
+    "SELECT * FROM placed WHERE floor < {}",
+    "SELECT title FROM card WHERE list = 3 AND rank < {} ORDER BY rank",
+    "WITH RECURSIVE c(i) AS (SELECT 90 UNION ALL SELECT parent FROM card, c WHERE id = i) SELECT count(*) + {} FROM c",
+    "SELECT n, name FROM large JOIN item ON item.id = n % 2 + 1 WHERE large.id = {}",
+]
+UNUSED = itertools.count(100)
 TRIES = 10  # a lease is renewed now and then, so the lowest count is the work's own
 
 
@@ -61,7 +76,10 @@ class Messages(unittest.TestCase):
         sqlite3.connect(PATH).executescript(
             """CREATE TABLE item (id INTEGER PRIMARY KEY, name UNIQUE); CREATE TABLE shelf (item, room);
             CREATE TABLE room (id INTEGER PRIMARY KEY, floor); INSERT INTO item VALUES (1, 'lamp'), (2, 'desk');
-            INSERT INTO shelf VALUES (1, 7), (2, 8); INSERT INTO room VALUES (7, 0); CREATE INDEX by_room ON shelf (room, item)"""
+            INSERT INTO shelf VALUES (1, 7), (2, 8); INSERT INTO room VALUES (7, 0); CREATE INDEX by_room ON shelf (room, item);
+            CREATE VIEW placed AS SELECT item, floor FROM shelf JOIN room ON room.id = room;
+            CREATE TABLE card (id INTEGER PRIMARY KEY, list, rank, parent, title); CREATE INDEX by_list ON card (list);
+            INSERT INTO card SELECT id, id % 4, -id, id / 2, 'card ' || id FROM large WHERE id <= 100"""
         )
 
     def assert_costs(self, most: int, count: Callable[[], int]) -> None:
@@ -116,6 +134,76 @@ class Messages(unittest.TestCase):
         ):
             with self.subTest(sql):
                 self.assert_costs(2, lambda: cost(lambda: page(sql)))
+
+    def test_a_first_run_with_dependent_reads_takes_two(self) -> None:
+        for sql in DEPENDENT:
+            with self.subTest(sql):
+                self.assert_costs(6, lambda: first_page(sql.format(next(UNUSED))))
+                self.assert_costs(2, lambda: cost(lambda: page(sql.format(next(UNUSED)))))
+        self.assert_costs(4 + 2 * len(DEPENDENT), lambda: first_page(*(sql.format(next(UNUSED)) for sql in DEPENDENT)))
+
+    def test_so_it_does_after_a_change_and_in_a_transaction(self) -> None:
+        db = sqlite3.connect(PATH, isolation_level=None)
+
+        def after_change(sql: str) -> int:
+            db.execute("UPDATE card SET title = ? WHERE id = 3", (next(UNUSED),))
+            return cost(lambda: db.execute(sql.format(next(UNUSED))).fetchall())
+
+        for sql in DEPENDENT:
+            with self.subTest(sql):
+                self.assert_costs(2, lambda: after_change(sql))
+                self.assert_costs(6, lambda: first_page("BEGIN", sql.format(next(UNUSED)), "COMMIT"))
+
+    def test_a_larger_table_is_copied_once_its_dependent_reads_have_cost_more(self) -> None:
+        """TC4."""
+        db = sqlite3.connect(PATH)
+
+        def chain() -> int:
+            sql, start = "SELECT c.n FROM large a, large b, large c WHERE a.id = ? AND b.id = a.n + 1 AND c.id = b.n + 1", next(UNUSED)
+            return cost(lambda: self.assertEqual(db.execute(sql, (start,)).fetchall(), [(start + 2,)]))
+
+        for _ in range(20):
+            chain()
+        self.assert_costs(2, chain)
+
+    def test_copies_answer_as_a_file_does(self) -> None:
+        """TC1, TC3. One connection changes rows and indexes, while another reads the present and a third an older snapshot."""
+        dice = random.Random(1)
+        queries = [
+            "SELECT a.k, b.v FROM kv a JOIN kv b ON b.k = a.v % 40 WHERE a.k > ? ORDER BY 1 DESC",
+            "SELECT v % 3, count(*), min(k), (SELECT max(v) FROM kv) FROM kv WHERE v <> ? GROUP BY 1 ORDER BY 1",
+            "SELECT k FROM kv WHERE v IN (SELECT k FROM kv WHERE k <= ?) ORDER BY v DESC, k LIMIT 5",
+            "SELECT k, (SELECT sum(k) FROM kv i WHERE i.v = o.k) FROM kv o WHERE k < ? ORDER BY k DESC LIMIT 7",
+        ]
+        with tempfile.TemporaryDirectory() as directory:
+            sqlite3.connect(directory + "/file.db").execute("PRAGMA journal_mode = WAL")
+            writer, reader, older = ([sqlite3.connect(path, isolation_level=None) for path in (directory + "/file.db", PATH)] for _ in range(3))
+
+            def run(pair: list[sqlite3.Connection], sql: str, *parameters: int) -> None:
+                self.assertEqual(*(db.execute(sql, parameters).fetchall() for db in pair), sql)
+
+            run(writer, "CREATE TABLE kv (k INTEGER PRIMARY KEY, v)")
+            for round_number in range(12):
+                if round_number % 4 == 2:
+                    run(writer, "DROP INDEX by_v" if round_number == 6 else "CREATE INDEX by_v ON kv (v)")
+                run(older, "BEGIN")
+                for _ in range(5):
+                    run(older, dice.choice(queries), dice.randrange(40))
+                    run(writer, "REPLACE INTO kv VALUES (?1, ?2), (?2, ?1 + 1)", dice.randrange(40), dice.randrange(40))
+                    run(writer, "DELETE FROM kv WHERE k = ?", dice.randrange(40))
+                    run(reader, dice.choice(queries), dice.randrange(40))
+                run(older, "COMMIT")
+
+    def test_only_what_a_copy_has_answered_is_in_the_read_set(self) -> None:
+        """TC2."""
+        one, other = (sqlite3.connect(PATH, isolation_level=None) for _ in range(2))
+        for changed, is_conflict in (41, False), (20, True):
+            one.execute("BEGIN")
+            one.execute("SELECT b.title FROM card a JOIN card b ON b.id = a.parent WHERE a.id = 40").fetchall()
+            other.execute("UPDATE card SET title = title || '!' WHERE id = ?", (changed,))
+            with self.assertRaisesRegex(sqlite3.OperationalError, "locked") if is_conflict else contextlib.nullcontext():
+                one.execute("UPDATE card SET title = 'seen' WHERE id = 99")
+            one.execute("ROLLBACK" if is_conflict else "COMMIT")
 
     def test_reads_that_are_sent_ahead_are_of_the_present(self) -> None:
         db = sqlite3.connect(PATH, isolation_level=None)

@@ -1,4 +1,4 @@
-"""How writers share an adopted database (WL1 to WL6): writers.py ADOPTED-FILE [TEST ...]
+"""How writers share an adopted database (WL1 to WL8): writers.py ADOPTED-FILE [TEST ...]
 
 WRITERS_SEEDS says how many random schedules run.
 """
@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import random
+import shutil
 import sqlite3
 import subprocess
 import sys
@@ -18,6 +19,7 @@ import unittest
 PATH = sys.argv.pop(1)
 SEEDS = range(int(os.environ.get("WRITERS_SEEDS", "1")))
 ACCOUNTS = 4
+PROTOCOLS = ["tool", "rpc"] + ["pg"] * bool(shutil.which("psql"))
 IDLE = 0.3  # seconds: a holder lends the lock by then
 
 
@@ -30,9 +32,28 @@ def shell(sql: str, timeout_ms: int = 600_000) -> subprocess.Popen[str]:
     return subprocess.Popen(["sqlite3", "-cmd", f".timeout {timeout_ms}", PATH, sql], stderr=subprocess.PIPE, text=True)
 
 
-def route(sql: str) -> None:
-    """Runs it by another protocol."""
-    subprocess.run(["ddb-route", "--database", os.path.basename(PATH).removesuffix(".db"), "-c", sql], check=True)
+def client(protocol: str) -> subprocess.Popen[str]:
+    """Starts a client of another protocol, which runs the lines of its input and prints their rows."""
+    name = os.path.basename(PATH).removesuffix(".db")
+    command = {
+        "tool": ["ddb-route", "--database", name, "--no-header"],
+        "rpc": ["ddb-route", "--database", name, "--no-header", "--remote", os.environ["DDB_RPC"]],
+        "pg": ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", os.environ["DDB_PG"].rpartition("/")[0] + "/" + name],
+    }[protocol]
+    return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+
+def send(to: subprocess.Popen[str], statements: str, waits: bool = True) -> None:
+    assert to.stdin and to.stdout
+    print(statements + ";" + "\nSELECT 'done';" * waits, file=to.stdin, flush=True)
+    while waits and (line := to.stdout.readline()) != "done\n":
+        assert line, "the client has failed"
+
+
+def finish(*clients: subprocess.Popen[str]) -> None:
+    for one in clients:
+        one.communicate()
+        assert one.returncode == 0
 
 
 def script(db: sqlite3.Connection, statements: str) -> None:
@@ -191,9 +212,13 @@ class Turns(Case):
 
     def test_a_rollback_gives_no_id_back_that_another_client_has_passed(self) -> None:
         script(self.one, "BEGIN; INSERT INTO event (who) VALUES (1)")
-        route("INSERT INTO event (who) VALUES (2)")
+        choose("concurrent")
+        self.addCleanup(choose, "turns")
+        self.assert_program("INSERT INTO event (who) VALUES (2)", True)
+        choose("turns")
         script(self.one, "INSERT INTO event (who) VALUES (3); ROLLBACK; INSERT INTO event (who) VALUES (4)")
-        self.assertEqual(self.column("SELECT who FROM event"), [2, 4])
+        self.assert_program("INSERT INTO event (who) VALUES (5)", True)
+        self.assertEqual(self.column("SELECT who FROM event"), [2, 4, 5])
 
     def test_the_rest_of_a_block_is_dropped_when_another_program_has_drawn(self) -> None:
         self.one.execute("INSERT INTO event (who) VALUES " + ", ".join(f"({who})" for who in range(1, 301)))
@@ -201,13 +226,99 @@ class Turns(Case):
         self.one.execute("INSERT INTO event (who) VALUES (302)")
         self.assertEqual(self.column("SELECT who FROM event"), list(range(1, 303)))
 
-    def test_other_protocols_do_not_wait_and_nothing_is_lost(self) -> None:
-        script(self.other, "BEGIN; INSERT INTO event (who) VALUES (1); SELECT count(*) FROM event")
-        route("INSERT INTO event (who) VALUES (2)")
-        self.assert_busy("COMMIT", "SQLITE_BUSY_SNAPSHOT")
-        self.other.execute("ROLLBACK")
-        self.one.execute("INSERT INTO event (who) VALUES (3)")
-        self.assertEqual(self.column("SELECT who FROM event"), [2, 3])
+    def test_a_holder_that_can_lend_waits_for_the_row_instead(self) -> None:
+        """WL7. Neither has a busy timeout, and the owner of the row could not be repeated after the other."""
+        script(self.other, "BEGIN; UPDATE account SET n = n + 1 WHERE id = 1 RETURNING n")
+        time.sleep(IDLE)
+        rival = shell("BEGIN; UPDATE account SET n = 5 WHERE id = 2; UPDATE account SET n = n * 10 + 2 WHERE id = 1; COMMIT", 0)
+        time.sleep(2)
+        self.other.execute("COMMIT")
+        self.assertEqual((rival.communicate()[1], self.column("SELECT n FROM account")), ("", [12, 5, 0, 0]))
+
+    def test_two_writers_that_want_the_rows_of_each_other_both_commit(self) -> None:
+        add = "UPDATE account SET n = n + 1 WHERE id = {}"
+        script(self.other, "BEGIN; " + add.format(1))
+        time.sleep(IDLE)
+        rival = shell(f"BEGIN; {add.format(2)}; {add.format(1)}; COMMIT", 0)
+        time.sleep(3 * IDLE)
+        script(self.other, add.format(2) + "; COMMIT")
+        self.assertEqual((rival.communicate()[1], self.column("SELECT n FROM account")), ("", [2, 2, 0, 0]))
+
+
+class OtherProtocols(Case):
+    """WL8."""
+
+    def test_they_wait_for_the_holder_and_their_ids_rise(self) -> None:
+        for protocol in PROTOCOLS:
+            make_tables(self.one)
+            other = client(protocol)
+            send(other, "INSERT INTO event (who) VALUES (1)")
+            script(self.other, "BEGIN; INSERT INTO event (who) VALUES (2); SELECT count(*) FROM event; SELECT sum(n) FROM account")
+            send(other, "SELECT count(*) FROM event; CREATE TEMP TABLE own (a int); INSERT INTO own VALUES (1)")
+            send(other, "INSERT INTO event (who) VALUES (4); UPDATE account SET n = 7", waits=False)
+            time.sleep(IDLE)
+            script(self.other, "INSERT INTO event (who) VALUES (3); UPDATE account SET n = 1; COMMIT")
+            finish(other)
+            self.assertEqual(self.column("SELECT who + 0 FROM event"), [1, 2, 3, 4], protocol)
+            self.assertEqual(self.column("SELECT DISTINCT n + 0 FROM account"), [7], protocol)
+
+    def test_two_of_them_and_a_program_keep_different_rows_open(self) -> None:
+        clients = [client(protocol) for protocol in PROTOCOLS[-2:]]
+        for number, other in enumerate(clients, 1):
+            send(other, f"BEGIN; SELECT name FROM account WHERE id = 4; UPDATE account SET n = 1 WHERE id = {number}")
+        script(self.one, "BEGIN; UPDATE account SET n = 1 WHERE id = 3")
+        for other in clients:
+            send(other, "COMMIT")
+        self.one.execute("COMMIT")
+        finish(*clients)
+        self.assertEqual(self.column("SELECT n + 0 FROM account"), [1, 1, 1, 0])
+
+    def test_one_that_has_lent_the_lock_commits_after_the_holder_and_gives_up_its_rows(self) -> None:
+        for protocol in PROTOCOLS:
+            make_tables(self.one)
+            other = client(protocol)
+            send(other, "BEGIN; UPDATE account SET n = 7 WHERE id = 1")
+            script(self.one, "BEGIN; INSERT INTO note (who) VALUES (1); SELECT sum(n) FROM account")
+            send(other, "COMMIT", waits=False)
+            script(self.one, "UPDATE account SET n = 8 WHERE id = 1; COMMIT")
+            other.communicate()  # read committed does not repeat a transaction that has had rows (K13)
+            expected = 8 if protocol == "pg" and other.returncode else 7
+            self.assertEqual(self.column("SELECT n + 0 FROM account WHERE id = 1"), [expected], protocol)
+
+    def test_one_waits_for_the_row_of_a_program_without_the_lock(self) -> None:
+        for protocol in PROTOCOLS:
+            script(self.other, "BEGIN; UPDATE account SET n = 1 WHERE id = 1")
+            other = client(protocol)
+            send(other, "SELECT 1")
+            send(other, "UPDATE account SET n = 2 WHERE id = 1", waits=False)
+            time.sleep(2 * IDLE)
+            self.other.execute("COMMIT")
+            finish(other)
+            self.assertEqual(self.column("SELECT n + 0 FROM account WHERE id = 1"), [2], protocol)
+
+    @unittest.skipUnless("pg" in PROTOCOLS, "no psql")
+    def test_timeouts_end_the_wait(self) -> None:
+        self.one.execute("BEGIN IMMEDIATE")
+        for setting, state in ("lock_timeout", "55P03"), ("statement_timeout", "57014"):
+            other = client("pg")
+            send(other, f"\\set ON_ERROR_STOP 0\nSET {setting} = 200")
+            for sql in "DELETE FROM note", "BEGIN; SELECT * FROM account WHERE id = 1 FOR UPDATE":
+                send(other, sql + ";\n\\echo :SQLSTATE", waits=False)
+            self.assertEqual(other.communicate()[0].replace(";", "").split(), [state, state])
+
+    def test_they_follow_the_rule_of_the_database(self) -> None:
+        self.addCleanup(choose, "turns")
+        other = client(PROTOCOLS[-1])
+        send(other, "SELECT 1")
+        choose("single")
+        send(other, "BEGIN; UPDATE account SET n = 1 WHERE id = 1")
+        time.sleep(IDLE)
+        self.assert_busy("INSERT INTO note (who) VALUES (1)")
+        send(other, "ROLLBACK")
+        choose("concurrent")
+        self.one.execute("BEGIN IMMEDIATE")
+        send(other, "UPDATE account SET n = 1 WHERE id = 1")
+        finish(other)
 
 
 class Single(Case):

@@ -330,9 +330,9 @@ class Daemon {
   }
 
   Result<gateway::SessionOpener> sessions_in(const std::string& name) {
-    auto database = find_database(name);
+    const auto database = name.empty() ? nullptr : gateway_.others().find_listed(name);
     if (!database) return std::unexpected(database.error());
-    return std::move(database->open_session);
+    return [this, other = *database](sql::SessionOptions with) { return gateway_.session_in(other ? *other : gateway_.main(), std::move(with)); };
   }
 
   /// Those beside the main one.
@@ -367,12 +367,12 @@ class Daemon {
     const auto database = name.empty() ? nullptr : gateway_.others().find_listed(name);
     if (!database) return std::unexpected(database.error());
     return hrana::Database{.open_session = [this, other = *database](sql::SessionOptions with) {
-                             return other ? gateway_.session_in(*other, std::move(with)) : gateway_.session(std::move(with));
+                             return gateway_.session_without_turns(other ? *other : gateway_.main(), gateway_.kv(), std::move(with));
                            },
-                           .lock = [this, key = *database ? name : ""](Duration wait, const std::atomic<bool>& interrupted) {
-                             return gateway::lock_database(gateway_.kv(), key, wait, interrupted);
+                           .lock = [this, key = *database ? name : ""](const gateway::DatabaseLock::Wait& wait) {
+                             return gateway_.lock_database(key, wait);
                            },
-                           .meta = *database ? &(*database)->meta() : nullptr};
+                           .other = database->get()};
   }
 
   // --- Metrics ---

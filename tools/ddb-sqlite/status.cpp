@@ -25,9 +25,7 @@ Result<Adopted> look_into(cli::Context& context, const Stub& stub) {
     const auto database = gateway.others().find(stub.database, is_new);
     if (!database) return std::unexpected(database.error());
     gateway::OpenDatabase& open = *database ? **database : gateway.main();
-    const auto stored = gateway::read_writers(open.meta());
-    if (!stored) return std::unexpected(stored.error());
-    adopted = {std::to_string(open.catalog().schema()->tables.size()), std::string{name_of(stored->writers)}};
+    adopted = {std::to_string(open.catalog().schema()->tables.size()), std::string{name_of(open.writers())}};
     return {};
   });
   return done ? Result<Adopted>{adopted} : std::unexpected(done.error());
