@@ -27,7 +27,7 @@ Result<void> Session::Impl::take_turn_for(std::string_view sql) {
       return !open && (s.is(1, "IMMEDIATE") || s.is(1, "EXCLUSIVE")) ? take_turn(transaction) : Result<void>{};
     case StatementKind::commit: return take_turn_to_commit();
     case StatementKind::release: return opened_by_savepoint ? take_turn_to_commit() : Result<void>{};
-    default: return s.is(0, "TRUNCATE") ? take_turn(statement) : Result<void>{};
+    default: return s.is(0, "TRUNCATE") ? take_turn(rows) : Result<void>{};
   }
 }
 

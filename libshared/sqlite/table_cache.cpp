@@ -7,7 +7,9 @@
 
 #include "codec/archive.hpp"
 #include "proto/changes.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sqlite/endless_queries.hpp"
 
 namespace ddb::sqlite {
 
@@ -38,13 +40,6 @@ void add_named_tables(std::string_view text, const sql::Schema& schema, std::set
   }
 }
 
-bool is_recursive(std::string_view text) {
-  sql::Lexer lexer{text};
-  lexer.next();  // WITH
-  const sql::Token second = lexer.next();
-  return sql::equal_nocase(text.substr(second.offset, second.size), "RECURSIVE");
-}
-
 bool fits(const TableCopy& copy, TableCache::Limit limit) { return copy.keys() <= limit.keys && copy.bytes() <= limit.bytes; }
 
 }  // namespace
@@ -58,7 +53,8 @@ TableCache::Query& TableCache::query(std::string_view text, const sql::Schema& s
   std::set<uint64_t> views;
   std::vector<const sql::Table*> named;
   add_named_tables(text, schema, views, named);
-  query = {.schema = schema.version, .tables = {}, .names_several = named.size() > 1, .reads_again = is_recursive(text)};
+  query = {.schema = schema.version, .tables = {}, .names_several = named.size() > 1};
+  query.reads_again = !named.empty() && may_be_endless(sql::parse_statement(text));
   for (const sql::Table* table : named) {
     const bool is_plain = !table->group && !table->text && table->second.empty() && table->other.empty();
     if (is_plain && query.tables.size() < copied_tables_max && std::ranges::count(query.tables, table->id) == 0)

@@ -5,6 +5,7 @@ WRITERS_SEEDS says how many random schedules run.
 
 from __future__ import annotations
 
+import itertools
 import os
 import random
 import shutil
@@ -286,15 +287,17 @@ class OtherProtocols(Case):
             self.assertEqual(self.column("SELECT n + 0 FROM account WHERE id = 1"), [expected], protocol)
 
     def test_one_waits_for_the_row_of_a_program_without_the_lock(self) -> None:
-        for protocol in PROTOCOLS:
+        changes = [("UPDATE account SET n = 2 WHERE id = 1", [2]), ("TRUNCATE account", [])]
+        for protocol, (sql, expected) in itertools.product(PROTOCOLS[1:], changes):
+            make_tables(self.one)
             script(self.other, "BEGIN; UPDATE account SET n = 1 WHERE id = 1")
             other = client(protocol)
             send(other, "SELECT 1")
-            send(other, "UPDATE account SET n = 2 WHERE id = 1", waits=False)
+            send(other, sql, waits=False)
             time.sleep(2 * IDLE)
             self.other.execute("COMMIT")
             finish(other)
-            self.assertEqual(self.column("SELECT n + 0 FROM account WHERE id = 1"), [2], protocol)
+            self.assertEqual(self.column("SELECT n + 0 FROM account WHERE id = 1"), expected, protocol)
 
     @unittest.skipUnless("pg" in PROTOCOLS, "no psql")
     def test_timeouts_end_the_wait(self) -> None:
