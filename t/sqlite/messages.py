@@ -26,7 +26,7 @@ JOIN = "SELECT * FROM item JOIN shelf ON shelf.item = item.id LEFT JOIN room ON 
 # Each has dependent reads, or more than one page. Its parameter is one that no earlier run has had.
 DEPENDENT = [
     "SELECT * FROM item JOIN shelf ON shelf.item = item.id JOIN room ON room.id = shelf.room WHERE item.id <> {}",
-    "SELECT (SELECT count(*) FROM shelf WHERE room = room.id), (SELECT name FROM item WHERE id = floor + 1) FROM room WHERE id < {}",
+    "SELECT (SELECT count(*) FROM shelf WHERE room = room.id), (SELECT name FROM item WHERE id = floor) FROM room WHERE id < {}",
     "SELECT * FROM item WHERE id IN (SELECT item FROM shelf WHERE room IN (SELECT id FROM room WHERE floor < {}))",
     "SELECT * FROM placed WHERE floor < {}",
     "SELECT title FROM card WHERE list = 3 AND rank < {} ORDER BY rank",
@@ -159,7 +159,8 @@ class Messages(unittest.TestCase):
         db = sqlite3.connect(PATH)
 
         def chain() -> int:
-            sql, start = "SELECT c.n FROM large a, large b, large c WHERE a.id = ? AND b.id = a.n + 1 AND c.id = b.n + 1", next(UNUSED)
+            sql = "SELECT c.n FROM large a, large b, large c WHERE a.id = ? AND b.id = a.n + 1 AND c.id = b.n + 1"
+            start = next(UNUSED)
             return cost(lambda: self.assertEqual(db.execute(sql, (start,)).fetchall(), [(start + 2,)]))
 
         for _ in range(20):
@@ -177,7 +178,9 @@ class Messages(unittest.TestCase):
         ]
         with tempfile.TemporaryDirectory() as directory:
             sqlite3.connect(directory + "/file.db").execute("PRAGMA journal_mode = WAL")
-            writer, reader, older = ([sqlite3.connect(path, isolation_level=None) for path in (directory + "/file.db", PATH)] for _ in range(3))
+            writer, reader, older = (
+                [sqlite3.connect(path, isolation_level=None) for path in (directory + "/file.db", PATH)] for _ in range(3)
+            )
 
             def run(pair: list[sqlite3.Connection], sql: str, *parameters: int) -> None:
                 self.assertEqual(*(db.execute(sql, parameters).fetchall() for db in pair), sql)

@@ -254,7 +254,9 @@ class OtherProtocols(Case):
             make_tables(self.one)
             other = client(protocol)
             send(other, "INSERT INTO event (who) VALUES (1)")
-            script(self.other, "BEGIN; INSERT INTO event (who) VALUES (2); SELECT count(*) FROM event; SELECT sum(n) FROM account")
+            script(
+                self.other, "BEGIN; INSERT INTO event (who) VALUES (2); SELECT count(*) FROM event; SELECT sum(n) FROM account"
+            )
             send(other, "SELECT count(*) FROM event; CREATE TEMP TABLE own (a int); INSERT INTO own VALUES (1)")
             send(other, "INSERT INTO event (who) VALUES (4); UPDATE account SET n = 7", waits=False)
             time.sleep(IDLE)
