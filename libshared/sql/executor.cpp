@@ -169,6 +169,11 @@ Result<void> Executor::open() {
   checks_.refer_by([this](bool on) {
     if (txn_) txn_->reader().refer(on);
   });
+  checks_.postpone_by([this](uint64_t child, bool begins) {
+    const bool postpones = isolation == env::Isolation::read_committed && (draft_ ? !draft_->owns(child) : locks_all_);
+    if (postpones) txn_->validate_reads(!begins && (validates_ || locks_all_));
+    return postpones;
+  });
   stages_.act_by([this] { return act_now(); });
   if (options_.temporary_keys) stages_.tell_temporary(temporary_keys_);
   if (options_.extend) {
@@ -445,6 +450,14 @@ Result<void> Executor::check_waiting() {
   });
 }
 
+/// FK6.
+Result<void> Executor::check_postponed() {
+  if (!checks_.has_postponed()) return {};
+  if (!is_running()) txn_->next_statement(false);
+  const auto checked = while_validating([&] { return checks_.check_postponed(); });
+  return checked ? checked : std::unexpected(read_tables_->take_error().value_or(checked.error()));
+}
+
 SqlResult<void> Executor::check_deferred() {
   if (!txn_) return {};
   const auto checked = check_waiting();
@@ -500,7 +513,8 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
   if (auto unique = stages_.used_rowids().certify(*txn_, *schema_, kv_); !unique)
     return end(false), std::unexpected(in_words(unique.error()));
   if (defines) return commit_draft();
-  const auto committed = txn_->commit();
+  auto committed = check_postponed();
+  if (committed) committed = txn_->commit();
   end(committed.has_value());
   if (!committed) return std::unexpected(in_words(committed.error()));
   for (const Bytes& index : stages_.take_folds()) (void)fold_totals(kv_, index);  // or a later session does it

@@ -403,6 +403,7 @@ class Executor {
   SqlResult<void> step_to_end(const Query& query, std::vector<std::vector<Value>>* rows);
   template <class Check>
   Result<void> while_validating(const Check& check);
+  Result<void> check_postponed();
   std::vector<Bytes> unchecked_keys(WriteBuffer::Mark mark);
   ForeignKeyChecks::FindParents find_parents(const WriteBuffer::Mark* mark);
   Result<std::shared_ptr<Plan>> plan_action(const ForeignKeyChecks::Change& change, bool within);

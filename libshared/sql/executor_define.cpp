@@ -119,6 +119,7 @@ void Executor::open_draft() {
 }
 
 SqlResult<void> Executor::in_draft(const std::function<Result<void>(Draft& draft)>& change) {
+  if (auto checked = check_postponed(); !checked) return std::unexpected(in_words(checked.error()));  // while its keys are there
   open_draft();
   const Draft::Mark mark = draft_->mark();
   const auto before = schema_;
@@ -234,7 +235,8 @@ SqlResult<void> Executor::commit_draft() {
     rows = [&](env::Write marker) -> Result<void> {
       auto pin = catalog_.pin(migration);
       if (!pin) return std::unexpected(pin.error());
-      const auto renewed = txn_->renew(*std::move(pin));
+      auto renewed = txn_->renew(*std::move(pin));
+      if (renewed) renewed = check_postponed();
       const auto committed = renewed ? txn_->commit(std::move(marker)) : renewed;
       if (!committed) txn_->leave_schema();  // or opening its dropped indexes again would wait for its own version
       return committed;

@@ -20,6 +20,18 @@ Bytes drawn_salt() {
 
 std::unexpected<SqlError> denied_as(Error error) { return std::unexpected(SqlError{std::move(error), "42501", std::nullopt}); }
 
+/// Those of its words that are names of roles.
+std::set<std::string> roles_named(const ParsedStatement& s, const Access& roles) {
+  std::set<std::string> names;
+  for (size_t i = 1; i < s.tokens.size(); ++i)
+    if (s.is_name(i) && roles.find(folded_name(s, i)) != nullptr) names.insert(folded_name(s, i));
+  return names;
+}
+
+bool has_objects(const Access& access, uint64_t role) {
+  return std::ranges::count(access.owners, role, &Owner::role) > 0 || std::ranges::count(access.grants, role, &Grant::role) > 0;
+}
+
 }  // namespace
 
 SqlResult<void> Session::Impl::may_administer(std::string_view what) {
@@ -145,25 +157,57 @@ SqlResult<StatementResult> Session::Impl::change_access(const ParsedStatement& s
   }
   if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
   if (executor.is_read_only()) return std::unexpected(read_only_session());
-  if (open && statement.kind == AccessKind::grants) {
-    const auto rights = executor.rights();
-    if (!rights) return std::unexpected(to_sql_error(rights.error()));
-    // Those of now: others may have changed them since the transaction began.
-    const auto grants = catalog.access();
-    if (!grants) return std::unexpected(to_sql_error(grants.error()));
-    const auto roles = options.roles != nullptr ? options.roles->access() : grants;
-    if (!roles) return std::unexpected(to_sql_error(roles.error()));
-    const auto schema = executor.present_schema();
-    Access access = **grants;
-    std::string state = "HY000";
-    const AccessRoom room{.schema = *schema, .roles = **roles, .rights = **rights, .salt = {}};
-    if (const auto may = apply(s, room, access, state); !may) return std::unexpected(SqlError{may.error(), state, std::nullopt});
-    granted.emplace_back(s.cut({0, s.tokens.size()}));
-    replayable = false;
-    return result;
-  }
+  const auto waits = open ? put_off_access(s, statement.kind) : false;
+  if (!waits) return std::unexpected(waits.error());
+  if (*waits) return result;
   if (auto done = change_access_now(s.cut({0, s.tokens.size()}), statement.kind); !done) return std::unexpected(done.error());
   return result;
+}
+
+/// False: it has to run at once. So do statements about roles, unless they depend on the transaction: a DROP ROLE of a role that has
+/// objects, which the transaction may have dropped, and whatever names a role that such a statement does.
+SqlResult<bool> Session::Impl::put_off_access(const ParsedStatement& s, AccessKind kind) {
+  const auto rights = executor.rights();
+  if (!rights) return std::unexpected(to_sql_error(rights.error()));
+  // Those of now: others may have changed them since the transaction began.
+  const auto grants = catalog.access();
+  if (!grants) return std::unexpected(to_sql_error(grants.error()));
+  const auto roles = options.roles != nullptr ? options.roles->access() : grants;
+  if (!roles) return std::unexpected(to_sql_error(roles.error()));
+  const bool of_roles = kind == AccessKind::roles, elsewhere = of_roles && options.roles != nullptr, drops = s.is(0, "DROP");
+  const std::set<std::string> named = roles_named(s, **roles);
+  const bool follows = std::ranges::any_of(granted, [&](const Granted& earlier) {
+    if (earlier.kind != AccessKind::roles && !(of_roles && drops)) return false;
+    return std::ranges::any_of(roles_named(parse_statement(earlier.text), **roles),
+                               [&](const std::string& name) { return named.contains(name); });
+  });
+  const auto schema = elsewhere ? options.roles->schema() : executor.present_schema();
+  Access access = elsewhere ? **roles : **grants;
+  std::string state = "HY000";
+  if (of_roles && !follows) {
+    if (!drops || elsewhere) return false;
+    if (std::ranges::none_of(named, [&](const std::string& name) { return has_objects(access, access.find(name)->id); }))
+      return false;
+  }
+  if (elsewhere && !drops) return false;
+  // Others do not ask what the earlier ones have done, or many GRANTs would take quadratic time.
+  const bool sees_earlier = !elsewhere && (of_roles || follows || s.is(1, "OWNED"));
+  auto may = sees_earlier ? edit_access(*schema, access, state) : Result<void>{};
+  const Access& known = options.roles != nullptr ? **roles : access;
+  if (may) may = apply(s, {.schema = *schema, .roles = known, .rights = **rights, .salt = drawn_salt()}, access, state);
+  if (!may) return std::unexpected(SqlError{may.error(), state, std::nullopt});
+  granted.push_back({std::string{s.cut({0, s.tokens.size()})}, kind});
+  replayable = false;
+  return true;
+}
+
+/// After the commit of a database whose roles the main one keeps. Returns the errors.
+std::vector<std::string> Session::Impl::drop_roles_elsewhere(const std::vector<Granted>& statements) {
+  std::vector<std::string> wrong;
+  for (const auto& [text, kind] : statements)
+    if (kind == AccessKind::roles && options.roles != nullptr)
+      if (const auto done = change_access_now(text, kind); !done) wrong.push_back(done.error().error.message);
+  return wrong;
 }
 
 /// SE12. Not what it says: passwords may stand there, or what is in rows.
@@ -215,13 +259,22 @@ Result<void> Session::Impl::edit_access(const Schema& after, Access& access, std
   own(access, after, objects, executor.role());
   const auto rights = executor.rights();
   if (!rights) return std::unexpected(rights.error());
-  const auto roles = options.roles != nullptr ? options.roles->access() : catalog.access();
-  if (!roles) return std::unexpected(roles.error());
-  for (const std::string& text : granted)
-    if (auto may =
-            apply(parse_statement(text), {.schema = after, .roles = **roles, .rights = **rights, .salt = {}}, access, state);
-        !may)
-      return may;
+  const auto elsewhere = options.roles != nullptr ? options.roles->access() : nullptr;
+  if (!elsewhere) return std::unexpected(elsewhere.error());
+  for (const auto& [text, kind] : granted) {
+    if (kind == AccessKind::roles && *elsewhere) continue;
+    const ParsedStatement s = parse_statement(text);
+    const Bytes salt = kind == AccessKind::roles ? drawn_salt() : Bytes{};
+    if (kind == AccessKind::roles && salt.empty()) return fail(Code::failed, "the system has no random numbers");
+    const auto apply_in = [&](const Schema& schema) {
+      return apply(s, {.schema = schema, .roles = *elsewhere ? **elsewhere : access, .rights = **rights, .salt = salt}, access,
+                   state);
+    };
+    auto may = apply_in(after);
+    if (!may && state == "42P01")
+      state.clear(), may = apply_in(*catalog.schema());  // the transaction has dropped or renamed it since
+    if (!may) return may;
+  }
   return {};
 }
 

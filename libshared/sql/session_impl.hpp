@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/access/statement.hpp"
+#include "sql/parse/savepoints.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/named_txn.hpp"
@@ -192,7 +193,13 @@ struct Session::Impl {
   SqlResult<std::string> create_table_like(const ParsedStatement& s);
 
   // Who may do what (session_access.cpp).
+  struct Granted {
+    std::string text;
+    AccessKind kind;
+  };
   StatementSqlResult change_access(const ParsedStatement& s, const AccessStatement& statement);
+  SqlResult<bool> put_off_access(const ParsedStatement& s, AccessKind kind);
+  std::vector<std::string> drop_roles_elsewhere(const std::vector<Granted>& statements);
   SqlResult<void> change_access_now(std::string_view text, AccessKind kind);
   /// Whether the open transaction changes roles' rights, and how.
   bool changes_access() const;
@@ -241,7 +248,8 @@ struct Session::Impl {
   int attempts = 0;
   size_t locks_passed = 0;  // to the last one
   std::vector<Later> later;
-  std::vector<std::string> granted;              // GRANT and the like, which take effect with its commit
+  std::vector<Granted> granted;                  // GRANT and the like, which take effect with its commit
+  Savepoints<size_t> granted_at;                 // how many there were
   std::shared_ptr<const Schema> before_making;   // before its first CREATE
   std::vector<std::string> own_names;              // names of what it has created
   std::vector<Successor> rebuilt;                // which inherit owners and grants with its commit

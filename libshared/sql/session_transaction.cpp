@@ -18,6 +18,7 @@ void Session::Impl::close() {
   executor.drawn().record(false);
   later.clear();
   granted.clear();
+  granted_at.clear();
   before_making.reset();
   own_names.clear();
   rebuilt.clear();
@@ -78,10 +79,12 @@ SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
     if (committed) set_back_in_transaction.clear();
     if (committed) {
       const std::vector<Later> put_off = std::exchange(later, {});
+      const std::vector<Granted> of_access = std::exchange(granted, {});
       const std::string unfinished = executor.take_unfinished();
       close();
       StatementResult result = result_of(s);
       result.warnings = catch_up(put_off);
+      std::ranges::move(drop_roles_elsewhere(of_access), std::back_inserter(result.warnings));
       if (!unfinished.empty()) result.warnings.push_back(unfinished);
       for (std::string& warning : result.warnings) warning = "the transaction was committed, but not completely: " + warning;
       return result;
@@ -125,14 +128,17 @@ SqlResult<void> Session::Impl::change_savepoints(StatementKind kind, const std::
   };
   if (kind == StatementKind::savepoint) {
     transaction.add_savepoint(name, executor.definitions());
+    granted_at.set(name, granted.size());
     return of_temporary();
   }
   if (kind == StatementKind::release) {
     if (!transaction.release(name)) return refuse("no such savepoint: " + name);
+    granted_at.release(name);
     return of_temporary();
   }
   const auto definitions = transaction.roll_back_to(name);
   if (!definitions) return refuse("no such savepoint: " + name);
+  if (const size_t* const kept = granted_at.roll_back_to(name)) granted.resize(*kept);
   if (auto undone = of_temporary(); !undone) return undone;
   const auto restored = executor.undo_definitions(*definitions);
   return restored ? SqlResult<void>{} : std::unexpected(to_sql_error(restored.error()));

@@ -315,11 +315,10 @@ class Statement : TokenCursor {
   }
 
   std::string needed_by(uint64_t role) const {
-    const Access& here = room_.schema.access ? *room_.schema.access : access_;
     std::vector<std::string> all;
-    for (const Owner& owner : here.owners)
+    for (const Owner& owner : access_.owners)
       if (owner.role == role && !named(owner.object).empty()) all.push_back("owner of " + named(owner.object));
-    for (const Grant& grant : here.grants)
+    for (const Grant& grant : access_.grants)
       if (grant.role == role && !named(grant.object).empty()) all.push_back("privileges for " + named(grant.object));
     constexpr size_t told_max = 5;
     const size_t more_than_told = all.size() > told_max ? all.size() - told_max : 0;

@@ -442,10 +442,32 @@ Result<void> ForeignKeyChecks::act(std::span<const Gone> all, const NewerRows& n
   }
   if (action == KeyAction::no_action) return {};
   const bool within = depth_ > 1;  // another action has parents_
-  if (all.size() > 1 && !within && ParentSet::suits(key)) return act_together(all, newer, run);
-  for (const Gone& gone : all)
-    if (auto done = act_alone(gone, newer, run); !done) return done;
-  return {};
+  const auto on_children = [&]() -> Result<void> {
+    if (all.size() > 1 && !within && ParentSet::suits(key)) return act_together(all, newer, run);
+    for (const Gone& gone : all)
+      if (auto done = act_alone(gone, newer, run); !done) return done;
+    return {};
+  };
+  if (action != KeyAction::restrict_) return on_children();
+  std::vector<std::vector<Value>> parents;
+  std::ranges::transform(all, std::back_inserter(parents), &Gone::before);
+  return search_children(all.front().key, parents, on_children);
+}
+
+/// FK6. `parents`: the keys that `search` looks for.
+Result<void> ForeignKeyChecks::search_children(KeyId id, const std::vector<std::vector<Value>>& parents,
+                                               const std::function<Result<void>()>& search) {
+  if (parents.empty() || !postpone_(id.child, true)) return search();
+  auto found = search();
+  postpone_(id.child, false);
+  for (const std::vector<Value>& values : parents) postponed_.emplace(id, codec::encode_row(0, views(values)));
+  return found;
+}
+
+Result<void> ForeignKeyChecks::check_postponed() {
+  auto checked = check(postponed_, false);
+  if (checked) postponed_.clear();
+  return checked;
 }
 
 Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run) {
@@ -524,6 +546,7 @@ Result<void> ForeignKeyChecks::check_deferred(uint64_t child, const FindParents&
 void ForeignKeyChecks::end_transaction() {
   abandon_statement();
   deferred_.clear();
+  postponed_.clear();
   defers_ = false;
 }
 
@@ -547,7 +570,7 @@ Result<void> ForeignKeyChecks::check_together(const std::set<Demand>& demands, c
   return *found ? Result<void>{} : check(demands);
 }
 
-Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands) {
+Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands, bool may_postpone) {
   if (!demands.empty()) read_keys();
   for (auto at = demands.begin(); at != demands.end();) {
     const KeyId id = at->first;
@@ -561,7 +584,8 @@ Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands) {
     const auto orphaned = without_parent(key, first, behind);
     refer_(false);
     if (!orphaned) return std::unexpected(orphaned.error());
-    if (auto checked = check_children(key, *orphaned); !checked) return checked;
+    const auto search = [&] { return check_children(key, *orphaned); };
+    if (auto checked = may_postpone ? search_children(id, *orphaned, search) : search(); !checked) return checked;
   }
   return {};
 }

@@ -7,6 +7,9 @@
 //   FK4. Actions wait for the end too, but are for the children of that moment: REPLACE may have put another parent in the
 //        old one's place, and who refers to K since then means the new one.
 //   FK5. RESTRICT alone does not wait: a child that refers to K while its parent goes is one too many, even if it goes next.
+//   FK6. The commit validates the search for a gone parent's children (P12), so without an index any change of their table fails it.
+//        Where the transaction cannot be repeated then, the statement's search is not validated, and is repeated just before the commit.
+//        Otherwise a schema change, whose commit may take seconds, would hardly ever succeed beside writers of that table.
 // So savepoints need no counters, 500 new children cost one look at their parents, and 20 000 parents that go one look at the children.
 #pragma once
 
@@ -51,6 +54,8 @@ class ForeignKeyChecks {
   void tell_by(MayTell may_tell) { may_tell_ = std::move(may_tell); }
   /// Is told when rows are read only to see that they are there, by all of their key, and when no longer.
   void refer_by(std::function<void(bool)> refer) { refer_ = std::move(refer); }
+  /// FK6. Is called with true before a search in this child table, and returns whether it has suspended validation; if so, with false after it.
+  void postpone_by(std::function<bool(uint64_t child, bool begins)> postpone) { postpone_ = std::move(postpone); }
   /// The schema must outlive its use. Its constraints are read once a row changes: hundreds of definitions may come first.
   void use_schema(const Schema& schema) { unread_ = &schema; }
   /// One row of `table` changed; no `before`: inserted; no `after`: deleted. Once more, and `beyond`, with what it is on the other side
@@ -90,6 +95,9 @@ class ForeignKeyChecks {
   /// Before the commit, or before the table `child` goes; zero: all.
   Result<void> check_deferred(uint64_t child = 0, const FindParents& find = {});
   bool has_deferred() const { return !deferred_.empty(); }
+  /// FK6: repeats the searches that were not validated.
+  Result<void> check_postponed();
+  bool has_postponed() const { return !postponed_.empty(); }
   void end_transaction();
   class Suspended;
 
@@ -125,7 +133,9 @@ class ForeignKeyChecks {
   Result<void> act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run);
   Result<void> act_together(std::span<const Gone> all, const NewerRows& newer, const RunAction& run);
   Result<void> check_together(const std::set<Demand>& demands, const FindParents& find);
-  Result<void> check(const std::set<Demand>& demands);
+  Result<void> check(const std::set<Demand>& demands, bool may_postpone = true);
+  Result<void> search_children(KeyId id, const std::vector<std::vector<Value>>& parents,
+                               const std::function<Result<void>()>& search);
   Result<std::vector<std::vector<Value>>> without_parent(const ForeignKey& key, DemandIterator first, DemandIterator last);
   Result<void> check_children(const ForeignKey& key, const std::vector<std::vector<Value>>& orphaned);
   std::unexpected<Error> lacks_parent(const ForeignKey& key, const std::vector<Value>& values) const;
@@ -135,6 +145,7 @@ class ForeignKeyChecks {
   sqlite3* db_;
   MayTell may_tell_;
   std::function<void(bool)> refer_ = [](bool) {};
+  std::function<bool(uint64_t, bool)> postpone_ = [](uint64_t, bool) { return false; };
   std::string place_;
   ParentSet parents_;
   const Schema* unread_ = nullptr;
@@ -152,9 +163,10 @@ class ForeignKeyChecks {
   };
   std::map<uint64_t, Roles> by_table_[2];  // the others: beyond
   std::vector<Gone> gone_;
-  NewerRows newer_;            // of all in gone_
-  std::set<Demand> demands_;   // of the statement (FK2, FK3)
-  std::set<Demand> deferred_;  // of the transaction
+  NewerRows newer_;             // of all in gone_
+  std::set<Demand> demands_;    // of the statement (FK2, FK3)
+  std::set<Demand> deferred_;   // of the transaction
+  std::set<Demand> postponed_;  // FK6
   bool defers_ = false;
   bool defers_all_ = false;                       // the statement that is ending leaves everything to the commit
   Result<void> broken_;                           // the statement touched a constraint that makes no sense, or broke MATCH FULL

@@ -216,3 +216,22 @@ TEST_CASE("SC13: a definition continues from the table that others have changed 
   script(*one, "ALTER TABLE t ADD COLUMN b DEFAULT 3; COMMIT;");
   CHECK(run(*other, "SELECT t.*, n FROM t, log") == "1|2|3|1\n");
 }
+
+TEST_CASE("FK6: at read committed, only a new child of a deleted parent fails a transaction with definitions") {
+  Database database;
+  const auto one = database.session(), other = database.session();
+  std::string action;
+  SUBCASE("NO ACTION") {}
+  SUBCASE("RESTRICT") { action = " ON DELETE RESTRICT"; }
+  script(*one, "CREATE TABLE queue(name TEXT PRIMARY KEY, dead TEXT REFERENCES queue" + action +
+                   ", n INT); INSERT INTO queue VALUES('a', NULL, 0), ('b', NULL, 0), ('c', NULL, 0);"
+                   "CREATE TABLE job_a(x); CREATE TABLE job_b(x); PRAGMA transaction_isolation = read_committed;");
+  CHECK(script(*one, "BEGIN; DROP TABLE job_a; DELETE FROM queue WHERE name = 'a'").empty());
+  CHECK(run(*other, "UPDATE queue SET n = 1 WHERE name = 'c'").empty());
+  CHECK(run(*one, "COMMIT").empty());
+
+  CHECK(script(*one, "BEGIN; DROP TABLE job_b; DELETE FROM queue WHERE name = 'b'").empty());
+  CHECK(run(*other, "UPDATE queue SET dead = 'b' WHERE name = 'c'").empty());  // as if the lock on b was lost
+  CHECK(error_of(*one, "COMMIT").sqlstate == "23503");
+  CHECK(run(*other, "SELECT group_concat(name), (SELECT count(*) FROM job_b) FROM queue") == "b,c|0\n");
+}

@@ -496,6 +496,39 @@ TEST_CASE_FIXTURE(Town, "a GRANT that cannot be ends its transaction before anyt
   CHECK(run(*ada, "SELECT count(*) FROM own") == "0\n");
 }
 
+TEST_CASE_FIXTURE(Town, "DROP ROLE sees what its transaction has done") {
+  CHECK(test::script(*mayor,
+                     "CREATE ROLE cyd; CREATE TABLE hers(a); ALTER TABLE hers OWNER TO cyd; GRANT SELECT ON hers TO cyd; BEGIN")
+            .empty());
+  const auto exists = [&] { return database.catalog->schema()->access->find("cyd") != nullptr; };
+  CHECK(run(*mayor, "DROP ROLE cyd").contains("owner of table hers"));
+  std::string frees;
+  SUBCASE("DROP TABLE") { frees = "DROP TABLE hers"; }
+  SUBCASE("REVOKE, and DROP TABLE") { frees = "REVOKE ALL ON hers FROM cyd; DROP TABLE hers"; }
+  SUBCASE("REVOKE, and OWNER TO") { frees = "REVOKE ALL ON hers FROM cyd; ALTER TABLE hers OWNER TO ada"; }
+  SUBCASE("REASSIGN OWNED, and DROP OWNED") { frees = "REASSIGN OWNED BY cyd TO ada; DROP OWNED BY cyd"; }
+  const std::string drops = frees + "; DROP ROLE cyd; ";
+  CHECK(test::script(*mayor, drops + "ROLLBACK").empty());
+  CHECK(exists());
+  CHECK(test::script(*mayor, "BEGIN; SAVEPOINT s; " + drops + "ROLLBACK TO s; COMMIT").empty());
+  CHECK(run(*mayor, "DROP ROLE cyd").contains("owner of table hers, privileges for table hers"));
+  CHECK(test::script(*mayor, "BEGIN; " + drops).empty());
+  CHECK(run(*mayor, "GRANT SELECT ON house TO cyd") == "Error: role \"cyd\" does not exist\n");
+  CHECK(exists());
+  CHECK(run(*mayor, "COMMIT").empty());
+  CHECK_FALSE(exists());
+}
+
+TEST_CASE_FIXTURE(Town,
+                  "a role that a transaction drops can be created again in it, and one that it grants to cannot be dropped") {
+  CHECK(test::script(*mayor, "CREATE ROLE cyd; GRANT SELECT ON house TO cyd").empty());
+  CHECK(test::script(*mayor, "BEGIN; DROP OWNED BY cyd; DROP ROLE cyd; CREATE ROLE cyd LOGIN PASSWORD 'c'; COMMIT").empty());
+  CHECK(database.catalog->schema()->access->find("cyd")->login);
+  CHECK(test::script(*mayor, "BEGIN; GRANT SELECT ON secret TO cyd").empty());
+  CHECK(run(*mayor, "DROP ROLE cyd").contains("depend on it: privileges for table secret\n"));
+  CHECK(run(*mayor, "COMMIT").empty());
+}
+
 TEST_CASE_FIXTURE(Town, "what a transaction makes belongs to its maker, and is granted, as soon as it is there") {
   CHECK(run(*mayor, "GRANT CREATE ON SCHEMA public TO ada").empty());
   CHECK(test::script(*ada, "BEGIN; CREATE TABLE own(x); INSERT INTO own VALUES(1); GRANT SELECT ON own TO bob;").empty());
