@@ -2,38 +2,11 @@
 
 #include "pg/dispatcher.hpp"
 #include "pg/protocol/conversation.hpp"
-#include "pg/routine/client_host.hpp"
 
 namespace ddb::pg {
 
-/// Each part uses those above it. Only the dispatcher also uses three below it, which call it back as their Performer.
-struct Backend::Parts {
-  explicit Parts(Surroundings surroundings) : state{std::move(surroundings)} {}
-
-  SessionState state;
-  Output output{state};
-  SqlConnection connection{state};
-  SchemaView schemas{state, connection};
-  ErrorReports errors{schemas};
-  KeyForms forms{state, output};
-  TriggerSwitches switches{state.settings, connection};
-  Notifications notifications{state, output};
-  Transaction transaction{state, connection, schemas, forms, switches, notifications, output};
-  Monitor monitor{state, connection, transaction, output};
-
-  PreparedStatements prepared;
-  Planner planner{state, connection, schemas, transaction, prepared};
-  SharedStatements shared{state, schemas, planner};
-  Executor executor{state, connection, schemas, transaction, switches, errors, output, planner};
-  Locking locking{state, connection, schemas, transaction, planner, executor};
-  SettingCommands settings{state.settings, connection, transaction, output};
-  Portals portals{state, connection, transaction, planner, executor, output};
-
-  Dispatcher dispatcher{state, connection, schemas, transaction, notifications, prepared, planner, executor, locking, settings, runner, definers, portals, interpreter, output};
-  Runner runner{state, connection, transaction, notifications, monitor, dispatcher};
-  Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, dispatcher}, forms};
-  routines::ClientHost host{state, connection, schemas, transaction, errors, output, planner, executor, dispatcher};
-  routines::Interpreter interpreter{host};
+struct Backend::Parts final : Dispatcher {
+  using Dispatcher::Dispatcher;
 
   Login login{state, monitor, output};
   CopyIn copy{state, connection, schemas, transaction, switches, errors, monitor, executor, output};

@@ -1,4 +1,4 @@
-// Hands each statement to the class that runs its kind.
+// Owns the parts of a session that run statements, and hands each statement to the one for its kind.
 #pragma once
 
 #include <span>
@@ -7,36 +7,44 @@
 #include "pg/execute/locking.hpp"
 #include "pg/execute/runner.hpp"
 #include "pg/execute/setting_commands.hpp"
+#include "pg/execute/shared_statements.hpp"
 #include "pg/protocol/portals.hpp"
+#include "pg/routine/client_host.hpp"
 #include "pg/routine/interpreter.hpp"
 
 namespace ddb::pg {
 
-/// Of one session. Not thread-safe; calls may suspend the caller.
-class Dispatcher final : public Performer {
+/// Each part uses those above it, and three call the dispatcher back as their Performer. Not thread-safe; calls may suspend the caller.
+class Dispatcher : public Performer {
  public:
-  Dispatcher(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
-             Notifications& notifications, PreparedStatements& prepared, Planner& planner, Executor& executor, Locking& locking,
-             SettingCommands& settings, Runner& runner, Definers& definers, Portals& portals, routines::Interpreter& interpreter,
-             Output& output)
-      : state_{state},
-        connection_{connection},
-        schemas_{schemas},
-        transaction_{transaction},
-        notifications_{notifications},
-        prepared_{prepared},
-        planner_{planner},
-        executor_{executor},
-        locking_{locking},
-        settings_{settings},
-        runner_{runner},
-        definers_{definers},
-        portals_{portals},
-        interpreter_{interpreter},
-        output_{output} {}
+  explicit Dispatcher(Surroundings surroundings) : state{std::move(surroundings)} {}
 
   SqlResult<void> ready_to_run(const Statement& statement) override;
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) override;
+
+  SessionState state;
+  Output output{state};
+  SqlConnection connection{state};
+  SchemaView schemas{state, connection};
+  ErrorReports errors{schemas};
+  KeyForms forms{state, output};
+  TriggerSwitches switches{state.settings, connection};
+  Notifications notifications{state, output};
+  Transaction transaction{state, connection, schemas, forms, switches, notifications, output};
+  Monitor monitor{state, connection, transaction, output};
+
+  PreparedStatements prepared;
+  Planner planner{state, connection, schemas, transaction, prepared};
+  SharedStatements shared{state, schemas, planner};
+  Executor executor{state, connection, schemas, transaction, switches, errors, output, planner};
+  Locking locking{state, connection, schemas, transaction, planner, executor};
+  SettingCommands settings{state.settings, connection, transaction, output};
+  Portals portals{state, connection, transaction, planner, executor, output};
+
+  Runner runner{state, connection, transaction, notifications, monitor, *this};
+  Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, *this}, forms};
+  routines::ClientHost host{state, connection, schemas, transaction, errors, output, planner, executor, *this};
+  routines::Interpreter interpreter{host};
 
  private:
   Tag dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
@@ -44,22 +52,6 @@ class Dispatcher final : public Performer {
   Tag run_prepared(const Statement& execute, const ExecuteCommand& command, Receiver& rows, bool alone);
   Tag deallocate(const DeallocateCommand& command);
   Tag discard(const DiscardCommand& command);
-
-  SessionState& state_;
-  SqlConnection& connection_;
-  SchemaView& schemas_;
-  Transaction& transaction_;
-  Notifications& notifications_;
-  PreparedStatements& prepared_;
-  Planner& planner_;
-  Executor& executor_;
-  Locking& locking_;
-  SettingCommands& settings_;
-  Runner& runner_;
-  Definers& definers_;
-  Portals& portals_;
-  routines::Interpreter& interpreter_;
-  Output& output_;
 };
 
 }  // namespace ddb::pg

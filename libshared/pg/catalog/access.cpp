@@ -1,21 +1,20 @@
-// Roles and rights as the catalogs show them.
+// Rights as the catalogs and information_schema show them.
 #include <fmt/format.h>
 #include <sqlite3.h>
 
-#include <algorithm>
 #include <array>
-#include <string>
-#include <string_view>
 
-#include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/access/statement.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
 
 namespace {
+
+using namespace catalog;
 
 /// Letters as of PostgreSQL's aclitem.
 struct Access {
@@ -49,27 +48,17 @@ void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
 
 constexpr int64_t role_oids = int64_t{1} << 28;
 
-constexpr std::array right_letters{
+constexpr size_t table_rights = 7;  // the first ones
+constexpr std::array shown_rights{
     std::pair{sql::Right::insert, 'a'},    std::pair{sql::Right::select, 'r'},   std::pair{sql::Right::update, 'w'},
     std::pair{sql::Right::erase, 'd'},     std::pair{sql::Right::truncate, 'D'}, std::pair{sql::Right::references, 'x'},
     std::pair{sql::Right::trigger, 't'},   std::pair{sql::Right::usage, 'U'},    std::pair{sql::Right::create, 'C'},
     std::pair{sql::Right::temporary, 'T'}, std::pair{sql::Right::connect, 'c'}};
-constexpr std::array right_words{std::pair{std::string_view{"INSERT"}, sql::Right::insert},
-                                 std::pair{std::string_view{"SELECT"}, sql::Right::select},
-                                 std::pair{std::string_view{"UPDATE"}, sql::Right::update},
-                                 std::pair{std::string_view{"DELETE"}, sql::Right::erase},
-                                 std::pair{std::string_view{"TRUNCATE"}, sql::Right::truncate},
-                                 std::pair{std::string_view{"REFERENCES"}, sql::Right::references},
-                                 std::pair{std::string_view{"TRIGGER"}, sql::Right::trigger},
-                                 std::pair{std::string_view{"USAGE"}, sql::Right::usage}};
 
 std::string letters_of(sql::Rightset rights, sql::Rightset grantable) {
   std::string text;
-  for (const auto& [right, letter] : right_letters) {
-    if (!has(rights, right)) continue;
-    text += letter;
-    if (has(grantable, right)) text += '*';
-  }
+  for (const auto& [right, letter] : shown_rights)
+    if (has(rights, right)) text += std::string{letter} + (has(grantable, right) ? "*" : "");
   return text;
 }
 
@@ -141,16 +130,56 @@ void has_privilege(sqlite3_context* context, int count, sqlite3_value** argument
   const auto rights =
       sql::Rights::of(roles_of(environment), schema->access ? schema->access : std::make_shared<const sql::Access>(), role);
   bool may = false;
-  const std::string wanted = text(count - 1);
-  for (const auto& [word, right] : right_words) {
-    const auto found = std::search(wanted.begin(), wanted.end(), word.begin(), word.end(),
-                                   [](char a, char b) { return sql::lower(a) == sql::lower(b); });
-    if (found == wanted.end() || !rights) continue;
+  const std::string wanted = sql::to_lower(text(count - 1));
+  for (const auto& [right, letter] : std::span{shown_rights}.first(table_rights + 1)) {  // and USAGE
+    if (!rights || !wanted.contains(sql::to_lower(to_string(right)))) continue;
     const uint64_t id = table != nullptr ? table->id : view->id;
     const sql::Column* const column = of_column && table != nullptr ? table->find_column(text(count - 2)) : nullptr;
     may = may || (column != nullptr ? rights->may(right, id, column->id) : rights->may(right, id));
   }
   sqlite3_result_int(context, may ? 1 : 0);
+}
+
+void pg_default_acl(Rows& out, const Schema& schema) {
+  for (int64_t oid = first_oid;
+       const sql::DefaultGrant& grant : schema.access ? schema.access->defaults : std::vector<sql::DefaultGrant>{}) {
+    const std::string maker = quoted_role(role_name(out.environment, role_oid(grant.maker)));
+    out.add({oid++, role_oid(grant.maker), 0, grant.sequences ? "S" : "r",
+             "{" + named(out.environment, grant.role) + "=" + letters_of(grant.rights, grant.grantable) + "/" + maker + "}"});
+  }
+}
+
+/// Rows for what the owner of a relation has given, who may do everything himself. `column`: nullptr for the whole.
+/// Rights on the whole are rights on each column, too. The views whose names begin with role_ lack those of PUBLIC.
+void add_grants(Rows& out, const Schema& schema, uint64_t object, std::string_view name, const sql::Column* column) {
+  constexpr sql::Rightset of_columns = sql::Right::insert | sql::Right::select | sql::Right::update | sql::Right::references;
+  const std::string grantor = role_name(out.environment, owner_oid(schema, object));
+  const auto add = [&](const std::string& grantee, sql::Rightset rights, sql::Rightset grantable) {
+    if (grantee == "PUBLIC" && out.relation.name.starts_with("role_")) return;
+    for (const auto& [right, letter] : std::span{shown_rights}.first(table_rights))
+      if (has(column == nullptr ? rights : rights & of_columns, right))
+        out.add("grantor, grantee, table_*, column_name, privilege_type, is_grantable, with_hierarchy",
+                {grantor, grantee, place_of(schema, name), column == nullptr ? "" : column->name, to_string(right),
+                 has(grantable, right), right == sql::Right::select});
+  };
+  add(grantor, ~sql::Rightset{0}, ~sql::Rightset{0});
+  for (const sql::Grant& grant : schema.access ? std::span{schema.access->grants} : std::span<const sql::Grant>{})
+    if (grant.object == object && (grant.column == sql::all_columns || (column != nullptr && grant.column == column->id)))
+      add(grant.role == sql::everybody ? "PUBLIC" : role_name(out.environment, role_oid(grant.role)), grant.rights,
+          grant.grantable);
+}
+
+void table_privileges(Rows& out, const Schema& schema) {
+  for (const auto& [id, table] : schema.tables)
+    if (!sql::Sequence::of(table)) add_grants(out, schema, id, table.name, nullptr);
+  for (const auto& [id, view] : schema.views)
+    if (is_relation(view)) add_grants(out, schema, id, view.name, nullptr);
+}
+
+void column_privileges(Rows& out, const Schema& schema) {
+  for (const auto& [id, table] : schema.tables)
+    if (!sql::Sequence::of(table))
+      for (const sql::Column& column : table.columns) add_grants(out, schema, id, table.name, &column);
 }
 
 }  // namespace
@@ -201,27 +230,19 @@ codec::Value shown_function_access(const Environment& environment, const sql::Sc
   return fmt::format("{{{}{}{}}}", restricted ? "" : item("", "X", owner) + ",", item(owner, "X", owner), others);
 }
 
-std::vector<CatalogRow> pg_default_acl(const Environment& environment, const sql::Schema& schema, sqlite3*) {
-  using namespace catalog;
-  std::vector<CatalogRow> out;
-  for (const sql::DefaultGrant& grant : schema.access ? schema.access->defaults : std::vector<sql::DefaultGrant>{}) {
-    const std::string maker = quoted_role(role_name(environment, role_oid(grant.maker)));
-    out.push_back(
-        {number(static_cast<int64_t>(out.size()) + first_oid), number(role_oid(grant.maker)), number(0),
-         text(grant.sequences ? "S" : "r"),
-         text("{" + named(environment, grant.role) + "=" + letters_of(grant.rights, grant.grantable) + "/" + maker + "}")});
-  }
-  return out;
-}
+const Catalogs access_catalogs{
+    {"pg_default_acl", pg_default_acl},       {"table_privileges", table_privileges},    {"role_table_grants", table_privileges},
+    {"column_privileges", column_privileges}, {"role_column_grants", column_privileges},
+};
 
 Result<void> add_access_functions(sqlite3* db, Environment* environment) {
-  int rc = sqlite3_create_function_v2(db, "acldefault", 2, SQLITE_UTF8, environment, acl_default, nullptr, nullptr, nullptr);
+  const auto add = [&](const char* name, int arguments, auto* function) {
+    return sqlite3_create_function(db, name, arguments, SQLITE_UTF8, environment, function, nullptr, nullptr);
+  };
+  int rc = add("acldefault", 2, acl_default) | add("has_column_privilege", -1, has_privilege<true>) |
+           add("has_function_privilege", -1, has_function_privilege);
   for (const char* const name : {"has_table_privilege", "has_sequence_privilege", "has_any_column_privilege"})
-    rc |= sqlite3_create_function_v2(db, name, -1, SQLITE_UTF8, environment, has_privilege<false>, nullptr, nullptr, nullptr);
-  rc |= sqlite3_create_function_v2(db, "has_column_privilege", -1, SQLITE_UTF8, environment, has_privilege<true>, nullptr,
-                                   nullptr, nullptr);
-  rc |= sqlite3_create_function_v2(db, "has_function_privilege", -1, SQLITE_UTF8, environment, has_function_privilege, nullptr,
-                                   nullptr, nullptr);
+    rc |= add(name, -1, has_privilege<false>);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));
 }
 

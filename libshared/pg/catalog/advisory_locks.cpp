@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 
-#include "proto/meta_keys.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
@@ -127,6 +125,12 @@ Result<bool> AdvisoryLocks::erase(std::map<std::string, Held>::iterator lock) {
   const auto done = room_.meta->txn({{key, lock->second.revision}}, {{.key = key, .value = {}, .end = {}, .lease = {}}});
   held_.erase(lock);
   return done ? Result<bool>{done->succeeded} : std::unexpected(done.error());
+}
+
+uint64_t AdvisoryLocks::lasting() const {
+  uint64_t count = 0;
+  for (const auto& [name, held] : held_) count += held.by_session;
+  return count;
 }
 
 Result<bool> AdvisoryLocks::has_lost() {

@@ -59,6 +59,8 @@ class AdvisoryLocks {
     return awaited_ ? std::vector{awaited_->owner} : waited_out_.empty() ? tables_.blockers() : waited_out_;
   }
 
+  /// How often it holds locks that outlast transactions.
+  uint64_t lasting() const;
   /// The lease that all locks, including those of LOCK TABLE, depend on; zero: there are none.
   LeaseId lease() const { return held_.empty() ? tables_.lease() : held_.begin()->second.lease; }
   /// Some of these, or of LOCK TABLE's, are gone with a lease. From then on it does not have them.

@@ -9,7 +9,6 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/system_relations.hpp"
-#include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::pg {
@@ -54,23 +53,26 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
 
 std::vector<Attribute> attributes_of(const sql::Table& table) {
   std::vector<Attribute> out;
-  for (const sql::Column& column : table.columns) {
-    const bool key = std::ranges::any_of(table.primary_key, [&](const sql::KeyColumn& part) { return part.column == column.id; });
+  for (const sql::Column& column : table.columns)
     out.push_back({.relation = oid_of(table.id),
                    .relation_name = table.name,
                    .name = column.name,
                    .type = shown_type(declaration_of(table, column)),
                    .position = static_cast<int64_t>(out.size()) + 1,
-                   .not_null = column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid())),
+                   .not_null = is_not_null(table, column),
                    .default_sql = default_text(table, column),
                    .generated = generation_text(table, column),
                    .identity = sql::identity_of(column)});
-  }
   if (has_no_columns(out)) out.clear();
   return out;
 }
 
 }  // namespace
+
+bool is_not_null(const sql::Table& table, const sql::Column& column) {
+  const bool key = std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0;
+  return column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid()));
+}
 
 std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db) {
   std::vector<Attribute> out;

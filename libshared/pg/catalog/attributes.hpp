@@ -27,6 +27,9 @@ struct Attribute {
   sql::Identity identity = sql::Identity::none;
 };
 
+/// It says so, or is in a key that takes no NULL.
+bool is_not_null(const sql::Table& table, const sql::Column& column);
+
 /// Of tables and views; sequences have none. `db`: a connection that knows the schema.
 std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db);
 std::vector<Attribute> system_attributes();

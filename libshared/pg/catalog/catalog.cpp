@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/materialized.hpp"
-#include "pg/translate/routine.hpp"
 #include "pg/translate/stored_pattern.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
@@ -20,8 +20,6 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/range_type.hpp"
 #include "pg/type/system_relations.hpp"
-#include "pg/type/types.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/comments.hpp"
 #include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/exclusion.hpp"
@@ -244,11 +242,7 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
 std::string generation_text(const sql::Table& table, const sql::Column& column) {
   if (column.generated == sql::Generated::no) return {};
   const sql::ParsedStatement create = sql::parse_statement(table.sql);
-  const sql::TokenSpan definition = sql::column_definition(create, column.name);
-  for (size_t i = definition.first; i < definition.last; ++i)
-    if (create.is(i, "AS") && create.symbol(i + 1, "("))
-      return shown_expression(create.cut({i + 1, sql::skip_parentheses(create, i + 1, definition.last)}), table);
-  return {};
+  return shown_expression(create.cut(generation_span(create, column.name)), table);
 }
 
 std::vector<IndexView> indexes_of(const sql::Table& table) {

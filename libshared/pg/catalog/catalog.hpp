@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -88,26 +87,8 @@ std::string unqualified(std::string name);
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid);
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name);
 
-using CatalogRow = std::vector<codec::Value>;
-
-/// One of system_relations() that has rows, which are as wide as that, or narrower where the last columns say nothing.
-struct CatalogTable {
-  std::string_view name;
-  std::vector<CatalogRow> (*rows)(const Environment& environment, const sql::Schema& schema, sqlite3* db);
-  bool changes = false;  // with more than the schema, the roles, TimeZone and who asks: its rows are not kept
-};
-/// By subject, each in a file of its own.
-std::span<const CatalogTable> object_catalogs();
-std::span<const CatalogTable> partition_catalogs();
-std::span<const CatalogTable> type_catalogs();
-std::span<const CatalogTable> system_views();
-std::span<const CatalogTable> role_catalogs();
-std::span<const CatalogTable> statistics_views();
-std::span<const CatalogTable> zone_views();
-std::span<const CatalogTable> information_objects();
-std::span<const CatalogTable> information_constraints();
-std::span<const CatalogTable> information_routines();
-std::span<const CatalogTable> information_access();
+/// The tables, and the views that were there before it, whose names stand in a view; by their oids.
+std::map<int64_t, std::string> relations_named_in(const sql::View& view, const sql::Schema& schema);
 
 /// Adds acldefault(), who may do what with an object of which nobody has said it, and has_table_privilege() and its like.
 /// `environment` must outlive the connection.
@@ -117,12 +98,11 @@ Result<void> add_access_functions(sqlite3* db, Environment* environment);
 const sql::Access& roles_of(const Environment& environment);
 /// Names of databases, with their oids.
 std::map<std::string, int64_t> databases_of(const Environment& environment);
-std::vector<CatalogRow> pg_default_acl(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 constexpr int64_t database_owner = 6171;  // a role whose member is the owner: public is its
 int64_t role_oid(uint64_t role);
-/// The owner's, of a table or view.
 /// The number that pg_database_owner has for this client.
 int64_t public_owner(const Environment& environment);
+/// The owner's, of a table or view.
 int64_t owner_oid(const sql::Schema& schema, uint64_t object);
 std::string role_name(const Environment& environment, int64_t oid);
 /// nullopt: no role has this name.
@@ -135,8 +115,8 @@ bool is_superuser(const Environment& environment);
 bool may_see(const Environment& environment, const Activity& one);
 /// The same, but only superusers interrupt or end the session of a superuser.
 bool may_signal(const Environment& environment, const Activity& one);
-std::vector<CatalogRow> pg_stat_statements(const Environment& environment, const sql::Schema& schema, sqlite3* db);
-std::vector<CatalogRow> pg_stat_activity(const Environment& environment, const sql::Schema& schema, sqlite3* db);
+/// Those that hold the client of this process up, at a lock of any kind, each once.
+std::vector<int64_t> blocking(const Environment& environment, int64_t process);
 /// What pg_type and pg_attribute say of a type's values (catalog_types.cpp): typbyval of one with so many bytes, and typstorage.
 bool is_by_value(int64_t size);
 std::string_view storage_of(uint32_t type);
@@ -144,23 +124,10 @@ std::string_view storage_of(uint32_t type);
 const std::vector<std::string>& type_functions();
 /// In pg_proc; zero: it is none of them.
 int64_t type_function_number(std::string_view name);
-/// Rows of pg_depend: composite types need those of their columns, which pg_dump writes first.
-std::vector<CatalogRow> type_dependencies(const sql::Schema& schema);
-/// Functions that clients have defined, what these are written in, and triggers (catalog_routines.cpp).
-std::vector<CatalogRow> pg_cast(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 /// pg_proc.proacl of the view that holds a function.
 codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function);
-std::vector<CatalogRow> pg_aggregate(const Environment& environment, const sql::Schema& schema, sqlite3* db);
-std::vector<CatalogRow> pg_proc(const Environment& environment, const sql::Schema& schema, sqlite3* db);
-std::vector<CatalogRow> pg_language(const Environment& environment, const sql::Schema& schema, sqlite3* db);
-std::vector<CatalogRow> pg_trigger(const Environment& environment, const sql::Schema& schema, sqlite3* db);
 /// CREATE TRIGGER as PostgreSQL words it; empty: there is none of that number.
 std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses parentheses = Parentheses::all);
-/// What stands behind WHEN; empty: nothing.
-std::string trigger_condition(const sql::Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
-                              Parentheses parentheses = Parentheses::all);
-/// EXECUTE FUNCTION public.f('x')
-std::string trigger_action(const sql::Schema& schema, const TriggerCommand& trigger);
 std::optional<Routine> find_routine(const sql::Schema& schema, int64_t oid);
 
 }  // namespace ddb::pg

@@ -2,14 +2,10 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
 
-#include "pg/catalog/catalog.hpp"
-#include "pg/catalog/operator_classes.hpp"
+#include "pg/catalog/values.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/type/identifier.hpp"
-#include "pg/type/system_relations.hpp"
-#include "sql/read/list_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
@@ -28,39 +24,32 @@ struct KeptRows {
 };
 
 /// nullptr: it never has a row here.
-const CatalogTable* find_rows(std::string_view name) {
-  for (const std::span<const CatalogTable> group :
-       {object_catalogs(), partition_catalogs(), type_catalogs(), order_catalogs(), system_views(), role_catalogs(),
-        statistics_views(), zone_views(), information_objects(), information_constraints(), information_routines(),
-        information_access()}) {
-    const auto found = std::ranges::find(group, name, &CatalogTable::name);
-    if (found != group.end()) return &*found;
-  }
+const Catalog* find_catalog(std::string_view name) {
+  for (const Catalogs* const group : {&object_catalogs, &constraint_catalogs, &partition_catalogs, &type_catalogs,
+                                      &routine_catalogs, &order_catalogs, &role_catalogs, &access_catalogs, &system_views,
+                                      &activity_views, &lock_views, &statistics_views, &zone_views, &information_objects})
+    if (const auto found = std::ranges::find(*group, name, &Catalog::name); found != group->end()) return &*found;
   return nullptr;
 }
 
 int add(sqlite3* db, Environment* environment, const SystemRelation& relation) {
-  const auto rows = [environment, &relation, table = find_rows(relation.sql_name), db,
-                     kept = std::make_shared<KeptRows>()]() -> Result<std::shared_ptr<const sql::ListRows>> {
+  const Catalog* const table = find_catalog(relation.name);
+  const auto rows = [environment, &relation, table, db, kept = std::make_shared<KeptRows>()] {
     if (table == nullptr) return sql::list_of({});
     KeptRows now{.of = environment->schema(),
                  .roles = environment->access ? environment->access() : nullptr,
                  .user = environment->user,
                  .zone = environment->settings->get("TimeZone").value_or(""),
                  .rows = nullptr};
-    if (!table->changes && kept->made_from(now)) return kept->rows;
-    auto all = table->rows(*environment, *now.of, db);
-    for (CatalogRow& row : all) {
-      row.resize(relation.columns.size());  // columns at the end that say nothing here
-      row.emplace_back(relation.oid);
-    }
-    now.rows = sql::list_of(std::move(all));
+    if (!table->is_volatile && kept->made_from(now)) return kept->rows;
+    catalog::Rows all{relation, *environment, db};
+    table->write(all, *now.of);
+    now.rows = sql::list_of(all.take());
     *kept = std::move(now);
     return kept->rows;
   };
-  const CatalogTable* const table = find_rows(relation.sql_name);
   return sql::register_list_table(db, std::string{relation.sql_name}, relation.declaration + ", tableoid HIDDEN oid", rows, -1,
-                                  table != nullptr && !table->changes);
+                                  table != nullptr && !table->is_volatile);
 }
 
 Result<std::shared_ptr<const sql::ListRows>> keyword_rows() {
@@ -103,23 +92,16 @@ Result<std::shared_ptr<const sql::ListRows>> tree_rows(const sql::Schema& schema
 
 /// What PostgreSQL has as functions, or not at all: clients learn a type by pg_truths.
 int add_own(sqlite3* db, Environment* environment) {
-  const auto truths = []() -> Result<std::shared_ptr<const sql::ListRows>> {
-    return sql::list_of({{codec::Value{int64_t{0}}}, {codec::Value{int64_t{1}}}});
-  };
-  const auto none = []() -> Result<std::shared_ptr<const sql::ListRows>> { return sql::list_of({}); };
-  int rc = sql::register_list_table(db, "pg_truths", "truth bool", truths);
-  if (rc == SQLITE_OK)
-    rc = sql::register_list_table(db, "pg_get_keywords", "word text, catcode text, barelabel bool, catdesc text, baredesc text",
-                                  keyword_rows);
-  const auto ancestors = [environment] { return ancestor_rows(*environment->schema()); };
-  if (rc == SQLITE_OK) rc = sql::register_list_table(db, "pg_partition_ancestors", "relid oid, relation HIDDEN int8", ancestors);
-  const auto tree = [environment] { return tree_rows(*environment->schema()); };
-  if (rc == SQLITE_OK)
-    rc = sql::register_list_table(db, "pg_partition_tree",
-                                  "relid oid, parentrelid oid, isleaf bool, level int, relation HIDDEN int8", tree);
-  return rc != SQLITE_OK ? rc
-                         : sql::register_list_table(db, "pg_options_to_table",
-                                                    "option_name text, option_value text, options HIDDEN text", none);
+  return sql::register_list_table(db, "pg_truths", "truth bool", [] { return sql::list_of({{int64_t{0}}, {int64_t{1}}}); }) |
+         sql::register_list_table(db, "pg_get_keywords", "word text, catcode text, barelabel bool, catdesc text, baredesc text",
+                                  keyword_rows) |
+         sql::register_list_table(db, "pg_partition_ancestors", "relid oid, relation HIDDEN int8",
+                                  [environment] { return ancestor_rows(*environment->schema()); }) |
+         sql::register_list_table(db, "pg_partition_tree",
+                                  "relid oid, parentrelid oid, isleaf bool, level int, relation HIDDEN int8",
+                                  [environment] { return tree_rows(*environment->schema()); }) |
+         sql::register_list_table(db, "pg_options_to_table", "option_name text, option_value text, options HIDDEN text",
+                                  [] { return sql::list_of({}); });
 }
 
 }  // namespace

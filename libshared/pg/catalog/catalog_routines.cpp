@@ -1,26 +1,23 @@
-// Functions and triggers as PostgreSQL's catalogs show them.
-#include <fmt/format.h>
+// Functions and triggers as PostgreSQL's catalogs and information_schema show them.
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+#include <ranges>
 
-#include "pg/catalog/catalog.hpp"
-#include "pg/catalog/named_rows.hpp"
+#include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/query/signatures.hpp"
+#include "pg/query/type_rules.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/identifier.hpp"
-#include "pg/type/types.hpp"
-#include "sql/parse/lexer.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-using codec::Value;
 using namespace catalog;
 
 constexpr int64_t internal_language = 12;
@@ -29,23 +26,16 @@ constexpr int64_t plpgsql_language = 13'562;
 constexpr uint32_t trigger_type = 2279;
 constexpr int64_t first_built_in = 7000;  // PostgreSQL has no objects from there to 9000
 
-uint32_t type_number(const sql::Schema& schema, std::string_view name) {
+uint32_t type_number(const Schema& schema, std::string_view name) {
   if (name == "trigger" || name == "void") return name == "void" ? 2278 : trigger_type;
   if (name.empty() || name == "record") return oid::record;
   const uint32_t own = type_of_cast(name);
   return own != oid::unknown ? own : type_written(schema, name.starts_with("public.") ? name.substr(7) : name).oid;
 }
 
-std::string qualified(const sql::Schema& schema, std::string_view name) {
-  const Place place = pg::place_of(schema, name);
+std::string qualified(const Schema& schema, std::string_view name) {
+  const Place place = place_of(schema, name);
   return std::string{place.schema} + "." + shown_identifier(place.name);
-}
-
-/// {"search_path=app, public"}: by it pg_dump writes the SET clauses.
-Value settings_of(const Routine& routine) {
-  Array out;
-  for (const auto& [name, value] : routine.settings) out.emplace_back(fmt::format("{}={}", name, value));
-  return out.empty() ? Value{} : text(array_text(out));
 }
 
 /// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
@@ -55,152 +45,95 @@ int64_t trigger_bits(const TriggerCommand& trigger) {
   return bits;
 }
 
-std::string aggregate_result(const sql::Schema& schema, const Routine::Aggregate& aggregate) {
+std::string aggregate_result(const Schema& schema, const Routine::Aggregate& aggregate) {
   const auto finals = DropFunctionCommand::Name{aggregate.final, std::nullopt}.views_in(schema);
   if (!finals.empty()) return Routine::of(*schema.find_view(finals.front()))->returns;
   const auto built_in = queries::signatures_of(aggregate.final);
   return built_in.empty() ? aggregate.state : queries::words_of(built_in.front().returns.front().second);
 }
 
-/// Fills in a row of pg_proc for a line of the table of functions, with so many of its arguments.
-void describe_built_in(const queries::Signature& signature, size_t count, CatalogRow& row) {
+void add_function(Rows& out, const Schema& schema, int64_t oid, std::string_view name, const Routine& routine) {
+  std::vector<int64_t> types;
+  for (const Routine::Column& argument : routine.arguments) types.push_back(type_number(schema, argument.type));
+  Array all_types, modes, names, settings;
+  for (const Routine::Column& one : routine.declared) {
+    all_types.emplace_back(std::to_string(type_number(schema, one.type)));
+    modes.emplace_back(routine.modes.substr(modes.size(), 1));
+    names.emplace_back(one.name);
+  }
+  for (const auto& [setting, value] : routine.settings) settings.emplace_back(fmt::format("{}={}", setting, value));
+  const std::string& result = routine.table && routine.columns.size() == 1 ? routine.columns.front().type : routine.returns;
+  out.add({oid, name, catalog_namespace, owner, internal_language});
+  out.set("procost, prorows, prosupport, proparallel, prosrc", {100.0, routine.rows ? 1000.0 : 0.0, "-", "u", routine.body});
+  out.set("prokind, prosecdef", {routine.aggregate ? "a" : routine.procedure ? "p" : "f", routine.definer});
+  out.set("proisstrict, proretset, provolatile", {routine.strict, routine.rows, routine.volatility});
+  out.set("pronargs, proargtypes, prorettype", {types.size(), vector_text(types), type_number(schema, result)});
+  out.set("pronargdefaults", {std::ranges::count_if(routine.arguments, [](const auto& one) { return !one.fallback.empty(); })});
+  if (routine.variadic) out.set("provariadic", {type_of(static_cast<uint32_t>(types.back())).element});
+  if (routine.modes.find_first_not_of('i') != std::string::npos) out.set("proallargtypes, proargmodes", {all_types, modes});
+  if (!std::ranges::all_of(routine.declared, &std::string::empty, &Routine::Column::name)) out.set("proargnames", {names});
+  if (!settings.empty()) out.set("proconfig", {settings});  // by which pg_dump writes the SET clauses
+}
+
+/// Fills in the last row for a line of the table of functions, with so many of its arguments.
+void describe_built_in(Rows& out, const queries::Signature& signature, size_t count) {
   using queries::Role;
   namespace pseudo = queries::pseudo;
-  constexpr size_t variadic = 7, kind = 9, returns_rows = 13, arguments = 16, result = 18, argument_types = 19;
   const auto shown = [](uint32_t type) {
     return type == pseudo::value ? pseudo::element : type < pseudo::value ? pseudo::any : type;
   };
-  std::string types;
-  for (size_t i = 0; i < count; ++i) types += (i == 0 ? "" : " ") + std::to_string(shown(signature.takes[i]));
-  row[variadic] = number(signature.variadic ? shown(signature.takes.back()) : 0);
-  row[kind] = text(signature.role == Role::aggregate ? "a" : signature.role == Role::window ? "w" : "f");
-  row[returns_rows] = boolean(signature.role == Role::rows);
-  row[arguments] = number(static_cast<int64_t>(count));
-  row[result] = number(signature.returns.size() > 1 ? oid::record : shown(signature.returns.front().second));
-  row[argument_types] = text(types);
+  std::vector<int64_t> types;
+  for (size_t i = 0; i < count; ++i) types.push_back(shown(signature.takes[i]));
+  out.set("pronargs, proargtypes, proretset", {count, vector_text(types), signature.role == Role::rows});
+  out.set("prokind", {signature.role == Role::aggregate ? "a" : signature.role == Role::window ? "w" : "f"});
+  out.set("prorettype", {signature.returns.size() > 1 ? oid::record : shown(signature.returns.front().second)});
+  if (signature.variadic) out.set("provariadic", {shown(signature.takes.back())});
 }
 
-}  // namespace
-
-std::string trigger_action(const sql::Schema& schema, const TriggerCommand& trigger) {
-  std::string arguments;
-  for (const std::string& argument : trigger.arguments) arguments += (arguments.empty() ? "" : ", ") + sql::quote_text(argument);
-  std::string function = qualified(schema, trigger.function);
-  if (function.starts_with("public.")) function.erase(0, 7);  // which is looked in anyway
-  return "EXECUTE FUNCTION " + function + "(" + arguments + ")";
-}
-
-std::vector<CatalogRow> pg_proc(const Environment& environment, const sql::Schema& schema, sqlite3*) {
-  std::vector<CatalogRow> out;
-  const auto add = [&](int64_t oid, std::string_view name, int64_t space, int64_t language, const Routine& routine) {
-    std::string types;
-    for (const Routine::Column& argument : routine.arguments)
-      types += (types.empty() ? "" : " ") + std::to_string(type_number(schema, argument.type));
-    Array all_types, modes, names;
-    for (const Routine::Column& one : routine.declared) {
-      all_types.emplace_back(std::to_string(type_number(schema, one.type)));
-      modes.emplace_back(routine.modes.substr(modes.size(), 1));
-      names.emplace_back(one.name);
-    }
-    const bool only_in = routine.modes.find_first_not_of('i') == std::string::npos;
-    const bool unnamed = std::ranges::all_of(routine.declared, &std::string::empty, &Routine::Column::name);
-    out.push_back({number(oid),
-                   text(name),
-                   number(space),
-                   number(owner),
-                   number(language),
-                   Value{100.0},
-                   Value{routine.rows ? 1000.0 : 0.0},
-                   number(routine.variadic ? type_of(type_number(schema, routine.arguments.back().type)).element : 0),
-                   text("-"),
-                   text(routine.aggregate   ? "a"
-                        : routine.procedure ? "p"
-                                            : "f"),
-                   boolean(routine.definer),
-                   boolean(false),
-                   boolean(routine.strict),
-                   boolean(routine.rows),
-                   text({&routine.volatility, 1}),
-                   text("u"),
-                   number(static_cast<int64_t>(routine.arguments.size())),
-                   number(std::ranges::count_if(routine.arguments, [](const auto& one) { return !one.fallback.empty(); })),
-                   number(type_number(
-                       schema, routine.table && routine.columns.size() == 1 ? routine.columns.front().type : routine.returns)),
-                   text(types),
-                   only_in ? Value{} : text(array_text(all_types)),
-                   only_in ? Value{} : text(array_text(modes)),
-                   unnamed ? Value{} : text(array_text(names)),
-                   Value{},
-                   Value{},
-                   text(routine.body),
-                   Value{},
-                   Value{},
-                   settings_of(routine),
-                   Value{}});
-  };
+void pg_proc(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views) {
-    constexpr size_t proowner = 3;
     auto routine = Routine::of(view);
     if (!routine) continue;
     if (routine->aggregate) routine->body = "aggregate_dummy", routine->returns = aggregate_result(schema, *routine->aggregate);
-    add(oid_of(id), pg::place_of(schema, routine->name).name, namespace_oid(schema, routine->name),
-        routine->aggregate           ? internal_language
-        : routine->language == "sql" ? sql_language
-                                     : plpgsql_language,
-        *routine);
-    out.back()[proowner] = number(owner_oid(schema, id));
-    out.back().back() = shown_function_access(environment, schema, id);
+    add_function(out, schema, oid_of(id), place_of(schema, routine->name).name, *routine);
+    out.set("pronamespace, proowner, proacl",
+            {namespace_oid(schema, routine->name), owner_oid(schema, id), shown_function_access(out.environment, schema, id)});
+    if (!routine->aggregate) out.set("prolang", {routine->language == "sql" ? sql_language : plpgsql_language});
   }
-  const auto built_in = [](std::string_view body, const char* returns) {
+  const auto add_built_in = [&](int64_t oid, std::string_view name) {
     Routine routine{};
-    routine.body = body, routine.returns = returns;
-    return routine;
+    routine.body = name, routine.returns = "text";
+    add_function(out, schema, oid, name, routine);
   };
   // Drivers tell arrays by the function that reads them.
-  for (const std::string& name : type_functions())
-    add(type_function_number(name), name, catalog_namespace, internal_language, built_in(name, "text"));
+  for (const std::string& name : type_functions()) add_built_in(type_function_number(name), name);
   int64_t oid = first_built_in;
   for (const queries::Signature& signature : queries::signatures()) {
     if (queries::is_operator(signature.name)) continue;
-    for (size_t count = signature.variadic ? signature.takes.size() : signature.required; count <= signature.takes.size();
-         ++count) {
-      add(oid++, signature.name, catalog_namespace, internal_language, built_in(signature.name, ""));
-      describe_built_in(signature, count, out.back());
-    }
+    const size_t most = signature.takes.size();
+    for (size_t count = signature.variadic ? most : signature.required; count <= most; ++count)
+      add_built_in(oid++, signature.name), describe_built_in(out, signature, count);
   }
-  return out;
 }
 
-std::vector<CatalogRow> pg_aggregate(const Environment&, const sql::Schema& schema, sqlite3*) {
-  NamedRows out{"pg_aggregate"};
+void pg_aggregate(Rows& out, const Schema& schema) {
   const auto function = [&](const std::string& name) {
     const bool is_users = !DropFunctionCommand::Name{name, std::nullopt}.views_in(schema).empty();
-    return text(name.empty() ? "-" : is_users ? qualified(schema, name) : name);
+    return name.empty() ? "-" : is_users ? qualified(schema, name) : name;
   };
   for (const auto& [id, view] : schema.views) {
     const auto routine = Routine::of(view);
     if (!routine || !routine->aggregate) continue;
     const auto& [step, state, initial, final, final_extra] = *routine->aggregate;
-    out.add({{"aggfnoid", number(oid_of(id))},
-             {"aggkind", text("n")},
-             {"aggtransfn", function(step)},
-             {"aggfinalfn", function(final)},
-             {"aggfinalextra", boolean(final_extra)},
-             {"aggtranstype", number(type_number(schema, state))},
-             {"agginitval", initial ? text(*initial) : null()}});
-    for (const char* const none :
-         {"aggcombinefn", "aggserialfn", "aggdeserialfn", "aggmtransfn", "aggminvtransfn", "aggmfinalfn"})
-      out.set(none, text("-"));
-    for (const char* const zero :
-         {"aggnumdirectargs", "aggmfinalextra", "aggsortop", "aggtransspace", "aggmtranstype", "aggmtransspace"})
-      out.set(zero, number(0));
-    for (const char* const mode : {"aggfinalmodify", "aggmfinalmodify"}) out.set(mode, text("r"));
+    out.add("aggfnoid, aggkind, aggtransfn, aggfinalfn", {oid_of(id), "n", function(step), function(final)});
+    out.set("aggfinalextra, aggtranstype, agginitval", {final_extra, type_number(schema, state), initial});
+    out.set("aggcombinefn, aggserialfn, aggdeserialfn, aggmtransfn, aggminvtransfn, aggmfinalfn", {"-", "-", "-", "-", "-", "-"});
+    out.set("aggfinalmodify, aggmfinalmodify", {"r", "r"});
   }
-  return out.take();
 }
 
 /// Those between types that are here, as PostgreSQL 15 has them: i(mplicit), a(ssignment), e(xplicit); by f(unction), i(n and out), b(inary).
-std::vector<CatalogRow> pg_cast(const Environment&, const sql::Schema&, sqlite3*) {
+void pg_cast(Rows& out, const Schema&) {
   struct Casts {
     int64_t source;
     std::string_view targets;
@@ -228,48 +161,158 @@ std::vector<CatalogRow> pg_cast(const Environment&, const sql::Schema&, sqlite3*
       Casts{1700, "20af 21af 23af 700if 701if 1700if"},
       Casts{3802, "16ef 20ef 21ef 23ef 114ai 700ef 701ef 1700ef"},
   };
-  constexpr int64_t first = 10'000;
-  std::vector<CatalogRow> out;
+  int64_t oid = 10'000;
   for (const auto& [source, targets] : casts) {
-    for (size_t at = 0; at < targets.size();) {
-      const size_t end = std::min(targets.find(' ', at), targets.size());
-      int64_t target = 0;
-      (void)std::from_chars(targets.data() + at, targets.data() + end, target);
-      out.push_back({number(first + static_cast<int64_t>(out.size())), number(source), number(target), number(0),
-                     text(targets.substr(end - 2, 1)), text(targets.substr(end - 1, 1))});
-      at = end + 1;
+    for (const auto word : std::views::split(targets, ' ')) {
+      const std::string cast{word.begin(), word.end()};
+      out.add({oid++, source, std::stoi(cast), 0, cast[cast.size() - 2], cast.back()});
     }
   }
-  return out;
 }
 
-std::vector<CatalogRow> pg_language(const Environment&, const sql::Schema&, sqlite3*) {
-  const auto row = [](int64_t oid, std::string_view name, bool procedural) {
-    return CatalogRow{number(oid), text(name), number(owner), boolean(procedural), boolean(true), number(0),
-                      number(0),   number(0),  Value{}};
-  };
-  return {row(sql_language, "sql", false), row(plpgsql_language, "plpgsql", true)};
+void pg_language(Rows& out, const Schema&) {
+  out.add({sql_language, "sql", owner, false, true});
+  out.add({plpgsql_language, "plpgsql", owner, true, true});
 }
 
-std::optional<Routine> find_routine(const sql::Schema& schema, int64_t oid) {
-  for (const auto& [id, view] : schema.views)
-    if (oid_of(id) == oid) return Routine::of(view);
-  return std::nullopt;
+/// The columns by which information_schema tells functions of one name apart.
+void add_specific(Rows& out, const Schema& schema, const Routine& routine, uint64_t id) {
+  const Place place = place_of(schema, routine.name);
+  out.add({Place{place.schema, fmt::format("{}_{}", place.name, oid_of(id))}});
 }
 
-std::string trigger_condition(const sql::Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
+/// Of the last row. `udt`: the columns for the type's name.
+void describe_written_type(Rows& out, const Schema& schema, const std::string& name, std::string_view udt) {
+  const bool array = name.ends_with("[]"), is_pseudo = name == "trigger" || name == "void";
+  const std::string one = array ? name.substr(0, name.find('[')) : name;
+  const auto made = made_type(schema, one);
+  const uint32_t element = made ? made->type : type_of_cast(sql::to_lower(one));
+  const uint32_t type = array ? array_type_of(element).oid : element == oid::unknown ? uint32_t{oid::text} : element;
+  const UserType named = is_pseudo ? UserType{"pg_catalog", name} : user_type_of(schema, type);
+  out.set("data_type", {is_pseudo ? name : data_type_of(type)});
+  out.set(udt, {named.place()});
+}
+
+void information_routines(Rows& out, const Schema& schema) {
+  for (const auto& [id, view] : schema.views) {
+    const auto routine = Routine::of(view);
+    if (!routine) continue;
+    const bool sql = routine->language == "sql";
+    add_specific(out, schema, *routine, id);
+    out.set("routine_*, routine_type, routine_definition", {place_of(schema, routine->name), "FUNCTION", routine->body});
+    out.set("routine_body, external_language", {sql ? "SQL" : "EXTERNAL", sql ? "SQL" : "PLPGSQL"});
+    out.set("dtd_identifier, parameter_style, sql_data_access, security_type", {"0", "GENERAL", "MODIFIES", "INVOKER"});
+    out.set("is_deterministic, is_null_call, as_locator, is_udt_dependent", {false, false, false, false});
+    out.set("schema_level_routine, max_dynamic_result_sets", {true, 0});
+    if (routine->columns.empty()) describe_written_type(out, schema, routine->returns, "type_udt_*");
+    else out.set("data_type, type_udt_*", {"record", Place{"pg_catalog", "record"}});
+  }
+}
+
+void information_parameters(Rows& out, const Schema& schema) {
+  for (const auto& [id, view] : schema.views) {
+    const auto routine = Routine::of(view);
+    if (!routine) continue;
+    int64_t position = 0;
+    const auto add = [&, key = id](const Routine::Column& one, std::string_view mode) {
+      add_specific(out, schema, *routine, key);
+      out.set("ordinal_position, parameter_mode, parameter_name", {++position, mode, or_null(one.name)});
+      out.set("is_result, as_locator, dtd_identifier", {false, false, std::to_string(position)});
+      describe_written_type(out, schema, one.type, "udt_*");
+    };
+    for (const Routine::Column& one : routine->arguments) add(one, "IN");
+    for (const Routine::Column& one : routine->columns) add(one, "OUT");
+  }
+}
+
+/// What stands behind WHEN; empty: nothing.
+std::string trigger_condition(const Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
                               Parentheses parentheses) {
   const sql::Table* const table = said.condition.empty() ? nullptr : schema.find_table(trigger.table);
   return table == nullptr ? said.condition : shown_expression(said.condition, *table, parentheses);
 }
 
-std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses parentheses) {
+/// EXECUTE FUNCTION public.f('x')
+std::string trigger_action(const Schema& schema, const TriggerCommand& trigger) {
+  std::string arguments;
+  for (const std::string& argument : trigger.arguments) arguments += (arguments.empty() ? "" : ", ") + sql::quote_text(argument);
+  std::string function = qualified(schema, trigger.function);
+  if (function.starts_with("public.")) function.erase(0, 7);  // which is looked in anyway
+  return "EXECUTE FUNCTION " + function + "(" + arguments + ")";
+}
+
+struct KnownTrigger {
+  const sql::Trigger* stored;
+  TriggerCommand said;
+};
+/// Each once, whatever triggers SQL here has for its events.
+std::vector<KnownTrigger> known_triggers(const Schema& schema) {
+  std::vector<KnownTrigger> out;
+  for (const auto& [id, trigger] : schema.triggers) {
+    const auto said = trigger_command(trigger);
+    const auto same = [&](const KnownTrigger& one) { return one.said.name == said->name && one.stored->table == trigger.table; };
+    if (said && std::ranges::none_of(out, same)) out.push_back({&trigger, *said});
+  }
+  return out;
+}
+
+void pg_trigger(Rows& out, const Schema& schema) {
+  for (const auto& [stored, said] : known_triggers(schema)) {
+    const sql::Table* const table = schema.find_table(stored->table);
+    const auto function = Routine::find(schema, said.function);
+    const sql::View* const view = function ? schema.find_view(function->stored_name()) : nullptr;
+    out.add("oid, tgrelid, tgname, tgfoid",
+            {oid_of(stored->id), table == nullptr ? 0 : oid_of(table->id), said.name, view == nullptr ? 0 : oid_of(view->id)});
+    out.set("tgtype, tgenabled, tgnargs, tgattr, tgargs", {trigger_bits(said), "O", said.arguments.size(), "", ""});
+  }
+}
+
+/// Among those of its kind on the table, which run in the order of their names.
+int64_t order_of(const std::vector<KnownTrigger>& all, const KnownTrigger& trigger, std::string_view event) {
+  return 1 + std::ranges::count_if(all, [&](const KnownTrigger& other) {
+           return other.stored->table == trigger.stored->table && other.said.timing == trigger.said.timing &&
+                  other.said.name < trigger.said.name &&
+                  std::ranges::any_of(other.said.events, [&](const std::string& its) { return its.starts_with(event); });
+         });
+}
+
+void information_triggers(Rows& out, const Schema& schema) {
+  const auto all = known_triggers(schema);
+  for (const KnownTrigger& one : all) {
+    const Place table = place_of(schema, one.stored->table);
+    const std::string condition = trigger_condition(schema, *one.stored, one.said, Parentheses::all);
+    for (const std::string& event : one.said.events) {
+      const std::string word = event.substr(0, event.find(' '));  // UPDATE OF a
+      out.add({Place{table.schema, one.said.name}, word, table, order_of(all, one, word), or_null(condition),
+               trigger_action(schema, one.said), one.said.each_row ? "ROW" : "STATEMENT", one.said.timing});
+    }
+  }
+}
+
+void triggered_update_columns(Rows& out, const Schema& schema) {
+  for (const auto& [stored, said] : known_triggers(schema)) {
+    const Place table = place_of(schema, stored->table);
+    for (const std::string& event : said.events) {
+      const sql::ParsedStatement s = sql::parse_statement(event);  // UPDATE OF a, b
+      for (size_t i = 2; i < s.tokens.size(); i += 2) out.add({Place{table.schema, said.name}, table, s.name(i)});
+    }
+  }
+}
+
+}  // namespace
+
+std::optional<Routine> find_routine(const Schema& schema, int64_t oid) {
+  for (const auto& [id, view] : schema.views)
+    if (oid_of(id) == oid) return Routine::of(view);
+  return std::nullopt;
+}
+
+std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses parentheses) {
   const auto found = std::ranges::find_if(schema.triggers, [&](const auto& entry) { return oid_of(entry.first) == oid; });
   const auto said = found == schema.triggers.end() ? std::nullopt : trigger_command(found->second);
   if (!said) return {};
-  std::string events;
-  for (const std::string& event : said->events) events += (events.empty() ? "" : " OR ") + event;
-  const bool bare = parentheses != Parentheses::all && pg::place_of(schema, found->second.table).schema == "public";
+  const std::string events = fmt::format("{}", fmt::join(said->events, " OR "));
+  const bool bare = parentheses != Parentheses::all && place_of(schema, found->second.table).schema == "public";
   return "CREATE TRIGGER " + shown_identifier(said->name) + " " + said->timing + " " + events + " ON " +
          (bare ? shown_identifier(found->second.table) : qualified(schema, found->second.table)) +
          (said->each_row ? " FOR EACH ROW " : " FOR EACH STATEMENT ") +
@@ -277,24 +320,16 @@ std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses 
          trigger_action(schema, *said);
 }
 
-/// One for all of its events.
-std::vector<CatalogRow> pg_trigger(const Environment&, const sql::Schema& schema, sqlite3*) {
-  std::vector<CatalogRow> out;
-  std::vector<std::string> seen;
-  for (const auto& [id, trigger] : schema.triggers) {
-    const auto said = trigger_command(trigger);
-    const std::string key = said ? trigger.table + "." + said->name : std::string{};
-    if (!said || std::ranges::find(seen, key) != seen.end()) continue;
-    seen.push_back(key);
-    const sql::Table* const table = schema.find_table(trigger.table);
-    const auto function = Routine::find(schema, said->function);
-    const sql::View* const view = function ? schema.find_view(function->stored_name()) : nullptr;
-    out.push_back({number(oid_of(id)), number(table == nullptr ? 0 : oid_of(table->id)), number(0), text(said->name),
-                   number(view == nullptr ? 0 : oid_of(view->id)), number(trigger_bits(*said)), text("O"), boolean(false),
-                   number(0), number(0), number(0), boolean(false), boolean(false),
-                   number(static_cast<int64_t>(said->arguments.size())), text(""), text(""), Value{}, Value{}, Value{}});
-  }
-  return out;
-}
+const Catalogs routine_catalogs{
+    {"pg_proc", pg_proc},
+    {"pg_aggregate", pg_aggregate},
+    {"pg_cast", pg_cast},
+    {"pg_language", pg_language},
+    {"pg_trigger", pg_trigger},
+    {"routines", information_routines},
+    {"parameters", information_parameters},
+    {"triggers", information_triggers},
+    {"triggered_update_columns", triggered_update_columns},
+};
 
 }  // namespace ddb::pg

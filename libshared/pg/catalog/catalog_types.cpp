@@ -1,16 +1,13 @@
 // Types as PostgreSQL's catalogs show them.
 #include <algorithm>
-#include <array>
 #include <set>
 
-#include "pg/catalog/catalog.hpp"
 #include "pg/catalog/domains.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range_type.hpp"
-#include "pg/type/types.hpp"
 #include "sql/tsearch/config.hpp"
 
 namespace ddb::pg {
@@ -18,148 +15,35 @@ namespace ddb::pg {
 namespace {
 
 using namespace catalog;
-using sql::Schema;
-using Rows = std::vector<CatalogRow>;
 
-/// Of the function that reads a type's text: the one that reads its bytes, or writes them.
-std::string binary_function(std::string_view reader, std::string_view does) {
-  if (reader == "aclitemin") return "-";
-  return std::string{reader.substr(0, reader.size() - 2)} + std::string{does};  // int4in, date_in
-}
-
-/// What pg_type says of a type, in its order.
+/// What pg_type says of a type.
 struct TypeRow {
-  int64_t oid;
-  std::string_view name;
-  int64_t space = catalog_namespace;
-  int64_t size = -1;
-  std::string_view kind = "b";
+  uint32_t oid;
+  std::string name;
+  std::string stem;  // of its functions' names: int4 for int4in and int4send
+  char kind = 'b';
   char category = 'U';
+  int64_t size = -1;
   int64_t element = 0;
   int64_t array = 0;
-  std::string_view reader;  // the function that makes one of a text
-  std::string_view writer;
+  int64_t space = catalog_namespace;
   int64_t relation = 0;  // that has its attributes
-};
-CatalogRow type_row(const TypeRow& t) {
-  const bool by_value = is_by_value(t.size);
-  return {number(t.oid),
-          text(t.name),
-          number(t.space),
-          number(owner),
-          number(t.size),
-          boolean(by_value),
-          text(t.kind),
-          text(std::string{t.category}),
-          boolean(false),
-          boolean(true),
-          text(t.oid == oid::box || t.oid == oid::box_array ? ";" : ","),
-          number(t.relation),
-          text(t.element == 0 ? "-"
-               : t.size < 0   ? "array_subscript_handler"
-                              : "raw_array_subscript_handler"),
-          number(t.element),
-          number(t.array),
-          text(t.reader),
-          text(t.writer),
-          text(binary_function(t.reader, "recv")),
-          text(binary_function(t.reader, "send")),
-          text("-"),
-          text("-"),
-          text("-"),
-          text(t.size == 8   ? "d"
-               : t.size == 2 ? "s"
-               : t.size == 1 ? "c"
-                             : "i"),
-          text(storage_of(static_cast<uint32_t>(t.oid))),
-          boolean(false),
-          number(0),
-          number(-1),
-          number(0),
-          number(collation_number_of({static_cast<uint32_t>(t.oid)})),
-          null(),
-          null(),
-          null()};
-}
 
-/// What pg_type says of a kind of types that CREATE TYPE makes.
-struct MadeKind {
-  std::string_view kind;
-  char category;
-  int64_t size;
-  std::string_view reader, writer;
-};
-
-MadeKind made_kind(uint32_t type) {
-  if (is_composite(type)) return {"c", 'C', -1, "record_in", "record_out"};
-  if (is_made_range(type)) return {"r", 'R', -1, "range_in", "range_out"};
-  return {"e", 'E', 4, "enum_in", "enum_out"};
-}
-
-/// Those of CREATE TYPE, those of tables' rows, and the arrays of both.
-void add_made_types(const Schema& schema, Rows& out) {
-  const auto add = [&](uint64_t id, const std::string& name, uint32_t type) {
-    const MadeKind its = made_kind(type);
-    const Place place = pg::place_of(schema, name);
-    const int64_t space = namespace_oid(schema, name);
-    const std::string array = "_" + std::string{place.name};
-    const int64_t array_oid = array_type_of(type).oid;
-    out.push_back(type_row({.oid = type,
-                            .name = place.name,
-                            .space = space,
-                            .size = its.size,
-                            .kind = its.kind,
-                            .category = its.category,
-                            .array = array_oid,
-                            .reader = its.reader,
-                            .writer = its.writer,
-                            .relation = is_composite(type) ? oid_of(id) : 0}));
-    out.push_back(type_row({.oid = array_oid,
-                            .name = array,
-                            .space = space,
-                            .category = 'A',
-                            .element = type,
-                            .reader = "array_in",
-                            .writer = "array_out"}));
-  };
-  for (const auto& [id, view] : schema.views)
-    if (const auto made = schema.tables.contains(id) ? std::nullopt : made_type(schema, view.name))
-      add(id, view.name, made->type);
-  for (const auto& [id, table] : schema.tables)
-    if (!sql::Sequence::of(table)) add(id, table.name, type_of_composite(table.name));
-}
-
-/// A domain's row is that of the type below it, which `out` has, but for these columns.
-void add_domains(const Schema& schema, Rows& out) {
-  constexpr size_t typname = 1, typnamespace = 2, typtype = 6, typrelid = 11, typelem = 13, typarray = 14, typnotnull = 24,
-                   typbasetype = 25, typtypmod = 26, typdefaultbin = 29, typdefault = 30;
-  for (const DomainView& domain : domains_in(schema)) {
-    const auto below = std::ranges::find(out, number(domain.type.oid), [](const CatalogRow& row) { return row.front(); });
-    if (below == out.end()) continue;
-    CatalogRow row = *below;
-    row.front() = number(domain.oid), row[typtype] = text("d");
-    row[typname] = own_name(schema, domain.name), row[typnamespace] = number(namespace_oid(schema, domain.name));
-    row[typrelid] = row[typelem] = row[typarray] = number(0);
-    row[typnotnull] = boolean(domain.not_null), row[typbasetype] = number(domain.base);
-    row[typtypmod] = number(domain.base == domain.type.oid ? domain.type.modifier : -1);
-    if (!domain.default_sql.empty()) row[typdefaultbin] = row[typdefault] = text(domain.default_sql);
-    out.push_back(std::move(row));
+  /// `does`: in, out, recv or send.
+  std::string function(std::string_view does) const {
+    return stem == "aclitem" && does.size() > 3 ? "-" : stem + std::string{does};
   }
-}
+};
 
-/// Of each range that is known, PostgreSQL's own and those of CREATE TYPE.
-Rows pg_range(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
-  const auto add = [&](uint32_t type) {
-    const uint32_t element = element_of_range(type);
-    out.push_back({number(type), number(element), null(), number(collation_number_of({element})),
-                   number(operator_class_of(element)), text("-"), text("-")});
-  };
-  for (const Type& type : types())
-    if (is_range(type.oid)) add(type.oid);
-  for (const auto& [id, view] : schema.views)
-    if (const auto made = RangeType::of(view)) add(made->type());
-  return out;
+void add_type(Rows& out, const TypeRow& t) {
+  const char align = t.size == 8 ? 'd' : t.size == 2 ? 's' : t.size == 1 ? 'c' : 'i';
+  out.add({t.oid, t.name, t.space, owner, t.size, is_by_value(t.size), t.kind, t.category});
+  out.set("typisdefined, typdelim, typrelid", {true, t.oid == oid::box || t.oid == oid::box_array ? ";" : ",", t.relation});
+  out.set("typsubscript", {t.element == 0 ? "-" : t.size < 0 ? "array_subscript_handler" : "raw_array_subscript_handler"});
+  out.set("typinput, typoutput, typreceive, typsend",
+          {t.function("in"), t.function("out"), t.function("recv"), t.function("send")});
+  out.set("typelem, typarray, typmodin, typmodout, typanalyze", {t.element, t.array, "-", "-", "-"});
+  out.set("typalign, typstorage, typtypmod, typcollation", {align, storage_of(t.oid), -1, collation_number_of({t.oid})});
 }
 
 /// date_in, but textin: what a type's functions are called tells its age.
@@ -167,6 +51,82 @@ bool is_underscored(uint32_t type) {
   return is_time(type) || is_renamed(type) || type == oid::json || type == oid::jsonb || type == oid::numeric ||
          type == oid::uuid || type == oid::inet || type == oid::cidr || type == oid::macaddr || type == oid::xml ||
          type == oid::record;
+}
+
+std::vector<TypeRow> built_in_types() {
+  std::vector<TypeRow> out;
+  for (const Type& type : types()) {
+    TypeRow& row =
+        out.emplace_back(type.oid, std::string{type.name}, std::string{type.name} + (is_underscored(type.oid) ? "_" : ""));
+    if (is_range(type.oid)) row.stem = "range_", row.kind = 'r';
+    if (type.oid == oid::record) row.kind = 'p';
+    if (type.element != oid::unknown && type.oid != oid::int2vector && type.oid != oid::oidvector) row.stem = "array_";
+    row.category = type.category, row.size = type.size, row.element = type.oid == oid::name ? oid::character : type.element;
+    if (const Type& array = array_type_of(type.oid); array.element == type.oid) row.array = array.oid;
+  }
+  return out;
+}
+
+/// Those of CREATE TYPE, those of tables' rows, and the arrays of both.
+std::vector<TypeRow> made_types(const Schema& schema) {
+  std::vector<TypeRow> out;
+  const auto add = [&](uint64_t id, const std::string& stored, uint32_t type) {
+    const std::string name{place_of(schema, stored).name};
+    TypeRow row = is_composite(type)    ? TypeRow{type, name, "record_", 'c', 'C'}
+                  : is_made_range(type) ? TypeRow{type, name, "range_", 'r', 'R'}
+                                        : TypeRow{type, name, "enum_", 'e', 'E', 4};
+    row.array = array_type_of(type).oid, row.space = namespace_oid(schema, stored),
+    row.relation = is_composite(type) ? oid_of(id) : 0;
+    out.push_back(row);
+    out.push_back({array_type_of(type).oid, "_" + name, "array_", 'b', 'A', -1, type, 0, row.space});
+  };
+  for (const auto& [id, view] : schema.views)
+    if (const auto made = schema.tables.contains(id) ? std::nullopt : made_type(schema, view.name))
+      add(id, view.name, made->type);
+  for (const auto& [id, table] : schema.tables)
+    if (!sql::Sequence::of(table)) add(id, table.name, type_of_composite(table.name));
+  return out;
+}
+
+void pg_type(Rows& out, const Schema& schema) {
+  std::vector<TypeRow> all = made_types(schema);
+  std::ranges::move(built_in_types(), std::back_inserter(all));
+  for (const TypeRow& one : all) add_type(out, one);
+  for (const DomainView& domain : domains_in(schema)) {
+    const auto below = std::ranges::find(all, domain.type.oid, &TypeRow::oid);
+    if (below == all.end()) continue;
+    add_type(out, *below);  // but for these columns
+    out.set("oid, typname, typnamespace", {domain.oid, place_of(schema, domain.name).name, namespace_oid(schema, domain.name)});
+    out.set("typtype, typrelid, typelem, typarray, typnotnull", {"d", 0, 0, 0, domain.not_null});
+    out.set("typbasetype, typtypmod", {domain.base, domain.base == domain.type.oid ? domain.type.modifier : -1});
+    out.set("typdefaultbin, typdefault", {or_null(domain.default_sql), or_null(domain.default_sql)});
+  }
+}
+
+/// Of each range that is known, PostgreSQL's own and those of CREATE TYPE.
+void pg_range(Rows& out, const Schema& schema) {
+  const auto add = [&](uint32_t type) {
+    const uint32_t element = element_of_range(type);
+    out.add({type, element, null, collation_number_of({element}), operator_class_of(element), "-", "-"});
+  };
+  for (const Type& type : types())
+    if (is_range(type.oid)) add(type.oid);
+  for (const auto& [id, view] : schema.views)
+    if (const auto made = RangeType::of(view)) add(made->type());
+}
+
+void pg_enum(Rows& out, const Schema& schema) {
+  for (const auto& [id, view] : schema.views) {
+    const auto type = Enumeration::of(view);
+    for (size_t i = 0; type && i < type->labels.size(); ++i)
+      out.add({oid_of(id) * 1000 + static_cast<int64_t>(i), type->type(), i + 1, type->labels[i]});
+  }
+}
+
+void pg_ts_config(Rows& out, const Schema&) {
+  constexpr int64_t default_parser = 3722;
+  for (const sql::tsearch::Config& config : sql::tsearch::configs)
+    out.add({config.oid, config.name, catalog_namespace, owner, default_parser});
 }
 
 }  // namespace
@@ -179,88 +139,28 @@ std::string_view storage_of(uint32_t type) {
   return type_of(type).size > 0 || type == oid::int2vector || type == oid::oidvector || type == oid::tsquery ? "p" : "x";
 }
 
-namespace {
-
-Rows pg_enum(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
-  for (const auto& [id, view] : schema.views) {
-    const auto type = Enumeration::of(view);
-    for (size_t i = 0; type && i < type->labels.size(); ++i)
-      out.push_back({number(oid_of(id) * 1000 + static_cast<int64_t>(i)), number(type->type()),
-                     number(static_cast<int64_t>(i) + 1), text(type->labels[i])});
-  }
-  return out;
-}
-
-Rows pg_ts_config(const Environment&, const Schema&, sqlite3*) {
-  constexpr int64_t default_parser = 3722;
-  Rows out;
-  for (const sql::tsearch::Config& config : sql::tsearch::configs)
-    out.push_back({number(config.oid), text(config.name), number(catalog_namespace), number(owner), number(default_parser)});
-  return out;
-}
-
-Rows pg_type(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
-  add_made_types(schema, out);
-  for (const Type& type : types()) {
-    const bool vector = type.oid == oid::int2vector || type.oid == oid::oidvector;
-    const std::string name{type.name};
-    const bool array = type.element != oid::unknown && !vector;
-    const Type& own_array = array_type_of(type.oid);
-    out.push_back(type_row({.oid = type.oid,
-                            .name = type.name,
-                            .size = type.size,
-                            .kind = type.oid == oid::record ? "p"
-                                    : is_range(type.oid)    ? "r"
-                                                            : "b",
-                            .category = type.category,
-                            .element = type.oid == oid::name ? uint32_t{oid::character} : type.element,
-                            .array = own_array.element == type.oid ? own_array.oid : 0,
-                            .reader = array                ? "array_in"
-                                      : is_range(type.oid) ? "range_in"
-                                                           : name + (is_underscored(type.oid) ? "_in" : "in"),
-                            .writer = array                ? "array_out"
-                                      : is_range(type.oid) ? "range_out"
-                                                           : name + (is_underscored(type.oid) ? "_out" : "out")}));
-  }
-  add_domains(schema, out);
-  return out;
-}
-
-}  // namespace
-
-std::vector<CatalogRow> type_dependencies(const Schema& schema) {
-  constexpr int64_t oid_of_class = 1259, oid_of_type = 1247;
-  Rows out;
-  for (const DomainView& domain : domains_in(schema))
-    out.push_back(
-        {number(oid_of_type), number(domain.oid), number(0), number(oid_of_type), number(domain.base), number(0), text("n")});
+void add_type_dependencies(Rows& out, const Schema& schema) {
+  constexpr int64_t of_class = 1259, of_type = 1247;  // the oids of pg_class and pg_type
+  for (const DomainView& domain : domains_in(schema)) out.add({of_type, domain.oid, 0, of_type, domain.base, 0, "n"});
   for (const auto& [id, view] : schema.views) {
     const auto type = Composite::of(view);
     if (!type) continue;
-    out.push_back(
-        {number(oid_of_class), number(oid_of(id)), number(0), number(oid_of_type), number(type->type()), number(0), text("i")});
+    out.add({of_class, oid_of(id), 0, of_type, type->type(), 0, "i"});
     for (size_t i = 0; i < type->attributes.size(); ++i) {
       const uint32_t held = type_written(schema, type->attributes[i].type).oid;
       const uint32_t one = type_of(held).element == oid::unknown ? held : type_of(held).element;
-      if (made_type(schema, one))
-        out.push_back({number(oid_of_class), number(oid_of(id)), number(static_cast<int64_t>(i) + 1), number(oid_of_type),
-                       number(one), number(0), text("n")});
+      if (made_type(schema, one)) out.add({of_class, oid_of(id), i + 1, of_type, one, 0, "n"});
     }
   }
-  return out;
 }
 
 const std::vector<std::string>& type_functions() {
   static const std::vector<std::string> all = [] {
-    constexpr size_t reader = 15, functions = 4;  // columns of pg_type
+    std::vector<TypeRow> types = built_in_types();  // which have those of ranges and composites
+    types.push_back({0, "", "enum_"});
     std::set<std::string> out;
-    Rows types = pg_type({}, {}, nullptr);
-    for (const uint32_t made : {type_of_enumeration(""), type_of_made_range("", oid::text), type_of_composite("")})
-      types.push_back(type_row({.oid = made, .name = {}, .reader = made_kind(made).reader, .writer = made_kind(made).writer}));
-    for (const CatalogRow& type : types)
-      for (size_t i = reader; i < reader + functions; ++i) out.insert(std::get<std::string>(type[i]));
+    for (const TypeRow& type : types)
+      for (const char* const does : {"in", "out", "recv", "send"}) out.insert(type.function(does));
     out.erase("-");
     return std::vector<std::string>{out.begin(), out.end()};
   }();
@@ -273,14 +173,11 @@ int64_t type_function_number(std::string_view name) {
   return found == type_functions().end() || *found != name ? 0 : first + (found - type_functions().begin());
 }
 
-std::span<const CatalogTable> type_catalogs() {
-  static constexpr std::array tables{
-      CatalogTable{"pg_type", pg_type},
-      CatalogTable{"pg_enum", pg_enum},
-      CatalogTable{"pg_range", pg_range},
-      CatalogTable{"pg_ts_config", pg_ts_config},
-  };
-  return tables;
-}
+const Catalogs type_catalogs{
+    {"pg_type", pg_type},
+    {"pg_enum", pg_enum},
+    {"pg_range", pg_range},
+    {"pg_ts_config", pg_ts_config},
+};
 
 }  // namespace ddb::pg

@@ -1,18 +1,15 @@
 #include "pg/catalog/information_types.hpp"
 
 #include <algorithm>
-#include <utility>
 
-#include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/letters.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-using namespace catalog;
 
 constexpr int64_t modifier_header = 4;  // of a modifier
 constexpr int64_t bytes_of_character = 4;
@@ -65,31 +62,17 @@ TypeSizes sizes_of(const DeclaredType& type) {
   return out;
 }
 
-void describe_type(NamedRows& rows, const Environment& environment, const sql::Schema& schema, const DeclaredType& type) {
-  rows.set("data_type", text(data_type_of(type.oid)));
+void describe_type(catalog::Rows& rows, const sql::Schema& schema, const DeclaredType& type) {
   const TypeSizes sizes = sizes_of(type);
-  for (const auto& [column, size] : {std::pair{"character_maximum_length", sizes.characters},
-                                     {"character_octet_length", sizes.octets},
-                                     {"numeric_precision", sizes.precision},
-                                     {"numeric_precision_radix", sizes.radix},
-                                     {"numeric_scale", sizes.scale},
-                                     {"datetime_precision", sizes.second_digits}})
-    if (size) rows.set(column, number(*size));
+  rows.set("data_type, udt_*", {data_type_of(type.oid), user_type_of(schema, type.oid).place()});
+  rows.set("character_maximum_length, character_octet_length", {sizes.characters, sizes.octets});
+  rows.set("numeric_precision, numeric_precision_radix, numeric_scale, datetime_precision",
+           {sizes.precision, sizes.radix, sizes.scale, sizes.second_digits});
   if (type.oid == oid::interval && !interval_fields(type.modifier).empty()) {
-    std::string fields = type_words(type.oid, type.modifier);
-    std::ranges::transform(fields, fields.begin(),
-                           [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
-    rows.set("interval_type", text(fields.substr(fields.find(' ') + 1)));
+    const std::string fields = upper_letters(type_words(type.oid, type.modifier));
+    rows.set("interval_type", {fields.substr(fields.find(' ') + 1)});
   }
-  if (!type.collation.empty()) {
-    rows.set("collation_catalog", text(environment.database));
-    rows.set("collation_schema", text("pg_catalog"));
-    rows.set("collation_name", text(type.collation));
-  }
-  const UserType made = user_type_of(schema, type.oid);
-  rows.set("udt_catalog", text(environment.database));
-  rows.set("udt_schema", text(made.schema));
-  rows.set("udt_name", text(made.name));
+  if (!type.collation.empty()) rows.set("collation_*", {Place{"pg_catalog", type.collation}});
 }
 
 }  // namespace ddb::pg

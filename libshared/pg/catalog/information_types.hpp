@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "pg/catalog/named_rows.hpp"
+#include "pg/catalog/values.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -17,6 +17,8 @@ std::string data_type_of(uint32_t type);
 struct UserType {
   std::string schema;  // of what PostgreSQL has itself: pg_catalog
   std::string name;    // int4, _int4
+
+  Place place() const { return {schema, name}; }
 };
 UserType user_type_of(const sql::Schema& schema, uint32_t type);
 
@@ -29,6 +31,6 @@ struct TypeSizes {
 TypeSizes sizes_of(const DeclaredType& type);
 
 /// Fills data_type, lengths, precisions and udt_ of the last row.
-void describe_type(NamedRows& rows, const Environment& environment, const sql::Schema& schema, const DeclaredType& type);
+void describe_type(catalog::Rows& rows, const sql::Schema& schema, const DeclaredType& type);
 
 }  // namespace ddb::pg

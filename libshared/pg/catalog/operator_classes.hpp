@@ -1,15 +1,29 @@
 // How an index arranges its columns, as PostgreSQL numbers that: access methods, operator classes and collations.
 #pragma once
 
+#include <array>
 #include <cstdint>
-#include <span>
 #include <string_view>
 
-#include "pg/catalog/catalog.hpp"
+#include "pg/type/types.hpp"
 
 namespace ddb::pg {
 
-constexpr int64_t btree_method = 403;
+struct IndexMethod {
+  int64_t oid;
+  std::string_view name;
+  std::string_view handler;
+};
+/// bloom is an extension's, with any number that is free.
+constexpr auto index_methods = std::to_array<IndexMethod>({
+    {403, "btree", "bthandler"},
+    {405, "hash", "hashhandler"},
+    {783, "gist", "gisthandler"},
+    {2742, "gin", "ginhandler"},
+    {4000, "spgist", "spghandler"},
+    {3580, "brin", "brinhandler"},
+    {13'900, "bloom", "blhandler"},
+});
 
 /// btree's of one that is not known.
 int64_t method_named(std::string_view name);
@@ -21,8 +35,5 @@ int64_t operator_class_named(std::string_view method, std::string_view name);
 uint32_t kept_type(uint32_t type, int64_t operator_class);
 /// Zero: values of the type have no letters.
 int64_t collation_number_of(const DeclaredType& declared);
-
-/// pg_opclass, pg_opfamily and pg_collation.
-std::span<const CatalogTable> order_catalogs();
 
 }  // namespace ddb::pg

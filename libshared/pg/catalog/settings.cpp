@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "pg/catalog/idle_settings.hpp"
+#include "pg/catalog/setting_table.hpp"
 #include "pg/type/search.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"

@@ -1,21 +1,13 @@
 // PostgreSQL's views of its catalogs and of the session: what there is in words, without numbers of other rows.
 #include <algorithm>
 #include <array>
-#include <string>
 
-#include "pg/catalog/catalog.hpp"
-#include "pg/catalog/locks_view.hpp"
-#include "pg/catalog/named_rows.hpp"
-#include "pg/catalog/row_locks.hpp"
-#include "pg/catalog/setting_words.hpp"
+#include "pg/catalog/setting_table.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/view_source.hpp"
-#include "pg/type/array.hpp"
 #include "pg/type/extensions.hpp"
-#include "pg/type/namespaces.hpp"
-#include "pg/type/types.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
@@ -24,97 +16,64 @@ namespace ddb::pg {
 
 namespace {
 
-using codec::Value;
 using namespace catalog;
-using sql::Schema;
-using Rows = std::vector<CatalogRow>;
 
 std::string owner_of(const Environment& environment, const Schema& schema, uint64_t object) {
   return schema.access ? role_name(environment, owner_oid(schema, object)) : environment.user;
 }
 
-Rows pg_tables(const Environment& environment, const Schema& schema, sqlite3*) {
-  Rows out;
-  for (const auto& [id, table] : schema.tables) {
-    if (sql::Sequence::of(table) || find_query(schema, table.name) != nullptr) continue;
-    out.push_back({space(schema, table.name), own_name(schema, table.name), text(owner_of(environment, schema, id)), null(),
-                   boolean(!indexes_of(table).empty()), boolean(false), boolean(!schema.triggers_of(table.name).empty()),
-                   boolean(sql::RowSecurity::of(schema, table.name).enabled)});
-  }
-  return out;
+void pg_tables(Rows& out, const Schema& schema) {
+  for (const auto& [id, table] : schema.tables)
+    if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
+      out.add({place_of(schema, table.name), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
+               !schema.triggers_of(table.name).empty(), sql::RowSecurity::of(schema, table.name).enabled});
 }
 
-Rows pg_views(const Environment& environment, const Schema& schema, sqlite3*) {
-  Rows out;
+void pg_views(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (is_relation(view))
-      out.push_back({space(schema, view.name), own_name(schema, view.name), text(owner_of(environment, schema, id)),
-                     text(view_query(view, schema, environment.settings->zone()))});
-  return out;
+      out.add({place_of(schema, view.name), owner_of(out.environment, schema, id),
+               view_query(view, schema, out.environment.settings->zone())});
 }
 
-Rows pg_matviews(const Environment& environment, const Schema& schema, sqlite3*) {
-  Rows out;
+void pg_matviews(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (const sql::View* const query = find_query(schema, table.name))
-      out.push_back({space(schema, table.name), own_name(schema, table.name), text(role_name(environment, owner_oid(schema, id))),
-                     null(), boolean(!indexes_of(table).empty()), boolean(true),
-                     text(view_query(*query, schema, environment.settings->zone()))});
-  return out;
+      out.add({place_of(schema, table.name), role_name(out.environment, owner_oid(schema, id)), null, !indexes_of(table).empty(),
+               true, view_query(*query, schema, out.environment.settings->zone())});
 }
 
-Rows pg_indexes(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
+void pg_indexes(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     for (const IndexView& index : indexes_of(table))
-      out.push_back({space(schema, table.name), own_name(schema, table.name), own_name(schema, index.name), null(),
-                     text(index_text(index))});
-  return out;
+      out.add({place_of(schema, table.name), place_of(schema, index.name).name, null, index_text(index)});
 }
 
-/// Of each the number that was drawn last; NULL: none was. One query asks for all.
-std::vector<Value> last_values(const std::vector<SequenceView>& sequences, sqlite3* db) {
-  std::vector<Value> out;
+void pg_sequences(Rows& out, const Schema& schema) {
+  const std::vector<SequenceView> sequences = sequences_in(schema);
   std::string names;
   for (const SequenceView& one : sequences) names += (names.empty() ? "(" : "), (") + sql::quote_text(sql::quote_name(one.name));
-  const auto query = sql::Query::prepare(db, "SELECT sequence_last_value(column1) FROM (VALUES " + names + "))");
-  while (!names.empty() && query && query->step() == 100)  // SQLITE_ROW
-    out.push_back(query->text(0).empty() ? null() : number(query->integer(0)));
-  out.resize(sequences.size());
-  return out;
-}
-
-Rows pg_sequences(const Environment& environment, const Schema& schema, sqlite3* db) {
-  Rows out;
-  const std::vector<SequenceView> sequences = sequences_in(schema);
-  const std::vector<Value> drawn = last_values(sequences, db);
-  for (size_t i = 0; i < sequences.size(); ++i) {
-    const SequenceView& one = sequences[i];
+  const auto last = sql::Query::prepare(out.db, "SELECT sequence_last_value(column1) FROM (VALUES " + names + "))");
+  for (bool has_last = last.has_value(); const SequenceView& one : sequences) {
     const sql::Table* const own = one.oid > sequence_oids ? one.table : schema.find_table(one.name);
     const auto& [start, increment, min, max, cycle, owned, cache, bytes] = one.sequence;
-    out.push_back({space(schema, one.name), own_name(schema, one.name),
-                   text(owner_of(environment, schema, own == nullptr ? 0 : own->id)), text(type_of(one.type).words),
-                   number(start), number(min), number(max), number(increment), boolean(cycle), number(cache), drawn[i]});
+    out.add({place_of(schema, one.name), owner_of(out.environment, schema, own == nullptr ? 0 : own->id), type_of(one.type).words,
+             start, min, max, increment, cycle, cache});
+    has_last = has_last && last->next().value_or(false);
+    if (has_last && !last->text(0).empty()) out.set("last_value", {last->integer(0)});
   }
-  return out;
 }
 
-Rows pg_cursors(const Environment& environment, const Schema&, sqlite3*) {
-  Rows out;
-  for (const Cursor& one : environment.cursors())
-    out.push_back({text(one.name), text(one.statement), boolean(one.hold), boolean(false), boolean(false), null()});
-  return out;
+void pg_cursors(Rows& out, const Schema&) {
+  for (const Cursor& one : out.environment.cursors()) out.add({one.name, one.statement, one.hold, false, false});
 }
 
-Rows pg_prepared_statements(const Environment& environment, const Schema&, sqlite3*) {
-  Rows out;
-  for (const Prepared& one : environment.prepared ? environment.prepared() : std::vector<Prepared>{}) {
+void pg_prepared_statements(Rows& out, const Schema&) {
+  for (const Prepared& one : out.environment.prepared ? out.environment.prepared() : std::vector<Prepared>{}) {
     Array types;
     for (const uint32_t type : one.parameter_types) types.emplace_back(std::string{type_of(type).words});
-    out.push_back(
-        {text(one.name), text(one.statement), null(), text(array_text(types)), boolean(one.by_sql), number(0), number(0)});
+    out.add({one.name, one.statement, null, types, one.by_sql, 0, 0});
   }
-  return out;
 }
 
 /// "4MB" and "30s" in the unit that PostgreSQL counts them by; another value as it is.
@@ -134,92 +93,58 @@ std::string in_unit(const std::string& value, std::string_view unit) {
   return std::to_string(static_cast<int64_t>(std::strtod(value.c_str(), nullptr) * written->of / wanted->of));
 }
 
-Value or_null(std::string_view words) { return words.empty() ? null() : text(words); }
-
-Rows pg_settings(const Environment& environment, const Schema&, sqlite3*) {
-  const Settings& settings = *environment.settings;
-  NamedRows out{"pg_settings"};
-  const auto add = [&](const SettingWords& one) {
-    const std::string value = in_unit(settings.get(one.name).value_or(""), one.unit);
-    const std::string initial = in_unit(settings.initial(one.name).value_or(""), one.unit);
-    out.add({{"name", text(one.name)},
-             {"setting", text(value)},
-             {"unit", or_null(one.unit)},
-             {"category", text(one.category)},
-             {"short_desc", text(one.description)},
-             {"context", text(one.context)},
-             {"vartype", text(one.type)},
-             {"source", text(value == initial ? "default" : "session")},
-             {"min_val", or_null(one.min)},
-             {"max_val", or_null(one.max)},
-             {"enumvals", or_null(one.values)},
-             {"boot_val", text(initial)},
-             {"reset_val", text(initial)},
-             {"pending_restart", boolean(false)}});
+void pg_settings(Rows& out, const Schema&) {
+  const Settings& settings = *out.environment.settings;
+  const auto add = [&](const Setting& one) {
+    const SettingType& type = one.type;
+    const std::string value = in_unit(settings.get(one.name).value_or(""), type.unit);
+    const std::string initial = in_unit(settings.initial(one.name).value_or(""), type.unit);
+    out.add("name, setting, category, short_desc, context", {one.name, value, one.category, one.description, one.context});
+    out.set("vartype, unit, enumvals", {type.name, or_null(type.unit), or_null(type.values)});
+    out.set("min_val, max_val, boot_val, reset_val", {or_null(type.min), or_null(type.max), initial, initial});
+    out.set("source, pending_restart", {value == initial ? "default" : "session", false});
   };
-  for (const SettingWords& one : setting_words()) add(one);
+  for (const Setting& one : described_settings())
+    if (!one.description.empty()) add(one);
   for (const auto& [name, value] : settings.all())
-    if (name.contains('.'))  // which clients make, and ddb's own
-      add({.name = name,
-           .unit = {},
-           .category = "Customized Options",
-           .description = {},
-           .context = "user",
-           .type = "string",
-           .min = {},
-           .max = {},
-           .values = {}});
-  return out.take();
+    if (name.contains('.')) add({.name = name, .category = "Customized Options"});  // which clients make, and ddb's own
 }
 
-Rows pg_available_extensions(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
+void pg_available_extensions(Rows& out, const Schema& schema) {
   for (const Extension& one : extensions())
-    out.push_back({text(one.name), text(one.version), one.is_installed(schema) ? text(one.version) : null(), text(one.comment)});
-  return out;
-}
-Rows pg_available_extension_versions(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
-  for (const Extension& one : extensions())
-    out.push_back({text(one.name), text(one.version), boolean(one.is_installed(schema)), boolean(true), boolean(true),
-                   boolean(!one.is_language()), one.is_language() ? text("pg_catalog") : null(), null(), text(one.comment)});
-  return out;
+    out.add({one.name, one.version, only_if(one.is_installed(schema), one.version), one.comment});
 }
 
-Rows ddb_outdated_expressions(const Environment&, const Schema& schema, sqlite3*) {
-  Rows out;
+void pg_available_extension_versions(Rows& out, const Schema& schema) {
+  for (const Extension& one : extensions())
+    out.add({one.name, one.version, one.is_installed(schema), true, true, !one.is_language(),
+             only_if(one.is_language(), "pg_catalog"), null, one.comment});
+}
+
+void ddb_outdated_expressions(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     const Place place = place_of(schema, table.name);
     const std::string relation = shown_place(place, place.schema != "public");
     for (const Retranslation& one : outdated_expressions(schema, table))
       if (!one.words.empty())
-        out.push_back({text(relation), text(one.kind), text(one.name), text(one.words),
-                       text("ALTER TABLE " + relation + " UPDATE EXPRESSIONS")});
+        out.add({relation, one.kind, one.name, one.words, "ALTER TABLE " + relation + " UPDATE EXPRESSIONS"});
   }
-  return out;
 }
 
 }  // namespace
 
-std::span<const CatalogTable> system_views() {
-  static constexpr std::array tables{
-      CatalogTable{"pg_tables", pg_tables},
-      CatalogTable{"pg_views", pg_views},
-      CatalogTable{"pg_matviews", pg_matviews},
-      CatalogTable{"pg_indexes", pg_indexes},
-      CatalogTable{"pg_sequences", pg_sequences, true},
-      CatalogTable{"pg_cursors", pg_cursors, true},
-      CatalogTable{"pg_prepared_statements", pg_prepared_statements, true},
-      CatalogTable{"pg_locks", pg_locks, true},
-      CatalogTable{"ddb_row_locks", ddb_row_locks, true},
-      CatalogTable{"ddb_outdated_expressions", ddb_outdated_expressions},
-      CatalogTable{"pg_settings", pg_settings, true},
-      CatalogTable{"pg_stat_activity", pg_stat_activity, true},
-      CatalogTable{"pg_stat_statements", pg_stat_statements, true},
-      CatalogTable{"pg_available_extensions", pg_available_extensions},
-      CatalogTable{"pg_available_extension_versions", pg_available_extension_versions},
-  };
-  return tables;
-}
+const Catalogs system_views{
+    {"pg_tables", pg_tables},
+    {"pg_views", pg_views},
+    {"pg_matviews", pg_matviews},
+    {"pg_indexes", pg_indexes},
+    {"pg_sequences", pg_sequences, Catalog::changes},
+    {"pg_cursors", pg_cursors, Catalog::changes},
+    {"pg_prepared_statements", pg_prepared_statements, Catalog::changes},
+    {"ddb_outdated_expressions", ddb_outdated_expressions},
+    {"pg_settings", pg_settings, Catalog::changes},
+    {"pg_available_extensions", pg_available_extensions},
+    {"pg_available_extension_versions", pg_available_extension_versions},
+};
 
 }  // namespace ddb::pg

@@ -6,7 +6,6 @@
 #include <memory>
 #include <set>
 
-#include "base/field_list.hpp"
 #include "codec/archive.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 

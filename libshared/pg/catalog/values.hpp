@@ -1,15 +1,23 @@
 // How rows of catalogs are written, and the numbers that PostgreSQL gives to what every database has.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include <concepts>
+#include <initializer_list>
+#include <map>
 #include <string_view>
+#include <vector>
 
-#include "codec/value.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/system_relations.hpp"
+#include "sql/read/list_table.hpp"
 
-namespace ddb::pg::catalog {
+namespace ddb::pg {
+
+namespace catalog {
+
+using sql::Schema;
 
 constexpr int64_t catalog_namespace = 11;
 constexpr int64_t public_namespace = 2200;
@@ -18,21 +26,81 @@ constexpr int64_t temporary_namespace = 13100;
 constexpr int64_t owner = 10;
 constexpr int64_t open_database = 5;  // that the client has connected to
 
-inline codec::Value text(std::string_view value) { return std::string{value}; }
-inline codec::Value number(int64_t value) { return value; }
-inline codec::Value boolean(bool value) { return int64_t{value}; }
-/// As information_schema has it.
-inline codec::Value yes_or_no(bool value) { return text(value ? "YES" : "NO"); }
-inline codec::Value null() { return {}; }
-
 /// Of the schema that `stored` lies in.
-inline int64_t namespace_oid(const sql::Schema& schema, std::string_view stored) {
-  const std::string_view name = place_of(schema, stored).schema;
-  if (name == temporary_schema) return temporary_namespace;
-  const sql::View* const view = find_namespace(schema, name);
-  return view == nullptr ? public_namespace : oid_of(view->id);
-}
-inline codec::Value space(const sql::Schema& schema, std::string_view stored) { return text(place_of(schema, stored).schema); }
-inline codec::Value own_name(const sql::Schema& schema, std::string_view stored) { return text(place_of(schema, stored).name); }
+int64_t namespace_oid(const Schema& schema, std::string_view stored);
 
-}  // namespace ddb::pg::catalog
+/// What is written into a row. A Place fills the columns of a schema and a name. In information_schema that of the database comes
+/// before them, and a truth is YES or NO.
+struct Datum {
+  Datum() = default;
+  Datum(codec::Value given) : value{std::move(given)} {}
+  Datum(Place place) : value{place} {}
+  Datum(bool truth) : value{std::in_place_type<bool>, truth} {}
+  Datum(char letter) : Datum{std::string_view{&letter, 1}} {}
+  Datum(double real) : Datum{codec::Value{real}} {}
+  Datum(std::integral auto number) : Datum{codec::Value{static_cast<int64_t>(number)}} {}
+  Datum(const std::convertible_to<std::string_view> auto& text) : Datum{codec::Value{std::string{text}}} {}
+  Datum(const Array& array) : Datum{array_text(array)} {}
+  template <class Given>
+  Datum(const std::optional<Given>& given) : Datum{given ? Datum{*given} : Datum{}} {}
+
+  std::variant<codec::Value, bool, Place> value;
+};
+inline const Datum null;
+inline Datum only_if(bool shown, Datum datum) { return shown ? std::move(datum) : Datum{}; }
+inline Datum or_null(std::string_view text) { return only_if(!text.empty(), text); }
+
+/// Of an int2vector or an oidvector.
+std::string vector_text(const std::vector<int64_t>& numbers);
+
+/// The rows of one system relation, while they are written. Columns that get no value are NULL, but in tables those of numbers are zero.
+class Rows {
+ public:
+  using Values = std::initializer_list<Datum>;
+  Rows(const SystemRelation& of, const Environment& asking, sqlite3* connection);
+
+  /// A row with values for its first columns.
+  void add(Values values);
+  /// A row with values for these columns, as in an INSERT. `columns` has to be a literal. In it, udt_* stands for udt_catalog and the two
+  /// columns behind that. Names that the relation lacks are passed over.
+  void add(std::string_view columns, Values values) { add({}), set(columns, values); }
+  /// The same of the last row.
+  void set(std::string_view columns, Values values);
+  /// Counters are zero in the rows that are added from now on.
+  void count_nothing();
+  /// Each has its relation's oid behind its columns.
+  sql::ListRows take() { return std::move(rows_); }
+
+  const SystemRelation& relation;
+  const Environment& environment;
+  sqlite3* const db;  // knows the schema
+
+ private:
+  /// `positions`: nullptr for the first columns.
+  void fill(const std::vector<size_t>* positions, Values values);
+
+  std::vector<codec::Value> blank_;
+  sql::ListRows rows_;
+  std::map<std::string_view, std::vector<size_t>> positions_;  // of lists of columns
+};
+
+}  // namespace catalog
+
+/// One of system_relations() that has rows.
+struct Catalog {
+  /// With more than the schema, the roles, TimeZone and who asks: its rows are not kept.
+  static constexpr bool changes = true;
+
+  std::string_view name;  // without its schema
+  void (*write)(catalog::Rows& out, const sql::Schema& schema);
+  bool is_volatile = false;
+};
+using Catalogs = std::vector<Catalog>;
+/// By subject, each in a file of its own.
+extern const Catalogs object_catalogs, constraint_catalogs, partition_catalogs, type_catalogs, routine_catalogs, order_catalogs,
+    role_catalogs, access_catalogs, system_views, activity_views, lock_views, statistics_views, zone_views, information_objects;
+
+/// Adds pg_depend's rows for types: composite ones need those of their columns, which pg_dump writes first.
+void add_type_dependencies(catalog::Rows& out, const sql::Schema& schema);
+
+}  // namespace ddb::pg

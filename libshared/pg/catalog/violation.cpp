@@ -1,6 +1,6 @@
 #include "pg/catalog/violation.hpp"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <span>
@@ -50,10 +50,13 @@ const sql::Table* named(std::string_view list, const sql::Schema& schema, std::v
   return table;
 }
 
-std::string list_of(const std::vector<std::string>& names) {
-  std::string out;
-  for (const auto& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out;
+std::string list_of(const std::vector<std::string>& names) { return fmt::format("{}", fmt::join(names, ", ")); }
+
+/// `positions`: from 1.
+std::vector<std::string> names_at(const sql::Table& table, const std::vector<size_t>& positions) {
+  std::vector<std::string> names;
+  for (const size_t position : positions) names.push_back(table.columns[position - 1].name);
+  return names;
 }
 
 std::optional<Violation> unique(std::string_view what, std::string_view hint, const sql::Schema& schema) {
@@ -61,7 +64,7 @@ std::optional<Violation> unique(std::string_view what, std::string_view hint, co
   const std::string index = between(what, "index '", "'");
   const sql::Table* table = index.empty() ? named(what, schema, columns) : schema.find_table_of_index(index);
   if (table == nullptr) return std::nullopt;
-  Violation out{.message = {}, .detail = {}, .table = table->name, .column = {}, .constraint = index};
+  Violation out{.message = {}, .table = table->name, .constraint = index};
   for (const IndexView& one : indexes_of(*table)) {
     const auto same = [&](const sql::KeyColumn& key, const std::string& name) {
       const sql::Column* column = table->column(key.column);
@@ -84,12 +87,9 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
     const sql::Table* const table = schema.find_table(changed);
     const std::string name{changed},
         relation = table != nullptr && PartitionKey::of(*table) ? " of relation \"" + name + "\"" : "";
-    return Violation{.message = partition ? "new row for relation \"" + name + "\" violates partition constraint"
-                                          : "no partition" + relation + " found for row",
-                     .detail = {},
-                     .table = name,
-                     .column = {},
-                     .constraint = {}};
+    return Violation{partition ? "new row for relation \"" + name + "\" violates partition constraint"
+                               : "no partition" + relation + " found for row",
+                     name};
   }
   std::optional<Violation> out;
   for (const ConstraintView& one : constraints_of(schema)) {
@@ -98,11 +98,8 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
       continue;
     const bool here = sql::same_name(one.table->name, changed);
     if (out && !here) continue;  // a trigger's table is another
-    out = Violation{.message = "new row for relation \"" + one.table->name + "\" violates check constraint \"" + one.name + "\"",
-                    .detail = {},
-                    .table = one.table->name,
-                    .column = {},
-                    .constraint = one.name};
+    out = {"new row for relation \"" + one.table->name + "\" violates check constraint \"" + one.name + "\"", one.table->name,
+           one.name};
     if (here) break;
   }
   return out;
@@ -115,11 +112,7 @@ std::optional<Violation> exclusion_violation(std::string_view name, std::string_
     if (index.name != name) continue;
     std::vector<std::string> keys;
     for (size_t i = 1; i <= index.keys; ++i) keys.push_back(index_column(index, i));
-    Violation out{.message = "conflicting key value violates exclusion constraint \"" + index.name + "\"",
-                  .detail = {},
-                  .table = table->name,
-                  .column = {},
-                  .constraint = index.name};
+    Violation out{"conflicting key value violates exclusion constraint \"" + index.name + "\"", table->name, index.name};
     if (own.empty()) return out;
     const std::string_view other = hint.substr(std::string_view{"a row with () conflicts with one with ("}.size() + own.size());
     out.detail = fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({2}).", list_of(keys), without_quotes(own),
@@ -129,71 +122,43 @@ std::optional<Violation> exclusion_violation(std::string_view name, std::string_
   return std::nullopt;
 }
 
-/// "table b has a key that is partly NULL"
-std::optional<Violation> partly_null(const Error& error, const sql::Schema& schema) {
-  const std::string child = between(error.hint, "table ", " has a key that is partly NULL");
-  for (const ConstraintView& one : child.empty() ? std::vector<ConstraintView>{} : constraints_of(schema)) {
-    std::vector<std::string> columns;
-    for (const size_t column : one.columns) columns.push_back(one.table->columns[column - 1].name);
-    if (!one.full || one.table->name != child || error.detail != "Key (" + list_of(columns) + ") is partly NULL.") continue;
-    return Violation{
-        .message = fmt::format(R"(insert or update on table "{}" violates foreign key constraint "{}")", child, one.name),
-        .detail = "MATCH FULL does not allow mixing of null and nonnull key values.",
-        .table = child,
-        .column = {},
-        .constraint = one.name};
-  }
-  return std::nullopt;
+/// `of_parent`: a change of the referenced table has caused it.
+Violation of_key(const ConstraintView& key, bool of_parent, std::string detail = {}) {
+  const std::string &child = key.table->name, violates = "\" violates foreign key constraint \"" + key.name + "\"";
+  return {of_parent ? "update or delete on table \"" + key.parent->name + violates + " on table \"" + child + "\""
+                    : "insert or update on table \"" + child + violates,
+          child, key.name, std::move(detail)};
 }
 
-/// "table b refers to a row of a, which it keeps as it is", behind a DELETE from a.
-std::optional<Violation> restricted(const Error& error, const sql::Schema& schema) {
-  const std::string child = between(error.hint, "table ", " refers to a row of ");
-  for (const ConstraintView& one : child.empty() ? std::vector<ConstraintView>{} : constraints_of(schema)) {
-    if (one.is_check() || one.parent == nullptr || !sql::same_name(one.table->name, child)) continue;
-    std::vector<std::string> columns;
-    for (const size_t column : one.columns) columns.push_back(one.table->columns[column - 1].name);
-    if (error.detail != "Key (" + list_of(columns) + ") refers to the row.") continue;
-    return Violation{.message = "update or delete on table \"" + one.parent->name + "\" violates foreign key constraint \"" +
-                                one.name + "\" on table \"" + child + "\"",
-                     .detail = {},
-                     .table = child,
-                     .column = {},
-                     .constraint = one.name};
-  }
-  return std::nullopt;
-}
-
-/// "table a has no row with id 5, which b refers to", behind an INSERT into b, or a DELETE from a.
+/// The hint is one of these, and the detail names the child's columns:
+///   table b has a key that is partly NULL
+///   table b refers to a row of a, which it keeps as it is       behind a DELETE from a
+///   table a has no row with id 5, which b refers to             behind an INSERT into b, or a DELETE from a
 std::optional<Violation> foreign(const Error& error, const sql::Schema& schema, std::string_view changed) {
-  const std::string_view hint = error.hint;
-  const std::string parent = between(hint, "table ", " has no row with ");
-  const std::string wanted = between(hint, " has no row with ", ", which ");
-  const std::string child = between(hint, ", which ", " refers to");
+  const auto names = [&](const sql::Table& table, std::string_view before, std::string_view behind) {
+    return sql::same_name(table.name, between(error.hint, before, behind));
+  };
   for (const ConstraintView& one : constraints_of(schema)) {
-    if (one.is_check() || one.parent == nullptr || !sql::same_name(one.table->name, child) ||
-        !sql::same_name(one.parent->name, parent))
+    if (one.is_check()) continue;
+    const std::string columns = list_of(names_at(*one.table, one.columns));
+    const auto says = [&](const char* what) { return error.detail == "Key (" + columns + ") " + what; };
+    if (one.full && says("is partly NULL.") && names(*one.table, "table ", " has a key that is partly NULL"))
+      return of_key(one, false, "MATCH FULL does not allow mixing of null and nonnull key values.");
+    if (one.parent == nullptr) continue;
+    if (says("refers to the row.") && names(*one.table, "table ", " refers to a row of ")) return of_key(one, true);
+    if (!says("refers to no row.") || !names(*one.table, ", which ", " refers to") ||
+        !names(*one.parent, "table ", " has no row with "))
       continue;
-    std::vector<std::string> columns;
-    std::vector<std::string> keys;
-    for (const size_t column : one.columns) columns.push_back(one.table->columns[column - 1].name);
-    for (const size_t column : one.parent_columns) keys.push_back(one.parent->columns[column - 1].name);
-    // Of two keys to one table.
-    if (keys.empty() || !(wanted + " ").contains(keys.front() + " ") ||
-        error.detail != "Key (" + list_of(columns) + ") refers to no row.")
-      continue;
-    const bool gone = sql::same_name(changed, parent) && !sql::same_name(changed, child);
-    const bool told = wanted.size() > list_of(keys).size();  // only shown to roles that may read it
-    const std::string value =
-        keys.size() == 1 && told ? "=(" + without_quotes(std::string_view{wanted}.substr(keys.front().size() + 1)) + ")" : "";
-    Violation out{.message = {}, .detail = {}, .table = one.table->name, .column = {}, .constraint = one.name};
-    out.message = (gone ? "update or delete on table \"" + parent : "insert or update on table \"" + child) +
-                  "\" violates foreign key constraint \"" + one.name + "\"";
-    if (gone) out.message += " on table \"" + child + "\"";
-    if (!value.empty())
-      out.detail = gone ? fmt::format("Key ({}){} is still referenced from table \"{}\".", list_of(keys), value, child)
-                        : fmt::format("Key ({}){} is not present in table \"{}\".", list_of(columns), value, parent);
-    return out;
+    const std::string wanted = between(error.hint, " has no row with ", ", which ");
+    const std::vector<std::string> keys = names_at(*one.parent, one.parent_columns);
+    if (keys.empty() || !(wanted + " ").contains(keys.front() + " ")) continue;  // of two keys to one table
+    const bool gone = sql::same_name(changed, one.parent->name) && one.parent != one.table;
+    if (keys.size() > 1 || wanted.size() <= keys.front().size())
+      return of_key(one, gone);  // only roles that may read it are told the value
+    const std::string value = without_quotes(std::string_view{wanted}.substr(keys.front().size() + 1));
+    return of_key(one, gone,
+                  gone ? fmt::format("Key ({})=({}) is still referenced from table \"{}\".", keys.front(), value, one.table->name)
+                       : fmt::format("Key ({})=({}) is not present in table \"{}\".", columns, value, one.parent->name));
   }
   return std::nullopt;
 }
@@ -207,20 +172,13 @@ std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& 
   if (said.starts_with("UNIQUE constraint failed")) return unique(what, error.error.hint, schema);
   if (said.starts_with("EXCLUDE constraint failed")) return exclusion_violation(what, error.error.hint, schema);
   if (said.starts_with("CHECK constraint failed")) return check(what, schema, changed);
-  if (said.starts_with("FOREIGN KEY constraint failed")) {
-    auto found = restricted(error.error, schema);
-    if (!found) found = partly_null(error.error, schema);
-    return found ? found : foreign(error.error, schema, changed);
-  }
+  if (said.starts_with("FOREIGN KEY constraint failed")) return foreign(error.error, schema, changed);
   std::vector<std::string> columns;
   const sql::Table* table = said.starts_with("NOT NULL constraint failed") ? named(what, schema, columns) : nullptr;
   if (table == nullptr || columns.size() != 1) return std::nullopt;
-  return Violation{.message = "null value in column \"" + columns.front() + "\" of relation \"" + table->name +
-                              "\" violates not-null constraint",
-                   .detail = {},
-                   .table = table->name,
-                   .column = columns.front(),
-                   .constraint = {}};
+  const std::string message =
+      fmt::format(R"(null value in column "{}" of relation "{}" violates not-null constraint)", columns.front(), table->name);
+  return Violation{.message = message, .table = table->name, .column = columns.front()};
 }
 
 }  // namespace ddb::pg

@@ -12,10 +12,10 @@ namespace ddb::pg {
 
 struct Violation {
   std::string message;
-  std::string detail;
   std::string table;
-  std::string column;      // of NOT NULL
-  std::string constraint;  // of all others
+  std::string constraint = {};  // of all but NOT NULL
+  std::string detail = {};
+  std::string column = {};  // of NOT NULL
 };
 
 /// `changed`: the table that the statement was about. nullopt: no constraint has refused it, or it is none that the schema has.

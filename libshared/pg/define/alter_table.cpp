@@ -8,15 +8,14 @@
 #include <ranges>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/not_valid.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
 
@@ -40,10 +39,9 @@ bool keeps_values(const DeclaredType& from, const DeclaredType& to) {
   if (from.exact != to.exact) return false;
   if (is_integer(from.oid) && is_integer(to.oid)) return type_of(from.oid).size <= type_of(to.oid).size;
   if (is_real(from.oid) && is_real(to.oid)) return from.oid == to.oid || to.oid == oid::float8;
-  if (from.oid == oid::varchar || from.oid == oid::text) {
+  if (from.oid == oid::varchar || from.oid == oid::text)
     return (to.oid == oid::varchar || to.oid == oid::text) &&
            (any_length || (from.modifier >= 0 && from.modifier <= to.modifier));
-  }
   if (from.oid != to.oid) return false;
   if (any_length || from.modifier == to.modifier) return true;
   const auto [before, behind] = digits_of(from.modifier);
@@ -85,7 +83,7 @@ void check_no_equal_nulls(const sql::Table& table, const std::string& name, bool
   for (const sql::Index& index : table.indexes)
     if (column != nullptr && queries::has_equal_nulls(index) && std::ranges::any_of(index.columns, has_it))
       unsupported(fmt::format("this change of a column of \"{}\", which has NULLS NOT DISTINCT,", index.name),
-                  std::string_view::npos, "drop the index or constraint first, and create it again afterwards");
+                  "drop the index or constraint first, and create it again afterwards");
 }
 
 void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
@@ -110,9 +108,7 @@ std::string TableChanges::check_name(const Node& expression) {
   std::set<std::string_view> columns;
   add_columns_of(expression, columns);
   const std::string usual = fmt::format("{}_{}check", table.name, columns.size() == 1 ? std::string{*columns.begin()} + "_" : "");
-  std::string name = usual;
-  for (int number = 1; !checks_.insert(name).second; ++number) name = usual + std::to_string(number);
-  return name;
+  return free_name(usual, [&](const std::string& name) { return !checks_.insert(name).second; });
 }
 
 void TableChanges::pass(const std::string& change) { command_.actions.push_back({.sql = alter_ + change, .column = {}}); }
@@ -173,7 +169,7 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   Elements parts = table_elements(schema_, {&element, 1}, with);
   if (is_there) parts.sequences.clear(), parts.uniques.clear();
   else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
-  for (std::string& sequence : parts.sequences) command_.actions.push_back({.sql = std::move(sequence), .column = {}});
+  run(parts.sequences);
   for (const std::string& added : parts.columns)
     command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
@@ -195,7 +191,7 @@ void TableChanges::add(const Unique& unique) {
     run({unique.create_text(indexes_.back(), table.name)});
   } else if (unique.name.empty())
     command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
-  else command_.actions.push_back({.sql = unique.create_text(unused_spelling(schema_, unique.name), table.name), .column = {}});
+  else run({unique.create_text(unused_spelling(schema_, unique.name), table.name)});
 }
 
 void TableChanges::change(const Text& text, const Node& node, Part part) {
@@ -223,6 +219,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
     return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
   if (kind == "AT_AddIdentity" || kind == "AT_SetIdentity" || kind == "AT_DropIdentity") return change_identity(text, node);
+  if (kind == "AT_SetOptions" || kind == "AT_ResetOptions") run(own_options(table.name, node));
   if (kind == "AT_ValidateConstraint") return validate(name);
   if (kind == "AT_ColumnDefault") return change_default(text, node, part);
   AlterCommand::Action action{.sql = {}, .column = conditional ? name : ""};
@@ -296,9 +293,8 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
     append(retyping_->converting, change + " USING (" + converted.for_column(before, column).sql + ")");
   } else {
     const std::string words = type_words(to.oid, to.modifier);
-    stop(refuse("42804", "column \"" + name + "\" cannot be cast automatically to type " + words,
-                "You might need to specify \"USING " + name + "::" + words + "\".")
-             .error());
+    stop("42804", "column \"" + name + "\" cannot be cast automatically to type " + words,
+         "You might need to specify \"USING " + name + "::" + words + "\".");
   }
   if (found != table.columns.end() && !counts) found->type = declared;
   if (counts) table.sql = with_key_type(table.sql, to.oid);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/conversions.hpp"
@@ -16,7 +15,6 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg::define {
 

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
@@ -24,9 +25,7 @@ namespace {
 void add_key_name(const Node& key, std::vector<std::string>& parts) {
   std::string name = key["name"] ? std::string{key["name"].text()} : queries::result_name(key["expr"]);
   if (name == "?column?") name = "expr";
-  std::string unused = name;
-  for (int number = 1; std::ranges::count(parts, unused) > 0; ++number) unused = name + std::to_string(number);
-  parts.push_back(std::move(unused));
+  parts.push_back(free_name(name, [&](const std::string& one) { return std::ranges::count(parts, one) > 0; }));
 }
 
 std::string usual_index_name(const std::string& table, const Node& root) {
@@ -104,7 +103,7 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
 }
 
 void check_may_exclude(const sql::Table& table) {
-  if (table.id >= temporary_ids) unsupported("EXCLUDE on a temporary table", std::string_view::npos);
+  if (table.id >= temporary_ids) unsupported("EXCLUDE on a temporary table");
 }
 
 }  // namespace

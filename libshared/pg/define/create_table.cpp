@@ -43,7 +43,7 @@ Command create_table(const Text& text, const Node& root) {
                       bool{root["if_not_exists"]}};
   const std::string later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
-  if (root["inhRelations"]) unsupported("INHERITS", std::string_view::npos, "LIKE copies the columns of a table");
+  if (root["inhRelations"]) unsupported("INHERITS", "LIKE copies the columns of a table");
   if (root["ofTypename"]) unsupported("CREATE TABLE ... OF a type", root["ofTypename"].offset(), "list the columns");
   std::vector<Element> elements;
   for (const Node& element : root["tableElts"]) elements.push_back({&text, &element});

@@ -8,7 +8,6 @@
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg::define {
 
@@ -47,9 +46,7 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
   CreateAsCommand out{.table = text.new_name(relation, conditional), .conditional = conditional, .fills = !into["skipData"]};
   out.at_commit = at_commit(into["onCommit"], out.table, temporary);
   out.definition = (temporary ? "CREATE TEMP TABLE " : "CREATE TABLE ") + sql::quote_name(out.table);
-  auto written = stored_query(query, text.reading(), false);
-  if (!written) written.error().position.reset();
-  const StoredQuery stored = must(std::move(written));
+  const StoredQuery stored = must(unplaced(stored_query(query, text.reading(), false)));
   const auto lacks_type = [](const NamedKind& column) { return column.kind.type == oid::unknown; };
   if (stored.columns.empty() || std::ranges::any_of(stored.columns, lacks_type)) {  // SQLite's affinities have to do
     if (names)
@@ -85,7 +82,7 @@ std::string view_text(const Text& text, const std::string& head, Part query) {
 Command create_view(const Text& text, const Node& root) {
   const Node& relation = root["view"];
   if (text.find(0, "RECURSIVE") < relation.offset()) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
-  if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION", std::string_view::npos);
+  if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION");
   if (const Node& option = root["options"].at(0))
     unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
   root["query"].skip();
@@ -102,7 +99,7 @@ Command create_view(const Text& text, const Node& root) {
 
 Command create_as(const Text& text, const Node& root) {
   const Node& into = root["into"];
-  if (!root["query"].is("SelectStmt")) unsupported("CREATE TABLE ... AS EXECUTE", std::string_view::npos);
+  if (!root["query"].is("SelectStmt")) unsupported("CREATE TABLE ... AS EXECUTE");
   root["query"].skip();
   Part query{text.find(into["rel"].offset(), "AS") + 1, text.end()};
   const size_t end = text.token_at(query.end), with = end - (into["skipData"] ? 3 : 2);

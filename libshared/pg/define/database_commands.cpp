@@ -1,6 +1,4 @@
 // Databases, schemas, extensions, roles and rights.
-#include <algorithm>
-#include <array>
 
 #include "pg/define/command_readers.hpp"
 #include "pg/translate/command_words.hpp"
@@ -21,9 +19,7 @@ void name_relation(const Node& relation, const Reading& reading, sql::Edits& edi
     edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
 }
 
-}  // namespace
-
-Read create_database(const Node& node, const Reading&) {
+Command create_database(const Node& node, const Reading&) {
   DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true};
   for (const Node& option : node["options"]) {
     const std::string_view name = option_name(option);
@@ -31,40 +27,38 @@ Read create_database(const Node& node, const Reading&) {
     if (name == "owner") out.owner = option["arg"].text();
     if (value.empty()) continue;  // DEFAULT
     if (name == "template" && value != "template0" && value != "template1")
-      return unsupported("copying a database", "load a dump into the new one");
-    if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode")
-      return unsupported("an encoding but UTF8");
+      unsupported("copying a database", "load a dump into the new one");
+    if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode") unsupported("an encoding but UTF8");
   }
   return out;
 }
 
-Read drop_database(const Node& node, const Reading&) {
+Command drop_database(const Node& node, const Reading&) {
   node["options"].skip();  // FORCE
   return DatabaseCommand{.name = text_of(node, "dbname"), .if_exists = says(node, "missing_ok")};
 }
 
-Read defaults(const Node& node, const Reading& reading) {
+Command defaults(const Node& node, const Reading& reading) {
   const bool of_role = node.is("AlterRoleSetStmt");
   DefaultsCommand out{.tag = of_role ? "ALTER ROLE" : "ALTER DATABASE",
                       .database = text_of(node, of_role ? "database" : "dbname"),
                       .role = role_name(node["role"]),
                       .setting = ShowCommand{text_of(node["setstmt"], "name")}};
   out.own_role = node["role"] && out.role.empty();
-  auto said = set(node["setstmt"], reading);
-  if (!said) return said;
-  if (auto* const value = std::get_if<SetCommand>(&*said)) out.setting = std::move(*value);
-  if (auto* const reset = std::get_if<ResetCommand>(&*said)) out.setting = std::move(*reset);
-  if (std::holds_alternative<SetTransactionCommand>(*said))
-    return unsupported(out.tag + " ... SET TRANSACTION", "set default_transaction_isolation or default_transaction_read_only");
+  Command said = set(node["setstmt"], reading);
+  if (auto* const value = std::get_if<SetCommand>(&said)) out.setting = std::move(*value);
+  if (auto* const reset = std::get_if<ResetCommand>(&said)) out.setting = std::move(*reset);
+  if (std::holds_alternative<SetTransactionCommand>(said))
+    unsupported(out.tag + " ... SET TRANSACTION", "set default_transaction_isolation or default_transaction_read_only");
   return out;
 }
 
-Read create_schema(const Node& node, const Reading& reading) {
+Command create_schema(const Node& node, const Reading& reading) {
   const std::string owner = role_name(node["authrole"]);
   SchemaCommand out{.names = {node["schemaname"] ? text_of(node, "schemaname") : owner},
                     .creates = true,
                     .conditional = says(node, "if_not_exists")};
-  if (out.names.front().empty()) return unsupported("a schema that is called as the current user", "give it a name");
+  if (out.names.front().empty()) unsupported("a schema that is called as the current user", "give it a name");
   const Node& elements = node["schemaElts"];
   elements.skip();
   const DefinitionSource source = source_of(reading);
@@ -79,52 +73,43 @@ Read create_schema(const Node& node, const Reading& reading) {
   return out;
 }
 
-Read drop_schemas(const Node& node, const Reading&) {
+Command drop_schemas(const Node& node, const Reading&) {
   SchemaCommand out{.names = {}, .conditional = says(node, "missing_ok"), .cascades = cascades(node)};
   for (const Node& name : node["objects"]) out.names.emplace_back(name.text());
   return out;
 }
 
-Read create_extension(const Node& node, const Reading& reading) {
+Command create_extension(const Node& node, const Reading& reading) {
   node.skip();
   const std::string name = text_of(node, "extname");
-  if (find_extension(name) == nullptr) return unsupported("CREATE EXTENSION " + name);
+  if (find_extension(name) == nullptr) unsupported("CREATE EXTENSION " + name);
   const bool language = source_of(reading).find(0, "LANGUAGE") < reading.text.size();  // which has the same tree
-  if (language && !node["if_not_exists"]) return refuse("42710", "extension \"" + name + "\" already exists");
+  if (language && !node["if_not_exists"]) stop("42710", "extension \"" + name + "\" already exists");
   return ExtensionCommand{.names = {name}, .creates = true};
 }
 
-Read drop_extensions(const Node& node, const Reading&) {
+Command drop_extensions(const Node& node, const Reading&) {
   node.skip();
   ExtensionCommand out{.names = {}, .cascades = cascades(node)};
   for (const Node& name : node["objects"]) {
     if (find_extension(name.text()) != nullptr) out.names.emplace_back(name.text());
-    else if (!node["missing_ok"]) return refuse("42704", "extension \"" + std::string{name.text()} + "\" does not exist");
+    else if (!node["missing_ok"]) stop("42704", "extension \"" + std::string{name.text()} + "\" does not exist");
   }
   return out;
 }
 
-/// Only databases and relations have owners here.
-Read change_owner(const Node& node, const Reading& reading) {
+/// Only databases, relations and functions have owners here.
+Command change_owner(const Node& node, const Reading&) {
   node.skip();
-  const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
+  const std::string kind = object_of(node, "objectType");
   if (kind == "DATABASE")
     return DatabaseCommand{.name = text_of(node, "object"), .owner = role_name(node["newowner"]), .alters = true};
-  if (kind == "FUNCTION" || kind == "PROCEDURE" || kind == "ROUTINE" || kind == "AGGREGATE")
-    return change_routine_owner(node, reading);
-  if (kind != "SCHEMA" && kind != "TYPE" && kind != "DOMAIN") return unsupported("the owner of such an object");
+  if (kind != "SCHEMA" && kind != "TYPE" && kind != "DOMAIN") unsupported("the owner of such an object");
   return NoCommand{"ALTER " + kind};
 }
 
-bool alters_access(const Node& node) {
-  const std::string_view kind = node["objtype"].text();
-  const Node& change = node["cmds"].at(0);
-  if (node["cmds"].size() != 1 || kind == "OBJECT_INDEX" || kind == "OBJECT_TYPE") return false;
-  return change["subtype"].text() == "AT_ChangeOwner" || change["def"].at(0)["defname"].text() == "audit";
-}
-
 /// The SQL session reads the text, as it does for its own clients.
-Read roles_or_rights(const Node& node, const Reading& reading) {
+Command roles_or_rights(const Node& node, const Reading& reading) {
   node.skip();
   sql::Edits edits{reading.text};
   if (node["objtype"].text() == "OBJECT_MATVIEW")
@@ -134,7 +119,7 @@ Read roles_or_rights(const Node& node, const Reading& reading) {
   AccessCommand out{
       .sql = edits.apply(), .owner = role_name(node["cmds"].at(0)["newowner"]), .renamed = text_of(node, "subname")};
   const auto kind = sql::access_statement(sql::parse_statement(out.sql));
-  if (!kind) return unsupported("this change of rights");
+  if (!kind) unsupported("this change of rights");
   out.tag = kind->tag;
   if (node.is("DropRoleStmt"))
     for (const Node& role : node["roles"]) out.dropped.push_back(role_name(role));
@@ -142,5 +127,45 @@ Read roles_or_rights(const Node& node, const Reading& reading) {
     out.hashed = out.hashed || (option_name(option) == "password" && sql::is_md5_verifier(option["arg"].text()));
   return out;
 }
+
+constexpr const char* other_search = "use the configuration simple or english";
+
+}  // namespace
+
+bool alters_access(const Node& node) {
+  const std::string_view kind = node["objtype"].text();
+  const Node& change = node["cmds"].at(0);
+  if (node["cmds"].size() != 1 || kind == "OBJECT_INDEX" || kind == "OBJECT_TYPE") return false;
+  return change["subtype"].text() == "AT_ChangeOwner" || change["def"].at(0)["defname"].text() == "audit";
+}
+
+const CommandKinds database_commands{
+    {"CreatedbStmt", "", create_database},
+    {"DropdbStmt", "", drop_database},
+    {"AlterDatabaseSetStmt", "", defaults},
+    {"AlterRoleSetStmt", "", defaults},
+    {"AlterDatabaseStmt", "", nullptr, "ALTER DATABASE but OWNER TO and SET"},
+    {"RenameStmt", "OBJECT_DATABASE", nullptr, "renaming a database", "load a dump into a new one"},
+    {"CreateSchemaStmt", "", create_schema},
+    {"DropStmt", "OBJECT_SCHEMA", drop_schemas},
+    {"RenameStmt", "OBJECT_SCHEMA", nullptr, "renaming a schema", "ALTER TABLE ... SET SCHEMA moves tables to another one"},
+    {"CreateExtensionStmt", "", create_extension},
+    {"DropStmt", "OBJECT_EXTENSION", drop_extensions},
+    {"DefineStmt", "OBJECT_TSCONFIGURATION", nullptr, "CREATE TEXT SEARCH", other_search},
+    {"DefineStmt", "OBJECT_TSDICTIONARY", nullptr, "CREATE TEXT SEARCH", other_search},
+    {"AlterTSConfigurationStmt", "", nullptr, "ALTER TEXT SEARCH", other_search},
+    {"AlterTSDictionaryStmt", "", nullptr, "ALTER TEXT SEARCH", other_search},
+    {"AlterOwnerStmt", "", change_owner},
+    {"CreateRoleStmt", "", roles_or_rights},
+    {"AlterRoleStmt", "", roles_or_rights},
+    {"RenameStmt", "OBJECT_ROLE", roles_or_rights},
+    {"DropRoleStmt", "", roles_or_rights},
+    {"GrantStmt", "", roles_or_rights},
+    {"GrantRoleStmt", "", roles_or_rights},
+    {"AlterDefaultPrivilegesStmt", "", roles_or_rights},
+    {"DropOwnedStmt", "", roles_or_rights},
+    {"ReassignOwnedStmt", "", roles_or_rights},
+    {"AlterTableStmt", "", roles_or_rights},  // if alters_access()
+};
 
 }  // namespace ddb::pg::commands

@@ -13,7 +13,7 @@ namespace ddb::pg::define {
 namespace {
 
 [[noreturn]] void no_such_partitions(const std::string& what) {
-  unsupported(what, std::string_view::npos, "leave the table whole: ddb divides every table into ranges by its primary key");
+  unsupported(what, "leave the table whole: ddb divides every table into ranges by its primary key");
 }
 
 std::vector<PartitionBound::Value> written_values(const Node& values, size_t offset, const DefinitionSource& source) {
@@ -115,8 +115,7 @@ Definition partition_of(const Text& text, const Node& root) {
   changes.table.columns = table_named(text.schema(), out.object).columns;
   for (const Node& element : root["tableElts"]) {
     if (element.is("ColumnDef"))
-      stop(refuse("0A000", "options of a partition's own columns are not supported", "write a constraint of the table instead")
-               .error());
+      stop("0A000", "options of a partition's own columns are not supported", "write a constraint of the table instead");
     changes.add({&text, &element});
   }
   if (root["tableElts"]) out.steps.emplace_back(PlainStep{changes.take()});

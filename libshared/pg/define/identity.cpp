@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/type/defaults.hpp"
@@ -80,7 +81,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
     if (found && !is_key) run({"DROP TABLE " + sql::quote_name(found->table->name)});
     return;
   }
-  if (!found) unsupported("a change of an identity in the statement that adds it", std::string_view::npos);
+  if (!found) unsupported("a change of an identity in the statement that adds it");
   if (const auto generated = options.values.find("generated"); generated != options.values.end())
     set_default(name, drawing_default(is_key ? "" : found->table->name,
                                       generated->second == 1 ? sql::Identity::always : sql::Identity::by_default));
@@ -92,10 +93,7 @@ sql::Identity identity_in(const Node& constraint) {
 }
 
 std::string free_sequence_name(const sql::Schema& schema, const std::string& table, const std::string& column) {
-  const std::string usual = sequence_name(table, column);
-  std::string out = usual;
-  for (int number = 1; schema.find_table(out) != nullptr; ++number) out = usual + std::to_string(number);
-  return out;
+  return free_name(sequence_name(table, column), [&](const std::string& name) { return schema.find_table(name) != nullptr; });
 }
 
 }  // namespace ddb::pg::define

@@ -1,4 +1,4 @@
-// Tests of names for definitions.
+// Names in definitions.
 #pragma once
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -14,6 +15,32 @@ namespace ddb::pg {
 
 inline bool is_named(const std::vector<std::string>& names, std::string_view name) {
   return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
+}
+
+inline bool has_relation(const sql::Schema& schema, std::string_view name) {
+  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+}
+
+/// relation "t" does not exist
+inline std::string is_missing(const std::string& kind, const std::string& name) {
+  return kind + " \"" + name + "\" does not exist";
+}
+inline std::string exists_already(const std::string& kind, const std::string& name) {
+  return kind + " \"" + name + "\" already exists";
+}
+
+/// `usual`, or that with the lowest number behind it for which `is_taken` is false, as PostgreSQL names what was given no name.
+std::string free_name(const std::string& usual, const auto& is_taken) {
+  std::string name = usual;
+  for (int number = 1; is_taken(name); ++number) name = usual + std::to_string(number);
+  return name;
+}
+
+/// What the column of this CREATE TABLE is generated from, with its parentheses.
+inline sql::TokenSpan generation_span(const sql::ParsedStatement& create, const std::string& column) {
+  const sql::TokenSpan whole = sql::column_definition(create, column);
+  const size_t open = sql::find_word(create, whole, "AS") + 1;
+  return {open, sql::skip_parentheses(create, open, whole.last)};
 }
 
 /// For a statement in PostgreSQL's dialect, whatever the search path is.

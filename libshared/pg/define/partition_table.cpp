@@ -2,16 +2,15 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <utility>
 
+#include "pg/define/names.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
@@ -208,10 +207,10 @@ std::vector<std::string> partition_as_table(const sql::Schema& schema, const Par
   for (const sql::Index& index : own_indexes(parent, partition)) out.push_back(index.sql);
   for (const sql::Index& index : parent.indexes) {
     if (index.sql.empty() || serves_partitions(index.where)) continue;
-    const std::string base = copy_name(parent, index, partition);
-    std::string name = base;
-    for (int number = 1; schema.find_table_of_index(name) != nullptr || std::ranges::count(names, name) > 0; ++number)
-      name = base + std::to_string(number);
+    const auto is_taken = [&](const std::string& one) {
+      return schema.find_table_of_index(one) != nullptr || is_named(names, one);
+    };
+    const std::string name = free_name(copy_name(parent, index, partition), is_taken);
     out.push_back(moved_index(index.sql, names.emplace_back(name), partition.name, index.where));
   }
   return out;
@@ -231,7 +230,7 @@ std::vector<std::string> drops_of_constraint(const sql::Table& parent, const Par
   return out;
 }
 
-SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition) {
+std::string index_on_parent(std::string_view create, const Partition& partition) {
   const sql::ParsedStatement s = sql::parse_statement(create);
   const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
   const size_t where = sql::find_word(s, {on, s.tokens.size()}, "WHERE");

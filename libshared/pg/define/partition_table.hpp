@@ -26,7 +26,7 @@ SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Sche
 std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Partition& partition);
 
 /// CREATE INDEX on a partition, as a partial index of the parent.
-SqlResult<std::string> index_on_parent(std::string_view create, const Partition& partition);
+std::string index_on_parent(std::string_view create, const Partition& partition);
 /// The same for a CHECK or a foreign key, which gets a number before its name.
 SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& parent, const Partition& partition,
                                                          const sql::AlterTable& added);

@@ -16,84 +16,77 @@ std::string query_behind(std::string_view keyword, size_t first, const Node& nod
   return std::string{reading.text.substr(token_behind(reading.text, at))};
 }
 
-SqlResult<void> take_truth(const Node& option, bool& out) {
+void take_truth(const Node& option, bool& out) {
   const std::string said = sql::to_lower(option["arg"].text());
   out = !option["arg"] || said == "true" || said == "on" || said == "1";
-  if (said == "match") return unsupported("HEADER MATCH");
-  if (out || said == "false" || said == "off" || said.empty()) return {};
-  return refuse("42601", text_of(option, "defname") + " requires a Boolean value");
+  if (said == "match") unsupported("HEADER MATCH");
+  if (out || said == "false" || said == "off" || said.empty()) return;
+  stop("42601", text_of(option, "defname") + " requires a Boolean value");
 }
 
-SqlResult<void> take_character(const Node& option, char& out) {
+void take_character(const Node& option, char& out) {
   const std::string_view said = option["arg"].text();
-  if (said.size() != 1 || said == "\n" || said == "\r") return refuse("22023", "COPY takes one single-byte character there");
+  if (said.size() != 1 || said == "\n" || said == "\r") stop("22023", "COPY takes one single-byte character there");
   out = said.front();
-  return {};
 }
 
 /// It comes first, because the others have their defaults from it.
-SqlResult<void> take_format(const Node& options, CopyCommand& out) {
+void take_format(const Node& options, CopyCommand& out) {
   for (const Node& option : options) {
     const std::string_view name = option_name(option);
     const std::string format = sql::to_lower(name == "format" ? option["arg"].text() : name);
     if (format == "csv") out.csv = true, out.delimiter = ',', out.null.clear();
     else if (format == "binary") out.binary = true;
-    else if (name == "format" && format != "text") return unsupported("COPY in this format", "use text, csv or binary");
+    else if (name == "format" && format != "text") unsupported("COPY in this format", "use text, csv or binary");
   }
-  return {};
 }
 
-SqlResult<void> take_option(const Node& option, CopyCommand& out) {
+void take_option(const Node& option, CopyCommand& out) {
   const std::string name = text_of(option, "defname");
   if (name == "header") return take_truth(option, out.header);
   if (name == "freeze") return take_truth(option, out.freeze);
   if (name == "delimiter") return take_character(option, out.delimiter);
   if (name == "quote") return take_character(option, out.quote);
   if (name == "escape") return take_character(option, out.escape);
-  if (name.starts_with("force_")) return unsupported("the option " + name + " of COPY");
+  if (name.starts_with("force_")) unsupported("the option " + name + " of COPY");
   if (name == "null") out.null = option["arg"].text();
   else if (name == "encoding") out.encoding = option["arg"].text();
-  else if (name != "format" && name != "csv" && name != "binary")
-    return refuse("42601", "option \"" + name + "\" not recognized");
-  if (name != "encoding" || Encoding::named(out.encoding)) return {};
-  return refuse("22023", "argument to option \"encoding\" must be a valid encoding name");
+  else if (name != "format" && name != "csv" && name != "binary") stop("42601", "option \"" + name + "\" not recognized");
+  if (name != "encoding" || Encoding::named(out.encoding)) return;
+  stop("22023", "argument to option \"encoding\" must be a valid encoding name");
 }
 
-}  // namespace
-
-Read copy(const Node& node, const Reading& reading) {
-  if (node["filename"]) return unsupported("COPY of files", "use \\copy of psql, or STDIN and STDOUT");
-  if (node["whereClause"]) return unsupported("COPY ... WHERE", "copy into a temporary table, and insert from there");
+Command copy(const Node& node, const Reading& reading) {
+  if (node["filename"]) unsupported("COPY of files", "use \\copy of psql, or STDIN and STDOUT");
+  if (node["whereClause"]) unsupported("COPY ... WHERE", "copy into a temporary table, and insert from there");
   CopyCommand out{.from = says(node, "is_from"), .table = {}, .columns = {}, .query = {}, .escape = 0};
   if (node["relation"]) out.table = existing_name(node["relation"], reading);
   for (const Node& column : node["attlist"]) out.columns.emplace_back(column.text());
   if (node["query"]) {
-    if (!node["query"].is("SelectStmt")) return unsupported("COPY of this statement");
+    if (!node["query"].is("SelectStmt")) unsupported("COPY of this statement");
     node["query"].skip();
     const DefinitionSource source = source_of(reading);
     out.query = source.text({token_behind(reading.text, 0, 2), source.behind_list(0) - 1});
   }
-  auto taken = take_format(node["options"], out);
-  for (const Node& option : node["options"])
-    if (taken) taken = take_option(option, out);
-  if (!taken) return std::unexpected(taken.error());
+  take_format(node["options"], out);
+  for (const Node& option : node["options"]) take_option(option, out);
   if (out.escape == 0) out.escape = out.quote;
-  if (!out.csv && out.delimiter == '\\') return refuse("22023", R"(COPY delimiter cannot be "\")");
-  if (out.csv && out.delimiter == out.quote) return refuse("22023", "COPY delimiter and quote must be different");
+  if (!out.csv && out.delimiter == '\\') stop("22023", R"(COPY delimiter cannot be "\")");
+  if (out.csv && out.delimiter == out.quote) stop("22023", "COPY delimiter and quote must be different");
   return out;
 }
 
-Read declare(const Node& node, const Reading& reading) {
+Command declare(const Node& node, const Reading& reading) {
   constexpr int64_t binary = 1, scroll = 2, hold = 32;  // CURSOR_OPT_ of parsenodes.h
   const int64_t options = node["options"].number();
-  if ((options & binary) != 0) return unsupported("DECLARE ... BINARY");
+  if ((options & binary) != 0) unsupported("DECLARE ... BINARY");
   return DeclareCommand{.cursor = text_of(node, "portalname"),
                         .query = query_behind("FOR", 2, node, reading),
                         .hold = (options & hold) != 0,
                         .scrolls = (options & scroll) != 0};
 }
 
-Read fetch(const Node& node, const Reading&) {
+Command fetch(const Node& node, const Reading&) {
   using Way = FetchCommand::Way;
   const std::string_view direction = node["direction"].text();
   FetchCommand out{.cursor = text_of(node, "portalname"), .count = node["howMany"].number(), .move = says(node, "ismove")};
@@ -106,22 +99,22 @@ Read fetch(const Node& node, const Reading&) {
   return out;
 }
 
-Read close(const Node& node, const Reading&) { return CloseCommand{text_of(node, "portalname")}; }
+Command close(const Node& node, const Reading&) { return CloseCommand{text_of(node, "portalname")}; }
 
-Read prepare(const Node& node, const Reading& reading) {
+Command prepare(const Node& node, const Reading& reading) {
   PrepareCommand out{.name = text_of(node, "name"), .types = {}, .text = query_behind("AS", 2, node, reading)};
   for (const Node& type : node["argtypes"]) {
     type.skip();
     const std::string name = existing_name(type["names"], reading);
     const auto made = made_type(reading.schema, name);
     const uint32_t one = made ? made->type : type_of_cast(name);
-    if (one == oid::unknown && name != "unknown") return refuse("42704", "type \"" + name + "\" does not exist");
+    if (one == oid::unknown && name != "unknown") stop("42704", "type \"" + name + "\" does not exist");
     out.types.push_back(type["arrayBounds"] ? array_type_of(one).oid : one);
   }
   return out;
 }
 
-Read execute(const Node& node, const Reading& reading) {
+Command execute(const Node& node, const Reading& reading) {
   ExecuteCommand out{.name = text_of(node, "name"), .values = {}};
   if (!node["params"]) return out;
   node["params"].skip();
@@ -130,6 +123,18 @@ Read execute(const Node& node, const Reading& reading) {
   return out;
 }
 
-Read deallocate(const Node& node, const Reading&) { return DeallocateCommand{text_of(node, "name")}; }
+Command deallocate(const Node& node, const Reading&) { return DeallocateCommand{text_of(node, "name")}; }
+
+}  // namespace
+
+const CommandKinds query_commands{
+    {"CopyStmt", "", copy},
+    {"DeclareCursorStmt", "", declare},
+    {"FetchStmt", "", fetch},
+    {"ClosePortalStmt", "", close},
+    {"PrepareStmt", "", prepare},
+    {"ExecuteStmt", "", execute},
+    {"DeallocateStmt", "", deallocate},
+};
 
 }  // namespace ddb::pg::commands

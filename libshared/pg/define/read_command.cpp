@@ -14,110 +14,17 @@ namespace commands {
 
 namespace {
 
-struct CommandKind {
-  std::string_view node;
-  std::string_view object;  // that it is about; empty: any
-  Read (*read)(const Node&, const Reading&) = nullptr;
-  const char* refused = nullptr;  // in place of a reader
-  const char* remedy = "";
-};
-
-constexpr const char* other_search = "use the configuration simple or english";
-constexpr const char* other_type_change = "ALTER TYPE but for labels, attributes and OWNER TO";
-constexpr const char* other_domain_change = "alter the constraints of its columns";
-
-constexpr auto command_kinds = std::to_array<CommandKind>({
-    {"TransactionStmt", "", transaction},
-    {"VariableSetStmt", "", set},
-    {"VariableShowStmt", "", show},
-    {"DiscardStmt", "", discard},
-    {"ConstraintsSetStmt", "", set_constraints},
-    {"LockStmt", "", lock},
-    {"ListenStmt", "", listen},
-    {"UnlistenStmt", "", listen},
-    {"NotifyStmt", "", notify},
-    {"VacuumStmt", "", upkeep},
-    {"ClusterStmt", "", upkeep},
-    {"CheckPointStmt", "", upkeep},
-    {"ReindexStmt", "", reindex},
-
-    {"CopyStmt", "", copy},
-    {"DeclareCursorStmt", "", declare},
-    {"FetchStmt", "", fetch},
-    {"ClosePortalStmt", "", close},
-    {"PrepareStmt", "", prepare},
-    {"ExecuteStmt", "", execute},
-    {"DeallocateStmt", "", deallocate},
-
-    {"CreatedbStmt", "", create_database},
-    {"DropdbStmt", "", drop_database},
-    {"AlterDatabaseSetStmt", "", defaults},
-    {"AlterRoleSetStmt", "", defaults},
-    {"AlterDatabaseStmt", "", nullptr, "ALTER DATABASE but OWNER TO and SET"},
-    {"RenameStmt", "OBJECT_DATABASE", nullptr, "renaming a database", "load a dump into a new one"},
-    {"CreateSchemaStmt", "", create_schema},
-    {"DropStmt", "OBJECT_SCHEMA", drop_schemas},
-    {"RenameStmt", "OBJECT_SCHEMA", nullptr, "renaming a schema", "ALTER TABLE ... SET SCHEMA moves tables to another one"},
-    {"CreateExtensionStmt", "", create_extension},
-    {"DropStmt", "OBJECT_EXTENSION", drop_extensions},
-    {"DefineStmt", "OBJECT_TSCONFIGURATION", nullptr, "CREATE TEXT SEARCH", other_search},
-    {"DefineStmt", "OBJECT_TSDICTIONARY", nullptr, "CREATE TEXT SEARCH", other_search},
-    {"AlterTSConfigurationStmt", "", nullptr, "ALTER TEXT SEARCH", other_search},
-    {"AlterTSDictionaryStmt", "", nullptr, "ALTER TEXT SEARCH", other_search},
-
-    {"AlterOwnerStmt", "", change_owner},
-    {"CreateRoleStmt", "", roles_or_rights},
-    {"AlterRoleStmt", "", roles_or_rights},
-    {"RenameStmt", "OBJECT_ROLE", roles_or_rights},
-    {"DropRoleStmt", "", roles_or_rights},
-    {"GrantStmt", "OBJECT_FUNCTION", grant_on_routines},
-    {"GrantStmt", "OBJECT_PROCEDURE", grant_on_routines},
-    {"GrantStmt", "OBJECT_ROUTINE", grant_on_routines},
-    {"GrantStmt", "", roles_or_rights},
-    {"GrantRoleStmt", "", roles_or_rights},
-    {"AlterDefaultPrivilegesStmt", "", roles_or_rights},
-    {"DropOwnedStmt", "", roles_or_rights},
-    {"ReassignOwnedStmt", "", roles_or_rights},
-
-    {"CreateEnumStmt", "", create_enumeration},
-    {"AlterEnumStmt", "", alter_enumeration},
-    {"CompositeTypeStmt", "", create_composite},
-    {"CreateRangeStmt", "", create_range},
-    {"DropStmt", "OBJECT_TYPE", drop_types},
-    {"DefineStmt", "OBJECT_COLLATION", nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
-    {"DefineStmt", "OBJECT_TYPE", nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
-    {"RenameStmt", "OBJECT_TYPE", nullptr, other_type_change},
-    {"RenameStmt", "OBJECT_ATTRIBUTE", nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},
-    {"AlterObjectSchemaStmt", "OBJECT_TYPE", nullptr, other_type_change},
-    {"CreateDomainStmt", "", create_domain},
-    {"DropStmt", "OBJECT_DOMAIN", drop_domains},
-    {"AlterDomainStmt", "", nullptr, "ALTER DOMAIN", other_domain_change},
-    {"RenameStmt", "OBJECT_DOMAIN", nullptr, "ALTER DOMAIN", other_domain_change},
-
-    {"CreateFunctionStmt", "", create_routine},
-    {"DefineStmt", "OBJECT_AGGREGATE", create_aggregate},
-    {"DropStmt", "OBJECT_AGGREGATE", drop_routines},
-    {"DropStmt", "OBJECT_FUNCTION", drop_routines},
-    {"DropStmt", "OBJECT_PROCEDURE", drop_routines},
-    {"DropStmt", "OBJECT_ROUTINE", drop_routines},
-    {"AlterFunctionStmt", "", nullptr, "ALTER FUNCTION but OWNER TO", "use CREATE OR REPLACE FUNCTION"},
-    {"CreateTrigStmt", "", create_trigger},
-    {"DropStmt", "OBJECT_TRIGGER", drop_trigger_or_rule},
-    {"RuleStmt", "", create_rule},
-    {"DropStmt", "OBJECT_RULE", drop_trigger_or_rule},
-    {"DoStmt", "", run_block},
-});
-
 const CommandKind* kind_of_command(const Node& root) {
-  static constexpr CommandKind of_table{"AlterTableStmt", "", roles_or_rights};
-  if (root.is(of_table.node)) return alters_access(root) ? &of_table : nullptr;
+  if (root.is("AlterTableStmt") && !alters_access(root)) return nullptr;
   const auto is_about = [&](std::string_view object) {
     return std::ranges::any_of(std::array{"removeType", "renameType", "objectType", "objtype", "kind"},
                                [&](const char* member) { return root[member].text() == object; });
   };
-  const auto* const found = std::ranges::find_if(
-      command_kinds, [&](const CommandKind& one) { return root.is(one.node) && (one.object.empty() || is_about(one.object)); });
-  return found == command_kinds.end() ? nullptr : found;
+  for (const CommandKinds* const kinds :
+       {&session_commands, &query_commands, &routine_commands, &database_commands, &type_commands})
+    for (const CommandKind& one : *kinds)
+      if (root.is(one.node) && (one.object.empty() || is_about(one.object))) return &one;
+  return nullptr;
 }
 
 /// Savepoints are the SQL session's own.
@@ -152,15 +59,15 @@ std::string existing_name(const Node& names, const Reading& reading) {
   return existing_name(names.at(names.size() - 2).text(), names.back().text(), reading);
 }
 
-SqlResult<std::string> created_name(std::string_view space, std::string_view name, const Reading& reading) {
+std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
   if (space.empty() && reading.path && !reading.path->empty()) space = reading.path->front();
   if (space.empty() || space == "public" || space == "pg_catalog") return std::string{name};
   if (space != "pg_temp" && find_namespace(reading.schema, space) == nullptr)
-    return refuse("3F000", "schema \"" + std::string{space} + "\" does not exist");
+    stop("3F000", "schema \"" + std::string{space} + "\" does not exist");
   return stored_name(space, name);
 }
 
-SqlResult<std::string> created_name(const Node& names, const Reading& reading) {
+std::string created_name(const Node& names, const Reading& reading) {
   return created_name(names.at(names.size() - 2).text(), names.back().text(), reading);
 }
 
@@ -170,12 +77,13 @@ SqlResult<std::shared_ptr<Statement>> command_statement(const Node& root, const 
   if (root["savepoint_name"]) return Statement::of(reading.text, {.sql = commands::savepoint_sql(root)});
   const auto* const kind = commands::kind_of_command(root);
   if (kind == nullptr) return nullptr;
-  if (kind->read == nullptr) return commands::unsupported(kind->refused, kind->remedy);
-  auto command = kind->read(root, reading);
-  if (!command) return std::unexpected(std::move(command.error()));
-  if (const std::string_view clause = root.unread(); !clause.empty())
-    return commands::unsupported(std::string{clause} + " in this statement");
-  return Statement::of_command(reading.text, *std::move(command));
+  return define::caught([&] {
+    if (kind->read == nullptr) define::unsupported(kind->refused, kind->remedy);
+    Command command = kind->read(root, reading);
+    if (const std::string_view clause = root.unread(); !clause.empty())
+      define::unsupported(std::string{clause} + " in this statement");
+    return Statement::of_command(reading.text, std::move(command));
+  });
 }
 
 /// Releases have taken CREATE FUNCTION both(offset int). Null: it is no such command.

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 
-#include "pg/define/ignored_options.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/type/letters.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -50,8 +49,7 @@ std::string statement_name(const Text& text) {
     out += " " + word;
     if (!continuing.contains(" " + word + " ") && !endings.contains(" " + text.word(0, i + 1) + " ")) break;
   }
-  std::ranges::transform(out, out.begin(), [](char c) { return static_cast<char>(std::toupper(c)); });
-  return out;
+  return upper_letters(out);
 }
 
 std::optional<Command> read_tree(const Text& text, const Node& root, std::vector<std::string>& warnings) {
@@ -100,7 +98,7 @@ SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const
     }
     // SQLite would call it a syntax error.
     if (!command && root != nullptr && !root->is("ExplainStmt") && !root->is("MergeStmt"))
-      unsupported(root->is("RenameStmt") ? statement_name(text) + " ... RENAME" : statement_name(text), std::string_view::npos);
+      unsupported(root->is("RenameStmt") ? statement_name(text) + " ... RENAME" : statement_name(text));
     if (!command) return nullptr;
     auto statement = Statement::of_command(reading.text, *std::move(command));
     statement->warnings = std::move(warnings);
@@ -129,12 +127,8 @@ SqlResult<std::shared_ptr<Statement>> definition_in_dialect(const Reading& readi
 const Node& into_clause(const Node& select) { return select["larg"] ? into_clause(select["larg"]) : select["intoClause"]; }
 
 SqlResult<std::string> trigger_in_sqlite(const Reading& reading) {
-  try {
-    return define::trigger_text(define::Text{reading}).value_or(std::string{reading.text});
-  } catch (queries::Refusal& refusal) {
-    refusal.error.position.reset();
-    return std::unexpected(std::move(refusal.error));
-  }
+  return define::unplaced(
+      define::caught([&] { return define::trigger_text(define::Text{reading}).value_or(std::string{reading.text}); }));
 }
 
 }  // namespace ddb::pg

@@ -119,6 +119,13 @@ std::optional<Definition::Step> own_step(const Text& text, const Node& root, con
 /// CREATE, ALTER or DROP POLICY.
 Definition policy_definition(const Text& text, const Node& root);
 
+// options.cpp
+/// A warning for each option in a definition that may promise behaviour, such as CockroachDB's ttl_expire_after: all but those that
+/// tune PostgreSQL's storage.
+std::vector<std::string> ignored_options(const Node& root);
+/// Of ALTER COLUMN ... SET (...) or RESET (...): the statements for the options that begin with "ddb.", as pg_attribute shows them.
+std::vector<std::string> own_options(const std::string& table, const Node& change);
+
 // dialect.cpp
 /// Of a statement that the grammar refuses; nullopt: SQLite has to take it as it is.
 std::optional<Command> in_dialect(const Text& text);

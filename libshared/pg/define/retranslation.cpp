@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <functional>
-#include <optional>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
@@ -101,9 +101,8 @@ class Retranslator {
   }
 
   void generated(const sql::Column& column) {
-    const sql::TokenSpan whole = sql::column_definition(create_, column.name);
-    const size_t open = sql::find_word(create_, whole, "AS") + 1;
-    const std::string_view sql = create_.cut({open + 1, sql::skip_parentheses(create_, open, whole.last) - 1});
+    const auto [open, behind] = generation_span(create_, column.name);
+    const std::string_view sql = create_.cut({open + 1, behind - 1});
     const auto write = [&](const Expression& value, const sql::Table& table) {
       return stored_immutable(value, table, table.column(column.id));
     };

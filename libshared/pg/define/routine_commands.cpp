@@ -11,13 +11,13 @@ namespace ddb::pg::commands {
 
 namespace {
 
-SqlResult<DropFunctionCommand::Name> named_routine(const Node& function, std::string_view kind, const Reading& reading) {
+DropFunctionCommand::Name named_routine(const Node& function, std::string_view kind, const Reading& reading) {
   Routine named{};
   for (const Node& argument : function["objfuncargs"]) {
     if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
     const Node& type = argument["argType"];
     sql::Edits edits{reading.text};
-    if (auto known = name_types(type, reading, edits); !known) return std::unexpected(known.error());
+    name_types(type, reading, edits);
     named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
   }
   return DropFunctionCommand::Name{routine_name(function["objname"], reading.schema, reading.path),
@@ -25,12 +25,11 @@ SqlResult<DropFunctionCommand::Name> named_routine(const Node& function, std::st
 }
 
 /// The stored name of the view that holds it. 42883, 42725.
-SqlResult<std::string> sole_routine(const Node& function, std::string_view kind, const Reading& reading) {
+std::string sole_routine(const Node& function, std::string_view kind, const Reading& reading) {
   const auto named = named_routine(function, kind, reading);
-  if (!named) return std::unexpected(named.error());
-  const std::vector<std::string> found = named->views_in(reading.schema);
-  if (found.empty()) return refuse("42883", "function " + named->name + "(" + named->types.value_or("") + ") does not exist");
-  if (found.size() > 1) return refuse("42725", "function name \"" + named->name + "\" is not unique");
+  const std::vector<std::string> found = named.views_in(reading.schema);
+  if (found.empty()) stop("42883", "function " + named.name + "(" + named.types.value_or("") + ") does not exist");
+  if (found.size() > 1) stop("42725", "function name \"" + named.name + "\" is not unique");
   return found.front();
 }
 
@@ -39,57 +38,36 @@ void store_name(size_t offset, const std::string& stored, const Reading& reading
   if (stored.contains('.')) edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
 }
 
-}  // namespace
-
-Read create_routine(const Node& node, const Reading& reading) {
+/// CREATE FUNCTION, PROCEDURE or AGGREGATE.
+Command create_routine(const Node& node, const Reading& reading) {
   node.skip();
-  const auto name = created_name(node["funcname"], reading);
-  if (!name) return std::unexpected(name.error());
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
-  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), *name, reading, edits);
-  if (auto named = name_types(node["parameters"], reading, edits); !named) return std::unexpected(named.error());
+  const std::string name = created_name(node[node.is("DefineStmt") ? "defnames" : "funcname"], reading);
+  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
+  name_types(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
-  if (auto named = table ? SqlResult<void>{} : name_types(node["returnType"], reading, edits); !named)
-    return std::unexpected(named.error());
-  auto routine = Routine::read(edits.apply());
-  if (!routine) return std::unexpected(routine.error());
-  return RoutineCommand{FunctionCommand{*std::move(routine), says(node, "replace")}};
-}
-
-Read create_aggregate(const Node& node, const Reading& reading) {
-  node.skip();
-  const auto name = created_name(node["defnames"], reading);
-  if (!name) return std::unexpected(name.error());
-  const std::string text = folded(reading.text);
-  sql::Edits edits{text};
-  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), *name, reading, edits);
-  auto named = name_types(node["args"], reading, edits);
-  for (const Node& option : node["definition"]) {
+  if (!table) name_types(node["returnType"], reading, edits);
+  for (const Node& option : node["definition"]) {  // of an aggregate
     const Node& value = option["arg"];
-    if (named && option["defname"].text().contains("type")) named = name_types(value, reading, edits);
+    if (option["defname"].text().contains("type")) name_types(value, reading, edits);
     else if (value["names"])
       store_name(value.offset(), routine_name(value["names"], reading.schema, reading.path), reading, edits);
   }
-  auto routine = named ? Routine::read(edits.apply()) : std::unexpected(named.error());
-  if (!routine) return std::unexpected(routine.error());
-  return RoutineCommand{FunctionCommand{*std::move(routine), says(node, "replace")}};
+  return RoutineCommand{FunctionCommand{must(Routine::read(edits.apply())), says(node, "replace")}};
 }
 
 /// The SQL session knows a function by the name of its view.
-Read grant_on_routines(const Node& node, const Reading& reading) {
+Command grant_on_routines(const Node& node, const Reading& reading) {
   node.skip();
-  const std::string kind = text_of(node, "objtype").substr(std::string_view{"OBJECT_"}.size()),
-                    tag = node["is_grant"] ? "GRANT" : "REVOKE";
+  const std::string kind = object_of(node, "objtype"), tag = node["is_grant"] ? "GRANT" : "REVOKE";
   std::string views;
   for (const Node& object : node["objects"]) {
     if (node["targtype"].text() != "ACL_TARGET_ALL_IN_SCHEMA") {
-      const auto found = sole_routine(object, kind, reading);
-      if (!found) return std::unexpected(found.error());
-      queries::append(views, sql::quote_name(*found));
+      queries::append(views, sql::quote_name(sole_routine(object, kind, reading)));
       continue;
     }
-    if (const auto known = created_name(object.text(), "any", reading); !known) return std::unexpected(known.error());
+    created_name(object.text(), "any", reading);  // the schema has to exist
     for (const auto& [id, view] : reading.schema.views)
       if (const auto one = Routine::of(view); one && place_of(reading.schema, one->name).schema == object.text() &&
                                               (kind == "ROUTINE" || one->procedure == (kind == "PROCEDURE")))
@@ -102,31 +80,27 @@ Read grant_on_routines(const Node& node, const Reading& reading) {
                        .tag = tag};
 }
 
-Read drop_routines(const Node& node, const Reading& reading) {
+Command drop_routines(const Node& node, const Reading& reading) {
   node.skip();
-  const std::string kind = text_of(node, "removeType").substr(std::string_view{"OBJECT_"}.size());
+  const std::string kind = object_of(node, "removeType");
   DropFunctionCommand out{.tag = "DROP " + kind, .names = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
-  for (const Node& function : node["objects"]) {
-    auto named = named_routine(function, kind, reading);
-    if (!named) return std::unexpected(named.error());
-    out.names.push_back(*std::move(named));
-  }
+  for (const Node& function : node["objects"]) out.names.push_back(named_routine(function, kind, reading));
   return RoutineCommand{std::move(out)};
 }
 
 /// A function has the owner of the view that holds it.
-Read change_routine_owner(const Node& node, const Reading& reading) {
-  const std::string kind = text_of(node, "objectType").substr(std::string_view{"OBJECT_"}.size());
-  const auto found = sole_routine(node["object"], kind, reading);
-  if (!found) return std::unexpected(found.error());
+Command change_routine_owner(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = object_of(node, "objectType");
+  const std::string found = sole_routine(node["object"], kind, reading);
   const std::string owner = text_of(node["newowner"], "rolename");
   return AccessCommand{
-      .sql = "ALTER VIEW " + sql::quote_name(*found) + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
+      .sql = "ALTER VIEW " + sql::quote_name(found) + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
       .tag = "ALTER " + kind,
       .owner = owner};
 }
 
-Read create_trigger(const Node& node, const Reading& reading) {
+Command create_trigger(const Node& node, const Reading& reading) {
   node.skip();
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
@@ -134,13 +108,11 @@ Read create_trigger(const Node& node, const Reading& reading) {
   store_name(table, existing_name(node["relation"], reading), reading, edits);
   store_name(token_behind(text, source_of(reading).find(token_behind(text, table), "EXECUTE"), 2),
              routine_name(node["funcname"], reading.schema, reading.path), reading, edits);
-  if (auto named = name_types(node["whenClause"], reading, edits); !named) return std::unexpected(named.error());
-  auto trigger = TriggerCommand::read(edits.apply());
-  if (!trigger) return std::unexpected(trigger.error());
-  return RoutineCommand{*std::move(trigger)};
+  name_types(node["whenClause"], reading, edits);
+  return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
 }
 
-Read create_rule(const Node& node, const Reading& reading) {
+Command create_rule(const Node& node, const Reading& reading) {
   node.skip();
   RuleCommand out{.name = text_of(node, "rulename"),
                   .table = existing_name(node["relation"], reading),
@@ -149,9 +121,9 @@ Read create_rule(const Node& node, const Reading& reading) {
                   .statements = {},
                   .instead = says(node, "instead"),
                   .replaces = says(node, "replace")};
-  if (out.event == "SELECT") return refuse("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
+  if (out.event == "SELECT") stop("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
   for (const Node& statement : node["actions"])
-    if (statement["returningList"]) return unsupported("RETURNING in a rule", "use an INSTEAD OF trigger on a view");
+    if (statement["returningList"]) unsupported("RETURNING in a rule", "use an INSTEAD OF trigger on a view");
   const std::string text = folded(reading.text);
   const DefinitionSource source{text, reading.schema, reading.path};
   const size_t table = node["relation"].offset(), action = source.find(table, "DO");
@@ -164,7 +136,7 @@ Read create_rule(const Node& node, const Reading& reading) {
   return RoutineCommand{std::move(out)};
 }
 
-Read drop_trigger_or_rule(const Node& node, const Reading& reading) {
+Command drop_trigger_or_rule(const Node& node, const Reading& reading) {
   node.skip();
   const Node& names = node["objects"].at(0);  // [schema,] table, its own
   const std::string name{names.back().text()};
@@ -173,18 +145,39 @@ Read drop_trigger_or_rule(const Node& node, const Reading& reading) {
   return RoutineCommand{DropTriggerCommand{name, table, says(node, "missing_ok")}};
 }
 
-Read run_block(const Node& node, const Reading& reading) {
+Command run_block(const Node& node, const Reading& reading) {
   std::string_view body;
   for (const Node& option : node["args"]) {
     const std::string_view said = option["arg"].text();
     if (option_name(option) == "as") body = said;
-    else if (!sql::equal_nocase(said, "plpgsql"))
-      return unsupported("DO in the language " + std::string{said}, "write it in plpgsql");
+    else if (!sql::equal_nocase(said, "plpgsql")) unsupported("DO in the language " + std::string{said}, "write it in plpgsql");
   }
-  if (body.empty()) return refuse("42601", "no inline code specified");
-  auto block = block_of(reading.escapes ? with_escapes(body) : std::string{body});
-  if (!block) return std::unexpected(block.error());
-  return DoCommand{*std::move(block)};
+  if (body.empty()) stop("42601", "no inline code specified");
+  return DoCommand{must(block_of(reading.escapes ? with_escapes(body) : std::string{body}))};
 }
+
+}  // namespace
+
+const CommandKinds routine_commands{
+    {"GrantStmt", "OBJECT_FUNCTION", grant_on_routines},
+    {"GrantStmt", "OBJECT_PROCEDURE", grant_on_routines},
+    {"GrantStmt", "OBJECT_ROUTINE", grant_on_routines},
+    {"AlterOwnerStmt", "OBJECT_FUNCTION", change_routine_owner},
+    {"AlterOwnerStmt", "OBJECT_PROCEDURE", change_routine_owner},
+    {"AlterOwnerStmt", "OBJECT_ROUTINE", change_routine_owner},
+    {"AlterOwnerStmt", "OBJECT_AGGREGATE", change_routine_owner},
+    {"CreateFunctionStmt", "", create_routine},
+    {"DefineStmt", "OBJECT_AGGREGATE", create_routine},
+    {"DropStmt", "OBJECT_AGGREGATE", drop_routines},
+    {"DropStmt", "OBJECT_FUNCTION", drop_routines},
+    {"DropStmt", "OBJECT_PROCEDURE", drop_routines},
+    {"DropStmt", "OBJECT_ROUTINE", drop_routines},
+    {"AlterFunctionStmt", "", nullptr, "ALTER FUNCTION but OWNER TO", "use CREATE OR REPLACE FUNCTION"},
+    {"CreateTrigStmt", "", create_trigger},
+    {"DropStmt", "OBJECT_TRIGGER", drop_trigger_or_rule},
+    {"RuleStmt", "", create_rule},
+    {"DropStmt", "OBJECT_RULE", drop_trigger_or_rule},
+    {"DoStmt", "", run_block},
+};
 
 }  // namespace ddb::pg::commands

@@ -5,7 +5,6 @@
 #include <charconv>
 
 #include "pg/type/defaults.hpp"
-#include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -37,7 +36,7 @@ void check_sequence(const sql::Sequence& one) {
   if (one.start > one.max)
     stop("22023", fmt::format("START value ({}) cannot be greater than MAXVALUE ({})", one.start, one.max));
   if (one.number(one.start) > sql::Course{}.last)
-    unsupported("a sequence that starts 2^63 values or more from its end", std::string_view::npos, "bring its limits closer");
+    unsupported("a sequence that starts 2^63 values or more from its end", "bring its limits closer");
 }
 
 const sql::Column& numbering_key(const sql::Table& table) { return *table.column(table.rowid_alias); }
@@ -108,8 +107,7 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   if (!before || values.contains("maxvalue") || (up && out.max == top_before)) out.max = given("maxvalue", up ? top : -1);
   out.start = given("start", before ? out.start : out.origin());
   if (before && (out.origin() != before->origin() || up != (before->increment > 0)))
-    unsupported("a change of a sequence's direction, or of the limit that it counts from,", std::string_view::npos,
-                "make another one");
+    unsupported("a change of a sequence's direction, or of the limit that it counts from,", "make another one");
   if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment")) check_sequence(out);
   return out;
 }

@@ -26,54 +26,42 @@ std::string changed_setting(const Node& node) {
   return name == "session_authorization" ? "role" : name == "timezone" ? "TimeZone" : name;
 }
 
-}  // namespace
-
-Read transaction(const Node& node, const Reading&) {
+Command transaction(const Node& node, const Reading&) {
   const std::string_view kind = node["kind"].text();
   if (kind == "TRANS_STMT_BEGIN") return BeginCommand{"BEGIN", modes_of(node["options"])};
   if (kind == "TRANS_STMT_START") return BeginCommand{"START TRANSACTION", modes_of(node["options"])};
   if (kind.ends_with("_PREPARED"))
-    return refuse("42704", "prepared transaction with identifier \"" + text_of(node, "gid") + "\" does not exist");
-  if (kind.contains("PREPARE")) return unsupported("a prepared transaction");
+    stop("42704", "prepared transaction with identifier \"" + text_of(node, "gid") + "\" does not exist");
+  if (kind.contains("PREPARE")) unsupported("a prepared transaction");
   return EndCommand{.commit = kind == "TRANS_STMT_COMMIT", .chain = says(node, "chain")};
 }
 
-Read set(const Node& node, const Reading&) {
-  const std::string_view kind = node["kind"].text();
-  SetCommand out{.name = changed_setting(node), .value = {}, .local = says(node, "is_local")};
-  if (kind == "VAR_RESET_ALL") return ResetCommand{"all"};
-  if (kind == "VAR_RESET") return ResetCommand{out.name};
-  if (kind == "VAR_SET_CURRENT") return NoCommand{"SET"};
-  if (out.name == "TRANSACTION SNAPSHOT") return SetTransactionCommand{.modes = {}, .snapshot = setting_value(node)};
-  if (kind == "VAR_SET_MULTI") return SetTransactionCommand{modes_of(node["args"]), out.name != "TRANSACTION"};
-  if (kind == "VAR_SET_VALUE") out.value = setting_value(node);
-  return out;
-}
+Command show(const Node& node, const Reading&) { return ShowCommand{text_of(node, "name")}; }
 
-Read show(const Node& node, const Reading&) { return ShowCommand{text_of(node, "name")}; }
-
-Read discard(const Node& node, const Reading&) {
+Command discard(const Node& node, const Reading&) {
   const std::string what = text_of(node, "target").substr(std::string_view{"DISCARD_"}.size());
   return what == "ALL" || what == "TEMP" ? Command{DiscardCommand{what == "ALL"}} : NoCommand{"DISCARD " + what};
 }
 
-Read set_constraints(const Node& node, const Reading&) {
+Command set_constraints(const Node& node, const Reading&) {
   ConstraintsCommand out{.defer = says(node, "deferred")};
   for (const Node& name : node["constraints"]) out.names.push_back(text_of(name, "relname")), name.skip();
   return out;
 }
 
-Read lock(const Node& node, const Reading& reading) {
+Command lock(const Node& node, const Reading& reading) {
   LockCommand out{.tables = {}, .mode = static_cast<LockMode>(node["mode"].number() - 1), .waits = !node["nowait"]};
   for (const Node& table : node["relations"]) out.tables.push_back(existing_name(table, reading));
   return out;
 }
 
-Read listen(const Node& node, const Reading&) { return ListenCommand{text_of(node, "conditionname"), node.is("ListenStmt")}; }
+Command listen(const Node& node, const Reading&) { return ListenCommand{text_of(node, "conditionname"), node.is("ListenStmt")}; }
 
-Read notify(const Node& node, const Reading&) { return NotifyCommand{text_of(node, "conditionname"), text_of(node, "payload")}; }
+Command notify(const Node& node, const Reading&) {
+  return NotifyCommand{text_of(node, "conditionname"), text_of(node, "payload")};
+}
 
-Read upkeep(const Node& node, const Reading& reading) {
+Command upkeep(const Node& node, const Reading& reading) {
   node.skip();
   if (node.is("VacuumStmt")) {
     const auto analyzes = [](const Node& option) { return option["defname"].text() == "analyze"; };
@@ -90,10 +78,40 @@ Read upkeep(const Node& node, const Reading& reading) {
 }
 
 /// Of a schema or a database, it is of all tables.
-Read reindex(const Node& node, const Reading& reading) {
+Command reindex(const Node& node, const Reading& reading) {
   node.skip();
   const std::string name = node["relation"] ? existing_name(node["relation"], reading) : "";
   return node["kind"].text() == "REINDEX_OBJECT_INDEX" ? ReindexCommand{.index = name} : ReindexCommand{.table = name};
 }
+
+}  // namespace
+
+Command set(const Node& node, const Reading&) {
+  const std::string_view kind = node["kind"].text();
+  SetCommand out{.name = changed_setting(node), .value = {}, .local = says(node, "is_local")};
+  if (kind == "VAR_RESET_ALL") return ResetCommand{"all"};
+  if (kind == "VAR_RESET") return ResetCommand{out.name};
+  if (kind == "VAR_SET_CURRENT") return NoCommand{"SET"};
+  if (out.name == "TRANSACTION SNAPSHOT") return SetTransactionCommand{.modes = {}, .snapshot = setting_value(node)};
+  if (kind == "VAR_SET_MULTI") return SetTransactionCommand{modes_of(node["args"]), out.name != "TRANSACTION"};
+  if (kind == "VAR_SET_VALUE") out.value = setting_value(node);
+  return out;
+}
+
+const CommandKinds session_commands{
+    {"TransactionStmt", "", transaction},
+    {"VariableSetStmt", "", set},
+    {"VariableShowStmt", "", show},
+    {"DiscardStmt", "", discard},
+    {"ConstraintsSetStmt", "", set_constraints},
+    {"LockStmt", "", lock},
+    {"ListenStmt", "", listen},
+    {"UnlistenStmt", "", listen},
+    {"NotifyStmt", "", notify},
+    {"VacuumStmt", "", upkeep},
+    {"ClusterStmt", "", upkeep},
+    {"CheckPointStmt", "", upkeep},
+    {"ReindexStmt", "", reindex},
+};
 
 }  // namespace ddb::pg::commands

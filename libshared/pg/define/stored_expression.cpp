@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <vector>
 
 #include "pg/query/portable.hpp"
@@ -23,9 +22,8 @@ using queries::Stored;
 void check_search_config(const Node& node) {
   const std::string_view function = node["funcname"].back().text();
   if (takes_search_config(function) && node["args"].size() == 1)
-    stop(refuse("42P17", "functions in a definition must be marked IMMUTABLE",
-                fmt::format("name the configuration: {}('english', ...)", function))
-             .error());
+    stop("42P17", "functions in a definition must be marked IMMUTABLE",
+         fmt::format("name the configuration: {}('english', ...)", function));
   for (const Node& child : node) check_search_config(child);
 }
 
@@ -73,19 +71,14 @@ class StoredWriter {
     if (!loose) stop(loose.error());
     if (usable.error().message.starts_with("non-deterministic"))
       stop("42P17", "functions in a definition must be marked IMMUTABLE");
-    stop(refuse("0A000", "a cast, an operator or a function of this definition is not supported there: " + function,
-                "a CHECK, an index or a generated column cannot depend on the session, on other rows, or on a type that CREATE "
-                "TYPE has made")
-             .error());
+    stop("0A000", "a cast, an operator or a function of this definition is not supported there: " + function,
+         "a CHECK, an index or a generated column cannot depend on the session, on other rows, or on a type that CREATE "
+         "TYPE has made");
   }
 
  private:
   SqlResult<queries::Value> attempt(const Expression& value, Stored stored) const {
-    try {
-      return value.value(table_, stored, stored == Stored::loosely ? nullptr : column_);
-    } catch (queries::Refusal& refusal) {
-      return std::unexpected(std::move(refusal.error));
-    }
+    return caught([&] { return value.value(table_, stored, stored == Stored::loosely ? nullptr : column_); });
   }
 
   /// The catalogs show those of the loose translation as PostgreSQL would, so these are kept if they mean the same.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
@@ -30,10 +31,6 @@ constexpr int64_t like_constraints = 1 << 2, like_defaults = 1 << 3, like_genera
 bool is_kind(const Node& constraint, std::string_view kind) {
   const std::string_view type = constraint["contype"].text();
   return type.starts_with("CONSTR_") && type.substr(std::string_view{"CONSTR_"}.size()) == kind;
-}
-
-bool has_name(const std::vector<std::string>& names, std::string_view name) {
-  return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
 }
 
 std::string constraint_name(std::string_view name) { return name.empty() ? "" : "CONSTRAINT " + plain_name(name) + " "; }
@@ -155,9 +152,9 @@ class ElementWriter {
         identity == nullptr ? SequenceOptions{} : SequenceOptions::of(identity->text, identity->node["options"]);
     const sql::Sequence drawn = identity == nullptr ? sql::Sequence{.owned = true} : identity_sequence(options, type);
     const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
-    const bool in_key = column.find("PRIMARY") != nullptr || has_name(key_, column.name);
+    const bool in_key = column.find("PRIMARY") != nullptr || is_named(key_, column.name);
     if (in_key && column.find("GENERATED") != nullptr)
-      unsupported("a generated column in a PRIMARY KEY", std::string_view::npos, "make it UNIQUE and NOT NULL");
+      unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
     const bool numbers_rows = in_key && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
@@ -230,7 +227,7 @@ class ElementWriter {
     for (const std::string& name : names) {
       if (table.find_column(name) == nullptr) stop("42703", fmt::format("column \"{}\" named in key does not exist", name));
       sql::Column column = *table.find_column(name);
-      column.not_null = column.not_null || has_name(not_null_, name);
+      column.not_null = column.not_null || is_named(not_null_, name);
       append(out, queries::with_equal_nulls(column).sql);
     }
     return out + std::string{queries::equal_nulls_mark};
@@ -297,10 +294,7 @@ class ElementWriter {
     const std::string value = counts ? nextval_text(sequence_name(table.name, column.name)) : column.default_sql;
     if (defaults && !value.empty()) out += sql::tokenize(value).size() > 2 ? " DEFAULT (" + value + ")" : " DEFAULT " + value;
     if (column.generated == sql::Generated::no || (options & like_generated) == 0) return out;
-    const sql::TokenSpan whole = sql::column_definition(create, column.name);
-    const size_t open = sql::find_word(create, whole, "AS") + 1;
-    return fmt::format("{} GENERATED ALWAYS AS {} STORED", out,
-                       create.cut({open, sql::skip_parentheses(create, open, whole.last)}));
+    return fmt::format("{} GENERATED ALWAYS AS {} STORED", out, create.cut(generation_span(create, column.name)));
   }
 
   void copy_keys(const sql::Table& table) {
@@ -318,16 +312,11 @@ class ElementWriter {
       if (!index.where.empty() ||
           (index.origin != sql::IndexOrigin::unique && !index.sql.contains(constraint_mark) && !deferrable))
         continue;
+      const bool is_deferred = deferrable && !index.sql.contains(sql::immediate_mark);
       const std::vector<std::string> columns = names(queries::declared_keys(table, index));
       const std::string keys = queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : "";
       if (keys.empty() && table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(columns) + ")");
-      else
-        out_.uniques.push_back({{},
-                                columns,
-                                sql::index_words(index.sql).included,
-                                deferrable,
-                                deferrable && !index.sql.contains(sql::immediate_mark),
-                                keys});
+      else out_.uniques.push_back({{}, columns, sql::index_words(index.sql).included, deferrable, is_deferred, keys});
     }
   }
 
@@ -369,10 +358,8 @@ Elements table_elements(const sql::Schema& schema, std::span<const Element> elem
 }
 
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others) {
-  std::string out = name;
-  for (int number = 1; schema.find_table_of_index(out) != nullptr || has_name(others, out); ++number)
-    out = name + std::to_string(number);
-  return out;
+  return free_name(name,
+                   [&](const std::string& one) { return schema.find_table_of_index(one) != nullptr || is_named(others, one); });
 }
 
 }  // namespace ddb::pg::define

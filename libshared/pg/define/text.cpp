@@ -2,12 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/twin_names.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg::define {
 
@@ -110,10 +107,8 @@ Parsed::Parsed(std::string text, const Text& outer)
     : text_{std::move(text)}, reading_{reading_of(text_, outer.reading())}, source_{reading_}, tree_{Tree::of(text_)} {}
 
 const Node& Parsed::root() const {
-  if (tree_) return tree_->root();
-  SqlError error = tree_.error();
-  error.position.reset();
-  stop(std::move(error));
+  if (!tree_) must(unplaced<void>(std::unexpected(tree_.error())));
+  return tree_->root();
 }
 
 void check_read(const Node& node) {

@@ -1,29 +1,20 @@
-// The inside of this room's readers of relations: a text with its tree. They throw a queries::Refusal, which read_definition.cpp catches.
+// The inside of this room's readers of relations: a text with its tree. read_definition.cpp catches what they throw.
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
+#include "pg/define/refusals.hpp"
 #include "pg/query/query.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
 
 namespace ddb::pg::define {
 
-using queries::append, queries::stop, queries::unsupported;
+using queries::append;
 using Part = DefinitionSource::Part;
-
-/// Throws the error.
-template <class Result>
-Result must(SqlResult<Result> result) {
-  if (!result) stop(std::move(result.error()));
-  return *std::move(result);
-}
 
 /// In quotes where SQLite needs them. Not for expressions, where it takes an unknown "name" for a text.
 std::string plain_name(std::string_view name);

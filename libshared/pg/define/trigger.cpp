@@ -44,7 +44,7 @@ class TriggerWriter {
       if (end > first) rewrite(first, end, false);
     }
     std::string sql = edits_.apply();
-    if (!quote_as_names(sql)) unsupported("a quoted name with both ` and ] in it", std::string_view::npos);
+    if (!quote_as_names(sql)) unsupported("a quoted name with both ` and ] in it");
     return sql;
   }
 
@@ -64,7 +64,7 @@ class TriggerWriter {
     const bool casts = std::ranges::count(tokens, Form::cast, &Token::form) > 0;  // so SQLite cannot take it as it is
     for (size_t i = first; i + 2 < end; ++i)                                      // the table may get more columns
       if ((text_.word(offset(i)) == "new" || text_.word(offset(i)) == "old") && text_.at(i + 1) == "." && text_.at(i + 2) == "*")
-        unsupported("NEW.* or OLD.* in this trigger", std::string_view::npos, "name the columns");
+        unsupported("NEW.* or OLD.* in this trigger", "name the columns");
     try {
       const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, text_};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();
@@ -72,8 +72,7 @@ class TriggerWriter {
       check_read(node);
       sql = exact(parsed, node, std::move(sql));
       if (sql.contains(unnest_prefix) || sql.contains(lateral_prefix))  // a connection declares these as its statements need them
-        unsupported("a function that returns rows, or LATERAL, in this trigger", std::string_view::npos,
-                    "write the trigger in PL/pgSQL");
+        unsupported("a function that returns rows, or LATERAL, in this trigger", "write the trigger in PL/pgSQL");
       edits_.replace(part.begin, part.end, std::move(sql));
     } catch (const queries::Refusal& refusal) {
       if (casts || !refusal.error.sqlstate.starts_with("42")) throw;

@@ -20,41 +20,23 @@ std::string stored_type(const Node& names, const Reading& reading) {
 }
 
 /// t.a%TYPE
-SqlResult<std::string> type_of_column(const Node& names, const Reading& reading) {
+std::string type_of_column(const Node& names, const Reading& reading) {
   const size_t count = names.size();
   const std::string name = existing_name(names.at(count - 3).text(), names.at(count - 2).text(), reading);
   const sql::Table* const table = reading.schema.find_table(name);
   const Composite row = table == nullptr ? Composite{} : Composite::of(*table, reading.schema);
   if (const auto place = row.place(names.back().text())) return row.attributes[*place].type;
-  return refuse("42P01", "type reference " + name + "." + std::string{names.back().text()} + "%type names no column");
+  stop("42P01", "type reference " + name + "." + std::string{names.back().text()} + "%type names no column");
 }
 
-}  // namespace
-
-SqlResult<void> name_types(const Node& node, const Reading& reading, sql::Edits& edits) {
-  const Node& names = node["names"];
-  if (!names) {
-    for (const Node& child : node)
-      if (auto named = name_types(child, reading, edits); !named) return named;
-  } else if (node["pct_type"]) {
-    const auto type = type_of_column(names, reading);
-    if (!type) return std::unexpected(type.error());
-    edits.replace(node.offset(), behind_type(reading.text, node), *type);
-  } else if (const std::string stored = stored_type(names, reading); stored != names.back().text()) {
-    edits.replace(node.offset(), source_of(reading).behind_name(node.offset()), sql::quote_name(stored));
-  }
-  return {};
-}
-
-Read create_enumeration(const Node& node, const Reading& reading) {
-  const auto name = created_name(node["typeName"], reading);
-  if (!name) return std::unexpected(name.error());
-  TypeCommand out{.kind = Change::create, .names = {*name}, .labels = {}};
+Command create_enumeration(const Node& node, const Reading& reading) {
+  const std::string name = created_name(node["typeName"], reading);
+  TypeCommand out{.kind = Change::create, .names = {name}, .labels = {}};
   for (const Node& label : node["vals"]) out.labels.emplace_back(label.text());
   return out;
 }
 
-Read alter_enumeration(const Node& node, const Reading& reading) {
+Command alter_enumeration(const Node& node, const Reading& reading) {
   TypeCommand out{.kind = node["oldVal"] ? Change::rename : Change::add,
                   .names = {existing_name(node["typeName"], reading)},
                   .labels = {},
@@ -66,11 +48,10 @@ Read alter_enumeration(const Node& node, const Reading& reading) {
   return out;
 }
 
-Read create_composite(const Node& node, const Reading& reading) {
+Command create_composite(const Node& node, const Reading& reading) {
   node.skip();  // an attribute's collation, too
-  const auto name = created_name(node["typevar"]["schemaname"].text(), node["typevar"]["relname"].text(), reading);
-  if (!name) return std::unexpected(name.error());
-  TypeCommand out{.kind = Change::compose, .names = {*name}, .labels = {}};
+  const std::string name = created_name(node["typevar"]["schemaname"].text(), node["typevar"]["relname"].text(), reading);
+  TypeCommand out{.kind = Change::compose, .names = {name}, .labels = {}};
   const std::string text = folded(reading.text);
   for (const Node& attribute : node["coldeflist"]) {
     const Node& type = attribute["typeName"];
@@ -86,9 +67,8 @@ Read create_composite(const Node& node, const Reading& reading) {
 }
 
 /// What speeds up PostgreSQL's indexes alone says nothing here.
-Read create_range(const Node& node, const Reading& reading) {
-  const auto name = created_name(node["typeName"], reading);
-  if (!name) return std::unexpected(name.error());
+Command create_range(const Node& node, const Reading& reading) {
+  const std::string name = created_name(node["typeName"], reading);
   std::string element;
   for (const Node& option : node["params"]) {
     const std::string what{option_name(option)};
@@ -96,41 +76,73 @@ Read create_range(const Node& node, const Reading& reading) {
     const std::string given = sql::to_lower(value["names"] ? value["names"].back().text() : value.text());
     if (what == "subtype") element = given + (value["arrayBounds"] ? "[]" : "");
     else if (what == "canonical" || (what == "collation" && given != "default" && given != "c" && given != "posix"))
-      return refuse("0A000", fmt::format("CREATE TYPE ... AS RANGE is not supported with {} = {}", what, given));
+      stop("0A000", fmt::format("CREATE TYPE ... AS RANGE is not supported with {} = {}", what, given));
     else if (what != "collation" && what != "subtype_diff" && what != "subtype_opclass" && what != "multirange_type_name")
-      return refuse("42601", "type attribute \"" + what + "\" not recognized");
+      stop("42601", "type attribute \"" + what + "\" not recognized");
   }
-  if (element.empty()) return refuse("42601", "type attribute \"subtype\" is required");
+  if (element.empty()) stop("42601", "type attribute \"subtype\" is required");
   const uint32_t type = type_of_cast(element);
-  if (type == oid::unknown) return refuse("42704", "type \"" + element + "\" does not exist");
+  if (type == oid::unknown) stop("42704", "type \"" + element + "\" does not exist");
   if (std::ranges::count(ranged_types, type) == 0)
-    return refuse("0A000", "ranges of " + std::string{type_of(type).words} + " are not supported");
-  return TypeCommand{.kind = Change::range, .names = {*name}, .labels = {}, .element = type};
+    stop("0A000", "ranges of " + std::string{type_of(type).words} + " are not supported");
+  return TypeCommand{.kind = Change::range, .names = {name}, .labels = {}, .element = type};
 }
 
 /// With CASCADE, too, it is refused while a column has the type.
-Read drop_types(const Node& node, const Reading& reading) {
+Command drop_types(const Node& node, const Reading& reading) {
   node.skip();
   TypeCommand out{.kind = Change::drop, .names = {}, .labels = {}, .conditional = says(node, "missing_ok")};
   for (const Node& type : node["objects"]) out.names.push_back(existing_name(type["names"], reading));
   return out;
 }
 
-Read create_domain(const Node& node, const Reading& reading) {
+Command create_domain(const Node& node, const Reading& reading) {
   node.skip();
-  const auto name = created_name(node["domainname"], reading);
-  if (!name) return std::unexpected(name.error());
+  const std::string name = created_name(node["domainname"], reading);
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
-  if (auto named = name_types(node, reading, edits); !named) return std::unexpected(named.error());
-  return DomainCommand{.domains = {{*name, edits.apply(node["typeName"].offset(), text.size())}}, .creates = true};
+  name_types(node, reading, edits);
+  return DomainCommand{.domains = {{name, edits.apply(node["typeName"].offset(), text.size())}}, .creates = true};
 }
 
-Read drop_domains(const Node& node, const Reading& reading) {
+Command drop_domains(const Node& node, const Reading& reading) {
   node.skip();
   DomainCommand out{.domains = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
   for (const Node& type : node["objects"]) out.domains.push_back({existing_name(type["names"], reading), {}});
   return out;
 }
+
+constexpr const char* other_type_change = "ALTER TYPE but for labels, attributes and OWNER TO";
+constexpr const char* other_domain_change = "alter the constraints of its columns";
+
+}  // namespace
+
+void name_types(const Node& node, const Reading& reading, sql::Edits& edits) {
+  const Node& names = node["names"];
+  if (!names) {
+    for (const Node& child : node) name_types(child, reading, edits);
+  } else if (node["pct_type"]) {
+    edits.replace(node.offset(), behind_type(reading.text, node), type_of_column(names, reading));
+  } else if (const std::string stored = stored_type(names, reading); stored != names.back().text()) {
+    edits.replace(node.offset(), source_of(reading).behind_name(node.offset()), sql::quote_name(stored));
+  }
+}
+
+const CommandKinds type_commands{
+    {"CreateEnumStmt", "", create_enumeration},
+    {"AlterEnumStmt", "", alter_enumeration},
+    {"CompositeTypeStmt", "", create_composite},
+    {"CreateRangeStmt", "", create_range},
+    {"DropStmt", "OBJECT_TYPE", drop_types},
+    {"DefineStmt", "OBJECT_COLLATION", nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
+    {"DefineStmt", "OBJECT_TYPE", nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
+    {"RenameStmt", "OBJECT_TYPE", nullptr, other_type_change},
+    {"RenameStmt", "OBJECT_ATTRIBUTE", nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},
+    {"AlterObjectSchemaStmt", "OBJECT_TYPE", nullptr, other_type_change},
+    {"CreateDomainStmt", "", create_domain},
+    {"DropStmt", "OBJECT_DOMAIN", drop_domains},
+    {"AlterDomainStmt", "", nullptr, "ALTER DOMAIN", other_domain_change},
+    {"RenameStmt", "OBJECT_DOMAIN", nullptr, "ALTER DOMAIN", other_domain_change},
+};
 
 }  // namespace ddb::pg::commands

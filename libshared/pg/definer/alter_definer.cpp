@@ -12,7 +12,6 @@
 #include "pg/define/partition.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/type/composite.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -24,7 +23,6 @@
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
 
@@ -88,12 +86,10 @@ std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::
 
 }  // namespace
 
-Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
+std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   if (schemas().has_partitions() && Partition::find(*schema(), command.table)) return partitions_.alter_partition(command, alone);
-  if (command.if_exists && schema()->find_table(command.table) == nullptr) {
-    notice(Severity::notice, "00000", "relation \"" + command.table + "\" does not exist, skipping");
-    return "ALTER TABLE";
-  }
+  if (command.if_exists && schema()->find_table(command.table) == nullptr)
+    return skip(true, "42P01", is_missing("relation", command.table)), "ALTER TABLE";
   // A key's sequence and index are called as their table is: when that was renamed, they were.
   const std::string rename = "ALTER TABLE " + sql::quote_name(command.table) + " RENAME TO ";
   const bool followed = command.actions.size() == 1 && command.actions[0].sql.starts_with(rename) &&
@@ -103,15 +99,13 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
   const bool own = is_own(alone);
   // What to run is decided by the schema, so that has to be the one after the wait.
   const bool depends = std::ranges::any_of(command.actions, [](const auto& action) { return !action.column.empty(); });
-  if (auto locked = lock(command.table, own && !depends && command.actions.size() <= 1); !locked)
-    return std::unexpected(locked.error());
-  if (auto may = may_alter(command); !may) return std::unexpected(may.error());
+  lock(command.table, own && !depends && command.actions.size() <= 1);
+  may_alter(command);
   const auto triggers = routines_.take_triggers(command);
-  if (!triggers) return std::unexpected(triggers.error());
   const bool renews = has_views_of_rows(*schema(), command.table);
   for (const auto& [said, column, wanted, called, dropped, new_name, relief, makes] : command.actions) {
     if (relief) {
-      if (auto done = switch_triggers(command.table, *relief); !done) return std::unexpected(done.error());
+      switch_triggers(command.table, *relief);
       continue;
     }
     const auto schema = this->schema();
@@ -137,32 +131,28 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
                            ? table != nullptr && table->find_column(column) != nullptr
                            : index || std::ranges::count(constraints_of(*schema), constraint, &ConstraintView::name) > 0;
     if (!column.empty() && there != wanted) {
-      notice(Severity::notice, "00000",
-             fmt::format("{} \"{}\" of relation \"{}\" {}, skipping", constraint.empty() ? "column" : "constraint", column,
+      notice(fmt::format("{} \"{}\" of relation \"{}\" {}, skipping", constraint.empty() ? "column" : "constraint", column,
                          command.table, there ? "already exists" : "does not exist"));
       continue;
     }
     if (index && !new_name.empty()) {
-      if (auto renamed = relations_.rename_index({.index = constraint, .name = new_name}); !renamed) return renamed;
+      relations_.rename_index({.index = constraint, .name = new_name});
       continue;
     }
     if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
-      return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
-    const bool sole = own && triggers->empty() && !renews && command.actions.size() == 1;
-    const auto keyed =
-        !constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole);
-    if (!keyed) return std::unexpected(keyed.error());
-    if (*keyed) continue;
+      stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
+    const bool sole = own && triggers.empty() && !renews && command.actions.size() == 1;
+    if (!constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole))
+      continue;
     const bool adds = sql.starts_with("ALTER TABLE " + sql::quote_name(command.table) + " ADD COLUMN ");
     const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
     const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
-    if (auto kept = rows != nullptr ? types_.follow_row_type(*rows, adds) : SqlResult<void>{}; !kept)
-      return std::unexpected(kept.error());
+    if (rows != nullptr) types_.follow_row_type(*rows, adds);
     std::vector<std::string> statements;
     if (!dropped.empty() && table != nullptr) statements = what_goes_with(*table, dropped);
     if (!makes.empty()) {
-      std::string name = makes;
-      for (int number = 1; schema->find_table_of_index(name) != nullptr; ++number) name = makes + std::to_string(number);
+      const std::string name =
+          free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
       statements.push_back((sql.contains(sql::deferred_mark) ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(name) +
                            sql);
     } else if (index) {
@@ -171,14 +161,11 @@ Tag AlterDefiner::alter(const AlterCommand& command, bool alone) {
     if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
     if (!dropped.empty() && table != nullptr)
       std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
-    if (auto done = run_together(statements, sole); !done) return std::unexpected(done.error());
+    run_together(statements, sole);
   }
-  if (auto done = renews ? execute(renewed_views_of_rows(*schema(), command.table, state())) : SqlResult<void>{}; !done)
-    return std::unexpected(done.error());
-  if (auto given = routines_.give_triggers(*triggers); !given) return std::unexpected(given.error());
-  if (own) {
-    if (auto ended = transaction().end_implicit(); !ended) return std::unexpected(ended.error());
-  }
+  if (renews) execute(renewed_views_of_rows(*schema(), command.table, state()));
+  routines_.give_triggers(triggers);
+  if (own) commit();
   return "ALTER TABLE";
 }
 
@@ -204,33 +191,32 @@ std::vector<std::string> AlterDefiner::what_goes_with(const sql::Table& table, c
 }
 
 /// 0A000, 2BP01: it changes a column that a partition key or a policy depends on.
-SqlResult<void> AlterDefiner::may_alter(const AlterCommand& command) {
+void AlterDefiner::may_alter(const AlterCommand& command) {
   const auto schema = this->schema();
   const sql::Table* const table = schema->find_table(command.table);
-  if (table == nullptr) return {};
+  if (table == nullptr) return;
   const auto key = PartitionKey::of(*table).value_or(PartitionKey{});
   const auto policies = policies_of(*schema, command.table);
   for (const AlterCommand::Action& action : one_change_each(command.actions)) {
     const auto altered = sql::parse_alter_table(action.sql);
     const std::string changed = altered && altered->change == sql::AlterTable::Change::type ? altered->name : action.dropped;
-    if (std::ranges::any_of(key.columns, [&](const std::string& one) { return sql::same_name(one, changed); }))
-      return refuse("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
-                                         action.dropped.empty() ? "alter" : "drop", changed, command.table));
+    if (is_named(key.columns, changed))
+      stop("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
+                                action.dropped.empty() ? "alter" : "drop", changed, command.table));
     const std::string column = changed.empty() ? renamed_column(action.sql) : changed;
     for (const sql::Policy& policy : column.empty() ? std::vector<sql::Policy>{} : policies)
       if (has_name(policy.visible, column) || has_name(policy.check, column))
-        return refuse(action.dropped.empty() ? "0A000" : "2BP01",
-                      fmt::format("cannot change column \"{}\" because policy \"{}\" depends on it", column, policy.name),
-                      "drop the policy first, and create it again afterwards");
+        stop(action.dropped.empty() ? "0A000" : "2BP01",
+             fmt::format("cannot change column \"{}\" because policy \"{}\" depends on it", column, policy.name),
+             "drop the policy first, and create it again afterwards");
   }
-  return {};
 }
 
 /// ADD PRIMARY KEY; false: it is another change.
 ///
 /// SQL reorders the rows after the commit, while others work. Nobody else knows a table that this transaction has created or rewritten, so
 /// it gets its key at once, for the ON CONFLICT and the foreign keys that follow.
-SqlResult<bool> AlterDefiner::add_key(const std::string& sql, bool alone) {
+bool AlterDefiner::add_key(const std::string& sql, bool alone) {
   const auto key = sql::parse_add_primary_key(sql);
   auto schema = this->schema();
   const sql::Table* table = key ? schema->find_table(key->table) : nullptr;
@@ -243,29 +229,27 @@ SqlResult<bool> AlterDefiner::add_key(const std::string& sql, bool alone) {
   const auto refers = [&](const sql::ForeignKey& one) { return one.parent == table; };
   std::vector<std::string> rest;
   if (!state().surroundings.schema()->tables.contains(table->id) && std::ranges::none_of(sql::foreign_keys(*schema), refers)) {
-    if (auto done = execute(std::exchange(statements, {})); !done) return std::unexpected(done.error());
+    execute(std::exchange(statements, {}));
     schema = this->schema();
     rest = rebuilt_with_key(*schema, *schema->find_table(key->table), *key);
   }
   if (rest.empty()) rest = {sql};
   statements.insert(statements.end(), rest.begin(), rest.end());
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  run_together(statements, alone);
   return true;
 }
 
 /// DROP CONSTRAINT of a key that numbers the rows: its column goes on doing so, by a sequence. False: it is another constraint.
-SqlResult<bool> AlterDefiner::drop_numbering_key(const std::string& sql, const std::string& table,
-                                                 const std::string& constraint) {
+bool AlterDefiner::drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint) {
   const auto schema = this->schema();
   const sql::Table* const found = schema->find_table(table);
   const sql::Column* const column = found == nullptr ? nullptr : found->column(found->rowid_alias);
   if (column == nullptr || sql::Sequence::of(*found) || !sql::same_name(indexes_of(*found).front().name, constraint))
     return false;
-  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
+  begin();
   const std::string sequence = sequence_name(found->name, column->name), quoted = sql::quote_text(sql::quote_name(sequence));
   const auto drawn = first_row(fmt::format("SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) FROM {}",
                                            quoted, sql::quote_name(column->name), sql::quote_name(table)));
-  if (!drawn) return std::unexpected(drawn.error());
   const std::string alter = "ALTER TABLE " + sql::quote_name(table) + " ALTER COLUMN " + sql::quote_name(column->name);
   std::vector<std::string> statements{
       sql,
@@ -274,9 +258,9 @@ SqlResult<bool> AlterDefiner::drop_numbering_key(const std::string& sql, const s
       alter + " DROP NOT NULL",  // whose name is key_mark()
       alter + " SET NOT NULL",
       alter + " SET DEFAULT (" + nextval_text(sequence) + ")"};
-  if (const int64_t last = std::get<int64_t>(drawn->at(0)); last > 0)
+  if (const int64_t last = std::get<int64_t>(drawn.at(0)); last > 0)
     statements.push_back(fmt::format("SELECT setval({}, {})", quoted, last));
-  if (auto done = execute(statements); !done) return std::unexpected(done.error());
+  execute(statements);
   return true;
 }
 

@@ -17,13 +17,13 @@ class AlterDefiner : public Definer {
                TypeDefiner& types)
       : Definer{base}, relations_{relations}, partitions_{partitions}, routines_{routines}, types_{types} {}
 
-  Tag alter(const AlterCommand& command, bool alone);
+  std::string alter(const AlterCommand& command, bool alone);
 
  private:
   std::vector<std::string> what_goes_with(const sql::Table& table, const std::string& column);
-  SqlResult<void> may_alter(const AlterCommand& command);
-  SqlResult<bool> add_key(const std::string& sql, bool alone);
-  SqlResult<bool> drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint);
+  void may_alter(const AlterCommand& command);
+  bool add_key(const std::string& sql, bool alone);
+  bool drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint);
 
   RelationDefiner& relations_;
   PartitionDefiner& partitions_;

@@ -13,16 +13,18 @@ class ClusterDefiner : public Definer {
  public:
   explicit ClusterDefiner(const Definer& base) : Definer{base} {}
 
-  Tag define_database(const DatabaseCommand& command, bool alone);
-  Tag change_access(const AccessCommand& command);
+  std::string define_database(const DatabaseCommand& command, bool alone);
+  std::string change_access(const AccessCommand& command);
   /// ALTER DATABASE and ALTER ROLE ... SET.
-  Tag define_defaults(DefaultsCommand command);
+  std::string define_defaults(DefaultsCommand command);
 
  private:
-  Tag give_database(const DatabaseCommand& command);
-  SqlResult<void> own_database(const std::string& name, const std::string& role);
-  SqlResult<void> forget_defaults(const std::function<bool(const SessionDefaults&)>& gone);
-  SqlResult<void> may_define_defaults(const DefaultsCommand& command) const;
+  std::string give_database(const DatabaseCommand& command);
+  void check_exists(const std::string& database) const;
+  void own_database(const std::string& name, const std::string& role);
+  void edit_defaults(const std::function<void(std::vector<SessionDefaults>&)>& change);
+  void forget_defaults(const std::function<bool(const SessionDefaults&)>& gone);
+  void may_define_defaults(const DefaultsCommand& command) const;
 };
 
 }  // namespace ddb::pg

@@ -6,12 +6,16 @@
 #include <string>
 #include <vector>
 
+#include "pg/define/refusals.hpp"
 #include "pg/execute/executor.hpp"
 #include "pg/execute/performer.hpp"
 
 namespace ddb::pg {
 
-/// `alone` is as for Executor. Errors have no position unless the client wrote the text. Not thread-safe; calls may suspend the caller.
+using define::must, define::stop, define::unplaced;
+
+/// `alone` is as for Executor, and a string that is returned is the tag. Errors are thrown, and have no position unless the client wrote the text.
+/// Not thread-safe; calls may suspend the caller.
 class Definer {
  public:
   Definer(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
@@ -38,31 +42,44 @@ class Definer {
   void notice(Severity severity, std::string sqlstate, std::string message) {
     notices_.notice(severity, std::move(sqlstate), std::move(message));
   }
+  void notice(std::string message) { notice(Severity::notice, "00000", std::move(message)); }
+  /// An object is missing, or is there already. That is only a notice if the statement is `conditional`, by IF EXISTS or IF NOT EXISTS.
+  void skip(bool conditional, const char* sqlstate, const std::string& message);
+  /// nullptr: the client has logged in without one, or it is gone.
+  const sql::Role* login_role(const std::shared_ptr<const sql::Access>& roles) const {
+    return roles ? roles->find(state_.login_role) : nullptr;
+  }
+  bool is_superuser() const;
 
   /// Whether the statement is all there is in its transaction, and so has to commit it.
   bool is_own(bool alone) const { return alone && !transaction_.is_open(); }
+  /// Both of the implicit transaction.
+  void begin() { must(transaction_.begin_implicit()); }
+  void commit() { must(transaction_.end_implicit()); }
+  /// As Executor's.
+  std::string atomically(bool alone, const std::function<std::string()>& run);
   /// SQL in SQLite's words.
-  SqlResult<void> execute_own(const std::string& sql) { return executor_.execute_own(sql); }
+  void execute_own(const std::string& sql) { must(executor_.execute_own(sql)); }
   /// The same of several, in one transaction.
-  SqlResult<void> run_together(const std::vector<std::string>& statements, bool alone);
+  void run_together(const std::vector<std::string>& statements, bool alone);
   /// The same as a part of the open or the implicit transaction.
-  SqlResult<void> execute(const std::vector<std::string>& statements) { return run_together(statements, false); }
+  void execute(const std::vector<std::string>& statements) { run_together(statements, false); }
   /// The first row of a query in SQLite's words; empty: there is none.
-  SqlResult<std::vector<codec::Value>> first_row(const std::string& query);
+  std::vector<codec::Value> first_row(const std::string& query);
   /// A statement of any kind, as a part of this one.
-  SqlResult<void> perform(Statement& statement);
+  void perform(Statement& statement);
   /// The same of texts in PostgreSQL's dialect.
-  SqlResult<void> perform_all(const std::vector<std::string>& statements);
+  void perform_all(const std::vector<std::string>& statements);
 
   /// Both in one transaction: first `cascade`, in PostgreSQL's dialect, then `statements`, in SQLite's.
-  SqlResult<void> run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone);
+  void run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone);
 
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
-  SqlResult<void> lock(const std::string& name, bool alone = false);
+  void lock(const std::string& name, bool alone = false);
   /// ENABLE and DISABLE TRIGGER, for this session. 42P01, 42501.
-  SqlResult<void> switch_triggers(const std::string& table, const DisableTriggers& relief);
+  void switch_triggers(const std::string& table, const DisableTriggers& relief);
   /// No trigger fires: to clients these rows stay where they are, or vanish with their table.
-  SqlResult<void> move_rows(const std::string& sql);
+  void move_rows(const std::string& sql);
   /// Calls this after the commit, with access to all rows or none.
   void after_commit(std::function<void()> action);
 

@@ -3,25 +3,29 @@
 
 #include "pg/definer/alter_definer.hpp"
 #include "pg/definer/cluster_definer.hpp"
-#include "pg/definer/materialized_definer.hpp"
+#include "pg/definer/policy_definer.hpp"
 #include "pg/definer/schema_definer.hpp"
-#include "pg/definer/step_definer.hpp"
 
 namespace ddb::pg {
 
-struct Definers {
-  const Definer base;
-  KeyForms& forms;
-  RelationDefiner relations{base, forms};
-  PartitionDefiner partitions{base, relations};
-  PolicyDefiner policies{base};
-  TypeDefiner types{base};
-  StepDefiner steps{base, partitions, policies, types};
-  RoutineDefiner routines{base};
-  AlterDefiner tables{base, relations, partitions, routines, types};
-  MaterializedDefiner materialized{base, relations};
-  SchemaDefiner schemas{base, partitions};
-  ClusterDefiner cluster{base};
+class Definers : Definer {
+ public:
+  Definers(const Definer& base, KeyForms& forms) : Definer{base}, relations{base, forms} {}
+
+  /// Runs the steps of a definition (define/definition.hpp) in one transaction.
+  std::string run(const Definition& definition, bool alone);
+
+  RelationDefiner relations;
+  PartitionDefiner partitions{*this, relations};
+  PolicyDefiner policies{*this};
+  TypeDefiner types{*this};
+  RoutineDefiner routines{*this};
+  AlterDefiner tables{*this, relations, partitions, routines, types};
+  SchemaDefiner namespaces{*this, partitions};
+  ClusterDefiner cluster{*this};
+
+ private:
+  std::string run_steps(const Definition& definition);
 };
 
 }  // namespace ddb::pg

@@ -90,9 +90,7 @@ class DependentsFinder {
       if (column.default_sql.contains(argument_))
         add("default value for " + what, fmt::format("{} ALTER {} DROP DEFAULT", alter, name));
       if (column.generated == sql::Generated::no) continue;
-      const sql::TokenSpan whole = sql::column_definition(s, column.name);
-      const size_t open = sql::find_word(s, whole, "AS") + 1;
-      if (has_copy(s.cut({open + 1, sql::skip_parentheses(s, open, whole.last) - 1}), table))
+      if (const auto [open, behind] = generation_span(s, column.name); has_copy(s.cut({open + 1, behind - 1}), table))
         add(what, fmt::format("{} DROP COLUMN {} CASCADE", alter, name));
     }
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/names.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/qualified_names.hpp"
@@ -40,72 +41,64 @@ std::string with_schemas(const std::string& expression, const std::string& table
 
 }  // namespace
 
-SqlResult<void> PolicyDefiner::may_secure(const std::string& table) {
+void PolicyDefiner::may_secure(const std::string& table) {
   const auto schema = with_temporaries();
   const sql::Table* const found = schema->find_table(table);
-  if (found == nullptr && schema->find_view(table) == nullptr)
-    return refuse("42P01", "relation \"" + table + "\" does not exist");
+  if (!has_relation(*schema, table)) stop("42P01", is_missing("relation", table));
   if (found == nullptr || sql::Sequence::of(*found) || find_query(*schema, table) != nullptr)
-    return refuse("42809", "\"" + table + "\" is not a table");
+    stop("42809", "\"" + table + "\" is not a table");
   if (found->id >= temporary_ids || Partition::find(*schema, table))
-    return refuse("0A000", "row-level security is not supported for temporary tables and partitions");
-  return lock(table);
+    stop("0A000", "row-level security is not supported for temporary tables and partitions");
+  lock(table);
 }
 
-SqlResult<void> PolicyDefiner::step(const std::string& table, const SwitchRowSecurity& change) {
-  if (auto may = may_secure(table); !may) return may;
+void PolicyDefiner::step(const std::string& table, const SwitchRowSecurity& change) {
+  may_secure(table);
   const auto schema = this->schema();
   const sql::SecurityNote wanted{change.of_force ? sql::SecurityNote::Kind::forced : sql::SecurityNote::Kind::enabled};
   std::vector<std::string> statements;
   for (const sql::SecurityNote& one : sql::security_notes(*schema, table, wanted.kind))
     statements.push_back("DROP TRIGGER " + sql::quote_name(one.trigger));
   if (change.on) statements.push_back(wanted.create_text(*schema, table));
-  return execute(statements);
+  execute(statements);
 }
 
 /// With the names of its roles, if these exist and its expressions make sense.
-SqlResult<sql::Policy> PolicyDefiner::checked(const std::string& table, sql::Policy policy) {
-  if (policy.command == "insert" && !policy.visible.empty())
-    return refuse("42601", "only WITH CHECK expression allowed for INSERT");
+sql::Policy PolicyDefiner::checked(const std::string& table, sql::Policy policy) {
+  if (policy.command == "insert" && !policy.visible.empty()) stop("42601", "only WITH CHECK expression allowed for INSERT");
   if ((policy.command == "select" || policy.command == "delete") && !policy.check.empty())
-    return refuse("42601", "WITH CHECK cannot be applied to SELECT or DELETE");
+    stop("42601", "WITH CHECK cannot be applied to SELECT or DELETE");
   if (policy.roles.empty() || std::ranges::count(policy.roles, "public") > 0) policy.roles = {"public"};
   const Environment& environment = state().environment;
   for (std::string& role : policy.roles) {
     if (role.empty()) role = environment.user;
     if (role != "public" && role != environment.user && roles_of(environment).find(role) == nullptr)
-      return refuse("42704", "role \"" + role + "\" does not exist");
+      stop("42704", is_missing("role", role));
   }
   const auto schema = this->schema();
   for (std::string* const expression : {&policy.visible, &policy.check}) {
     if (expression->empty()) continue;
     if (const auto path = schemas().search_path(*schema)) *expression = with_schemas(*expression, table, *schema, *path);
     const auto query = planner().read(policy_query(*schema, table, *expression));
-    auto planned = query ? planner().describe(**query) : std::unexpected(query.error());
+    const auto planned = query ? planner().describe(**query) : std::unexpected(query.error());
     // Other roles run it, and hear of what ddb lacks; a dump with such a policy can still be loaded.
-    if (planned || planned.error().sqlstate == "42501" || planned.error().sqlstate == "0A000" ||
-        planned.error().sqlstate == "42P17")
-      continue;
-    planned.error().position.reset();
-    return std::unexpected(planned.error());
+    if (!planned && !is_named({"42501", "0A000", "42P17"}, planned.error().sqlstate)) must(unplaced(planned));
   }
   return policy;
 }
 
-SqlResult<void> PolicyDefiner::step(const std::string& table, const ChangePolicy& change) {
+void PolicyDefiner::step(const std::string& table, const ChangePolicy& change) {
   using Change = ChangePolicy::Kind;
-  if (auto may = may_secure(table); !may) return may;
+  may_secure(table);
   const auto schema = this->schema();
   const auto all = policies_of(*schema, table);
   const auto words = [&](const std::string& name) { return fmt::format("policy \"{}\" for table \"{}\"", name, table); };
   const sql::Policy& said = change.policy;
   const std::string& made = change.kind == Change::create ? said.name : change.new_name;
-  if (std::ranges::count(all, made, &sql::Policy::name) > 0) return refuse("42710", words(made) + " already exists");
+  if (std::ranges::count(all, made, &sql::Policy::name) > 0) stop("42710", words(made) + " already exists");
   const auto old = std::ranges::find(all, said.name, &sql::Policy::name);
-  if (change.kind != Change::create && old == all.end()) {
-    if (!change.if_exists) return refuse("42704", words(said.name) + " does not exist");
-    return notice(Severity::notice, "00000", words(said.name) + " does not exist, skipping"), SqlResult<void>{};
-  }
+  if (change.kind != Change::create && old == all.end())
+    return skip(change.if_exists, "42704", words(said.name) + " does not exist");
   std::vector<std::string> statements;
   if (old != all.end()) statements.push_back("DROP TRIGGER " + sql::quote_name(old->trigger));
   if (change.kind == Change::drop) return execute(statements);
@@ -114,10 +107,8 @@ SqlResult<void> PolicyDefiner::step(const std::string& table, const ChangePolicy
   if (!said.roles.empty()) next.roles = said.roles;
   if (!said.visible.empty()) next.visible = said.visible;
   if (!said.check.empty()) next.check = said.check;
-  const auto policy = checked(table, std::move(next));
-  if (!policy) return std::unexpected(policy.error());
-  statements.push_back(policy->create_text(*schema, table));
-  return execute(statements);
+  statements.push_back(checked(table, std::move(next)).create_text(*schema, table));
+  execute(statements);
 }
 
 }  // namespace ddb::pg

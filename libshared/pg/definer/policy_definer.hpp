@@ -12,12 +12,12 @@ class PolicyDefiner : public Definer {
  public:
   explicit PolicyDefiner(const Definer& base) : Definer{base} {}
 
-  SqlResult<void> step(const std::string& table, const SwitchRowSecurity& change);
-  SqlResult<void> step(const std::string& table, const ChangePolicy& change);
+  void step(const std::string& table, const SwitchRowSecurity& change);
+  void step(const std::string& table, const ChangePolicy& change);
 
  private:
-  SqlResult<void> may_secure(const std::string& table);
-  SqlResult<sql::Policy> checked(const std::string& table, sql::Policy policy);
+  void may_secure(const std::string& table);
+  sql::Policy checked(const std::string& table, sql::Policy policy);
 };
 
 }  // namespace ddb::pg

@@ -11,9 +11,7 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/deferred_unique.hpp"
 #include "sql/catalog/sequence.hpp"
-#include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
 
@@ -73,48 +71,45 @@ bool is_unique_in(const sql::Table& parent, const std::vector<std::string>& colu
 
 }  // namespace
 
-Tag RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
+std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
   const bool comments = schemas().has_partitions() && command.tag == "COMMENT";
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   const auto before = schema();
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
   const sql::View* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_view(head.object.back());
   const bool own = is_own(alone);
-  auto done = run_together(command.statements, alone && replaced == nullptr);
-  if (done && replaced != nullptr) {
-    done = execute(kept_by_successor(*replaced, *before, state()));
-    if (done) done = execute(renewed_views_of_rows(*schema(), replaced->name, state()));
-    if (done && own) done = transaction().end_implicit();
-  }
-  return done ? Tag{command.tag} : std::unexpected(done.error());
+  run_together(command.statements, alone && replaced == nullptr);
+  if (replaced == nullptr) return command.tag;
+  execute(kept_by_successor(*replaced, *before, state()));
+  execute(renewed_views_of_rows(*schema(), replaced->name, state()));
+  if (own) commit();
+  return command.tag;
 }
 
-Tag RelationDefiner::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+std::string RelationDefiner::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
   const sql::Head head = sql::parse_statement(command.sql).head;
   const bool there = !head.temporary && !head.object.empty() && schema()->find_table(head.object.back()) != nullptr;
   const bool several = !there && (!command.before.empty() || !command.after.empty()), own = is_own(alone);
-  if (auto done = several ? run_together(command.before, false) : SqlResult<void>{}; !done) return std::unexpected(done.error());
-  auto tag = run_create(*Statement::of_sql(command.sql), parameters, alone);
-  if (!tag) return tag.error().position.reset(), tag;
-  auto done = several ? run_together(command.after, false) : SqlResult<void>{};
-  if (done && several && own) done = transaction().end_implicit();
-  if (done) done = note_at_commit(command.at_commit);
-  if (!done) return std::unexpected(done.error());
+  if (several) execute(command.before);
+  std::string tag =
+      must(unplaced(define::caught([&] { return run_create(*Statement::of_sql(command.sql), parameters, alone); })));
+  if (several) execute(command.after);
+  if (several && own) commit();
+  note_at_commit(command.at_commit);
   for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
   return tag;
 }
 
-Tag RelationDefiner::run_create(const Statement& statement, std::span<const sql::Parameter> parameters, bool alone) {
+std::string RelationDefiner::run_create(const Statement& statement, std::span<const sql::Parameter> parameters, bool alone) {
   if (schemas().has_partitions()) {
-    if (auto begun = alone ? SqlResult<void>{} : transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
-    const auto indexed = index_partition(statement.sql());
-    if (!indexed || *indexed) return indexed ? Tag{"CREATE INDEX"} : std::unexpected(indexed.error());
+    if (!alone) begin();
+    if (index_partition(statement.sql())) return "CREATE INDEX";
   }
   NoRows none;
-  return executor().run_sql(statement, parameters, none, alone);
+  return must(executor().run_sql(statement, parameters, none, alone));
 }
 
-SqlResult<bool> RelationDefiner::index_partition(const std::string& create) {
+bool RelationDefiner::index_partition(const std::string& create) {
   const sql::ParsedStatement s = sql::parse_statement(create);
   const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
   const auto schema = this->schema();
@@ -123,67 +118,57 @@ SqlResult<bool> RelationDefiner::index_partition(const std::string& create) {
   std::vector<std::string> columns;
   for (const sql::TokenSpan part : sql::split_row(s, {on + 3, s.tokens.size() - 1})) columns.push_back(sql::unquote(s.cut(part)));
   const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
-  if (implied && create.contains(constraint_mark)) return true;
-  const auto index = index_on_parent(create, *partition);
-  const auto done = index ? execute_own(*index) : std::unexpected(index.error());
-  return done ? SqlResult<bool>{true} : std::unexpected(done.error());
+  if (!implied || !create.contains(constraint_mark)) execute_own(index_on_parent(create, *partition));
+  return true;
 }
 
-SqlResult<void> RelationDefiner::note_at_commit(const std::string& sql) {
-  if (sql.empty()) return {};
+void RelationDefiner::note_at_commit(const std::string& sql) {
+  if (sql.empty()) return;
   if (sql.starts_with("DELETE")) session().empty_at_commit();
   else if (transaction().is_open()) transaction().before_commit(sql);
-  else return execute_own(sql);
-  return {};
+  else execute_own(sql);
 }
 
-Tag RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
   const bool own = is_own(alone);
-  if (command.conditional && with_temporaries()->find_table(command.table) != nullptr) {
-    notice(Severity::notice, "42P07", "relation \"" + command.table + "\" already exists, skipping");
-    return "CREATE TABLE AS";
-  }
-  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
-  Tag tag = create({.sql = command.definition, .at_commit = command.at_commit},
-                   command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
-  if (tag && !command.insertion.empty()) {
-    const auto insertion = planner().read(command.insertion);
+  if (command.conditional && with_temporaries()->find_table(command.table) != nullptr)
+    return skip(true, "42P07", exists_already("relation", command.table)), "CREATE TABLE AS";
+  begin();
+  std::string tag = create({.sql = command.definition, .at_commit = command.at_commit},
+                           command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
+  if (!command.insertion.empty()) {
+    const auto insertion = must(unplaced(planner().read(command.insertion)));
     NoRows none;
     session().fill_new_table(!transaction().in_block());
-    const auto filled = insertion ? executor().execute_sql(**insertion, parameters, none) : std::unexpected(insertion.error());
+    const auto filled = executor().execute_sql(*insertion, parameters, none);
     session().fill_new_table(false);
-    tag = filled ? Tag{fmt::format("SELECT {}", filled->changes)} : std::unexpected(filled.error());
+    tag = fmt::format("SELECT {}", must(unplaced(filled)).changes);
   }
-  if (!tag) return tag.error().position.reset(), tag;
-  if (auto ended = own ? transaction().end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
+  if (own) commit();
   return command.fills ? tag : "CREATE TABLE AS";
 }
 
 /// Here and not in the session, so that pg_blocking_pids() knows of the wait.
-SqlResult<void> RelationDefiner::await_writers(const std::vector<std::string>& tables) {
-  if (state().surroundings.gateways == nullptr) return {};
+void RelationDefiner::await_writers(const std::vector<std::string>& tables) {
+  if (state().surroundings.gateways == nullptr) return;
   const auto schema = with_temporaries();
   std::set<uint64_t> ids;
   for (const std::string& name : tables)
     if (const sql::Table* const table = schema->find_table(name); table != nullptr && table->id < temporary_ids)
       ids.insert(table->id);
-  const auto blockers = session().open_writers(ids);
-  const auto waited =
-      blockers ? state().locks.wait_out(*blockers, state().settings.lock_timeout()) : std::unexpected(blockers.error());
-  return waited ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(waited.error()));
+  must(state().locks.wait_out(must(session().open_writers(ids)), state().settings.lock_timeout()));
 }
 
-Tag RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
+std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
   const auto schema = this->schema();
   std::vector<std::string> tables = command.tables;
   for (auto others = references_to(tables, *schema); !others.empty(); others = references_to(tables, *schema)) {
-    if (!command.cascades) {
-      return refuse("0A000", "cannot truncate a table referenced in a foreign key constraint",
-                    "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
-    }
+    if (!command.cascades)
+      stop("0A000", "cannot truncate a table referenced in a foreign key constraint",
+           "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
     tables.push_back(others[0].table->name);
   }
-  if (auto waited = await_writers(tables); !waited) return std::unexpected(waited.error());
+  await_writers(tables);
   std::vector<std::string> statements;
   for (const auto& table : children_first(tables, *schema)) statements.push_back("TRUNCATE " + sql::quote_name(table));
   for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {
@@ -193,28 +178,26 @@ Tag RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
       const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
       if (!found || (!key && !found->sequence.owned)) continue;
-      if (auto noted = transaction().restarts().note(sequence); !noted) return std::unexpected(noted.error());
+      must(transaction().restarts().note(sequence));
       statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
     }
   }
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  run_together(statements, alone);
   return "TRUNCATE TABLE";
 }
 
-Tag RelationDefiner::drop(const DropCommand& command, bool alone) {
+std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   const auto schema = this->schema();
   const std::string kind = command.kind == "SEQUENCE" ? "TABLE" : command.kind;
   std::vector<std::string> statements;
   if (command.kind == "TABLE") {
     for (const auto& name : command.names)
       if (find_query(*schema, name) != nullptr)
-        return refuse("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
+        stop("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
     for (const auto& one : references_to(command.names, *schema)) {
-      if (!command.cascades) {
-        return refuse(
-            "2BP01", "cannot drop table " + one.parent->name + " because other objects depend on it",
-            "constraint " + one.name + " of table " + one.table->name + " does: drop it first, or use DROP ... CASCADE");
-      }
+      if (!command.cascades)
+        stop("2BP01", "cannot drop table " + one.parent->name + " because other objects depend on it",
+             "constraint " + one.name + " of table " + one.table->name + " does: drop it first, or use DROP ... CASCADE");
       statements.push_back("ALTER TABLE " + sql::quote_name(one.table->name) + " DROP CONSTRAINT " + sql::quote_name(one.name));
     }
   }
@@ -224,37 +207,32 @@ Tag RelationDefiner::drop(const DropCommand& command, bool alone) {
                        : command.kind == "VIEW"
                            ? schema->find_view(name) != nullptr || session().describe("SELECT * FROM " + sql::quote_name(name))
                            : true;
-    if (!there) return refuse("42P01", sql::to_lower(command.kind) + " \"" + name + "\" does not exist");
+    if (!there) stop("42P01", is_missing(sql::to_lower(command.kind), name));
   }
   for (const auto& name : kind == "TABLE" ? children_first(command.names, *schema) : command.names) {
     if (command.kind == "SEQUENCE" && numbers_a_column(name)) {
       if (!command.cascades)
-        return refuse("2BP01", "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
+        stop("2BP01", "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
       dropped_sequences_.insert(name);
       continue;
     }
     if (command.if_exists && kind == "TABLE" && with_temporaries()->find_table(name) == nullptr) {
-      notice(Severity::notice, "00000", sql::to_lower(command.kind) + " \"" + name + "\" does not exist, skipping");
+      skip(true, "42P01", is_missing(sql::to_lower(command.kind), name));
       continue;
     }
     statements.push_back("DROP " + kind + (command.if_exists ? " IF EXISTS " : " ") + sql::quote_name(name));
   }
   const std::vector<std::string> readers = kind == "INDEX" ? std::vector<std::string>{} : views_of(command.names);
   const bool views = command.cascades ? kind != "INDEX" && !schema->views.empty() : !readers.empty();
-  if (auto done = run_together(statements, alone && !views); !done) return std::unexpected(done.error());
+  run_together(statements, alone && !views);
   for (const auto& view : command.cascades ? std::vector<std::string>{} : readers) {
     if (session().describe("SELECT * FROM " + sql::quote_name(view))) continue;
-    return refuse(
-        "2BP01",
-        "cannot drop " + sql::to_lower(command.kind) + " " + command.names.front() + " because other objects depend on it",
-        "view " + view + " does: drop it first, or use DROP ... CASCADE");
+    stop("2BP01",
+         "cannot drop " + sql::to_lower(command.kind) + " " + command.names.front() + " because other objects depend on it",
+         "view " + view + " does: drop it first, or use DROP ... CASCADE");
   }
-  for (const auto& name : views&& command.cascades ? command.names : std::vector<std::string>{}) {
-    if (auto done = drop_views_of(name); !done) return std::unexpected(done.error());
-  }
-  if (views && alone) {
-    if (auto ended = transaction().end_implicit(); !ended) return std::unexpected(ended.error());
-  }
+  for (const auto& name : views&& command.cascades ? command.names : std::vector<std::string>{}) drop_views_of(name);
+  if (views && alone) commit();
   return "DROP " + command.kind;
 }
 
@@ -269,19 +247,18 @@ std::vector<std::string> RelationDefiner::views_of(const std::vector<std::string
 }
 
 /// Those that cannot be read any more, and those that read them.
-SqlResult<void> RelationDefiner::drop_views_of(const std::string& gone) {
+void RelationDefiner::drop_views_of(const std::string& gone) {
   const auto schema = this->schema();
   for (const auto& [id, view] : schema->views) {
     const std::string name = sql::quote_name(view.name);
     if (!speaks_of(view.sql, gone) || session().describe("SELECT * FROM " + name)) continue;
-    if (auto done = execute_own("DROP VIEW IF EXISTS " + name); !done) return done;
+    execute_own("DROP VIEW IF EXISTS " + name);
     if (const std::string table{materialized_by(view.name)}; schema->find_table(table) != nullptr) {
-      if (auto done = execute_own("DROP TABLE IF EXISTS " + sql::quote_name(table)); !done) return done;
-      if (auto done = drop_views_of(table); !done) return done;
+      execute_own("DROP TABLE IF EXISTS " + sql::quote_name(table));
+      drop_views_of(table);
     }
-    if (auto done = drop_views_of(view.name); !done) return done;
+    drop_views_of(view.name);
   }
-  return {};
 }
 
 /// An INTEGER PRIMARY KEY has a sequence for the eye, as t_id_seq: it comes and goes with the column.
@@ -292,17 +269,15 @@ bool RelationDefiner::numbers_a_column(std::string_view sequence) {
 }
 
 /// When Django gives such a column another type, it makes the sequence anew, to the same end.
-Tag RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
+std::string RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
   const std::string& name = command.sequence;
   const auto restarts = [](const std::string& one) { return one.starts_with("SELECT setval("); };
   if (!command.creates && !is_own(alone) && std::ranges::any_of(command.script.statements, restarts))
-    if (auto noted = transaction().restarts().note(sql::quote_name(name)); !noted) return std::unexpected(noted.error());
+    must(transaction().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();
-    if (!command.creates && command.conditional && schema->find_table(name) == nullptr) {
-      notice(Severity::notice, "00000", "relation \"" + name + "\" does not exist, skipping");
-      return command.script.tag;
-    }
+    if (!command.creates && command.conditional && schema->find_table(name) == nullptr)
+      return skip(true, "42P01", is_missing("relation", name)), command.script.tag;
     // It is called as its table is: when that was renamed, it was.
     const std::string rename = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO ";
     const bool followed = command.script.statements.size() == 1 && command.script.statements[0].starts_with(rename) &&
@@ -311,36 +286,31 @@ Tag RelationDefiner::define_sequence(const SequenceCommand& command, bool alone)
     return followed ? command.script.tag : run_script(command.script, alone);
   }
   if (!command.creates) return run_script(command.script, alone);
-  if (dropped_sequences_.erase(name) > 0) return command.script.tag;
-  if (!command.conditional) return refuse("42P07", "relation \"" + name + "\" already exists");
-  notice(Severity::notice, "42P07", "relation \"" + name + "\" already exists, skipping");
+  if (dropped_sequences_.erase(name) == 0) skip(command.conditional, "42P07", exists_already("relation", name));
   return command.script.tag;
 }
 
 /// By making it anew. One that its table gives its name has that already, as when the table was renamed.
-Tag RelationDefiner::rename_index(const RenameIndexCommand& command) {
+std::string RelationDefiner::rename_index(const RenameIndexCommand& command) {
   const auto schema = this->schema();
   const sql::Table* table = schema->find_table_of_index(command.index);
   if (table == nullptr) {
     if (relation_number(*schema, command.name) || command.if_exists) return "ALTER INDEX";
-    return refuse("42704", "index \"" + command.index + "\" does not exist, or belongs to a constraint");
+    stop("42704", "index \"" + command.index + "\" does not exist, or belongs to a constraint");
   }
   const auto index =
       std::ranges::find_if(table->indexes, [&](const sql::Index& one) { return sql::same_name(one.name, command.index); });
-  if (index == table->indexes.end() || index->sql.empty())
-    return refuse("0A000", "an index that belongs to a constraint keeps its name");
+  if (index == table->indexes.end() || index->sql.empty()) stop("0A000", "an index that belongs to a constraint keeps its name");
   const auto s = sql::parse_statement(index->sql);
   const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-  for (const std::string& statement : {(index->unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") +
-                                           sql::quote_name(command.name) + " " + std::string{s.cut({on, s.tokens.size()})},
-                                       "DROP INDEX " + sql::quote_name(command.index)}) {
-    if (auto done = execute_own(statement); !done) return std::unexpected(done.error());
-  }
+  execute_own(fmt::format("CREATE {}INDEX {} {}", index->unique ? "UNIQUE " : "", sql::quote_name(command.name),
+                          s.cut({on, s.tokens.size()})));
+  execute_own("DROP INDEX " + sql::quote_name(command.index));
   return "ALTER INDEX";
 }
 
 /// Converts all columns of the table, or of all tables, and repairs the indexes.
-Tag RelationDefiner::reindex(const ReindexCommand& command) {
+std::string RelationDefiner::reindex(const ReindexCommand& command) {
   if (transaction().is_open())
     return notice(Severity::warning, "25001", "REINDEX does nothing inside a transaction block"), "REINDEX";
   const auto schema = state().surroundings.schema();
@@ -349,12 +319,71 @@ Tag RelationDefiner::reindex(const ReindexCommand& command) {
     if (std::ranges::any_of(indexes_of(table), [&](const IndexView& index) { return sql::same_name(index.name, command.index); }))
       one = &table;
   const std::string& name = command.index.empty() ? command.table : command.index;
-  if (one == nullptr && !name.empty()) return refuse("42P01", "relation \"" + name + "\" does not exist");
+  if (one == nullptr && !name.empty()) stop("42P01", is_missing("relation", name));
   // This checks the client's rights.
-  if (auto done = session().execute(one == nullptr ? "REINDEX" : "REINDEX " + sql::quote_name(one->name)); !done)
-    return std::unexpected(done.error());
-  if (auto formed = forms_.form_columns(*schema, one); !formed) return std::unexpected(formed.error());
+  must(session().execute(one == nullptr ? "REINDEX" : "REINDEX " + sql::quote_name(one->name)));
+  forms_.form_columns(*schema, one);
   return "REINDEX";
+}
+
+std::string RelationDefiner::define_materialized(const MaterializedCommand& command, bool alone) {
+  using Step = MaterializedCommand::Kind;
+  const bool own = is_own(alone);
+  begin();
+  std::string tag = command.kind == Step::create    ? create_materialized(command)
+                    : command.kind == Step::refresh ? refresh_materialized(command)
+                    : command.kind == Step::drop    ? drop_materialized(command)
+                                                    : rename_materialized(command);
+  if (own) commit();
+  return tag;
+}
+
+std::string RelationDefiner::create_materialized(const MaterializedCommand& command) {
+  const std::string& name = command.names.front();
+  std::string tag = "CREATE MATERIALIZED VIEW";
+  if (has_relation(*schema(), name)) return skip(command.conditional, "42P07", exists_already("relation", name)), tag;
+  const std::string made = create_as(command.table, {}, false);
+  execute_own(command.view);
+  return command.table.fills ? made : tag;
+}
+
+std::string RelationDefiner::refresh_materialized(const MaterializedCommand& command) {
+  const std::string& name = command.names.front();
+  const auto now = schema();
+  if (!has_relation(*now, name)) stop("42P01", is_missing("relation", name));
+  if (find_query(*now, name) == nullptr) stop("42809", "\"" + name + "\" is not a materialized view");
+  execute_own("DELETE FROM " + sql::quote_name(name));
+  const std::string insertion = "INSERT INTO " + sql::quote_name(name) + " SELECT * FROM " + sql::quote_name(query_name(name));
+  if (command.filled) execute_own(must(planner().read(insertion))->sql());
+  return "REFRESH MATERIALIZED VIEW";
+}
+
+std::string RelationDefiner::drop_materialized(const MaterializedCommand& command) {
+  DropCommand tables{.kind = "TABLE", .names = {}, .cascades = command.cascades};
+  for (const std::string& name : command.names) {
+    if (find_query(*schema(), name) == nullptr) {
+      skip(command.conditional, "42P01", is_missing("materialized view", name));
+      continue;
+    }
+    execute_own("DROP VIEW " + sql::quote_name(query_name(name)));
+    tables.names.push_back(name);
+  }
+  if (!tables.names.empty()) drop(tables, false);
+  return "DROP MATERIALIZED VIEW";
+}
+
+std::string RelationDefiner::rename_materialized(const MaterializedCommand& command) {
+  const std::string& name = command.names.front();
+  std::string tag = "ALTER MATERIALIZED VIEW";
+  const auto now = schema();
+  const sql::View* const query = find_query(*now, name);
+  if (query == nullptr) return skip(command.conditional, "42P01", is_missing("relation", name)), tag;
+  const std::string& next = command.names.back();
+  const sql::ParsedStatement s = sql::parse_statement(query->sql);  // CREATE VIEW name ...
+  execute({"ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(next),
+           "DROP VIEW " + sql::quote_name(query->name),
+           "CREATE VIEW " + sql::quote_name(query_name(next)) + " " + std::string{s.cut({3, s.tokens.size()})}});
+  return tag;
 }
 
 }  // namespace ddb::pg

@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <ranges>
 #include <utility>
-#include <vector>
 
-#include "pg/catalog/catalog.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/define/readers.hpp"
@@ -29,14 +27,16 @@ namespace {
 
 constexpr std::string_view temporary_prefix = "pg_temp.";
 
+bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_view table) {
+  if (!sql::same_name(trigger.table, table)) return false;
+  const auto command = trigger_command(trigger);  // those of SQLite's clients have none
+  return sql::same_name(trigger.name, name) || (command && sql::same_name(command->name, name));
+}
+
 std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
   std::vector<std::string> out;
-  for (const auto& [id, trigger] : schema.triggers) {
-    const bool plain = sql::same_name(trigger.name, name);  // as SQLite's clients make them
-    const auto command = plain ? std::nullopt : trigger_command(trigger);
-    if (sql::same_name(trigger.table, table) && (plain || (command && sql::same_name(command->name, name))))
-      out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
-  }
+  for (const auto& [id, trigger] : schema.triggers)
+    if (is_called(trigger, name, table)) out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
   return out;
 }
 
@@ -68,9 +68,9 @@ bool returns_value(const std::vector<BlockStep>& steps) {
 }
 
 /// 42883: its functions do not take these types. With polymorphic ones only a call can tell.
-SqlResult<void> check_aggregate(const Routine& routine, const sql::Schema& schema) {
+void check_aggregate(const Routine& routine, const sql::Schema& schema) {
   const Routine step = routine.transition();
-  if (std::ranges::any_of(step.arguments, queries::is_polymorphic, &Routine::Column::type)) return {};
+  if (std::ranges::any_of(step.arguments, queries::is_polymorphic, &Routine::Column::type)) return;
   const Routine::Aggregate& aggregate = *routine.aggregate;
   std::string text = step.body;
   if (!aggregate.final.empty())
@@ -80,19 +80,17 @@ SqlResult<void> check_aggregate(const Routine& routine, const sql::Schema& schem
   for (const Token& token : scan(text))
     if (token.form == Form::numbered)
       edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
-  auto read = read_query({.text = edits.apply(), .schema = schema});
-  return read ? SqlResult<void>{} : (read.error().position.reset(), std::unexpected(read.error()));
+  must(unplaced(read_query({.text = edits.apply(), .schema = schema})));
 }
 
 /// 42601: a body in PL/pgSQL cannot be parsed. 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
 /// its calls to find out.
-SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) {
+void check_result(const Routine& routine, const sql::Schema& schema) {
   if (routine.aggregate) return check_aggregate(routine, schema);
-  auto block = routine.language == "plpgsql" ? block_of(routine.body) : nullptr;
-  if (!block) return block.error().position.reset(), std::unexpected(block.error());
-  if (*block && (routine.rows || routine.returns == "void" || !routine.columns.empty()) && returns_value((*block)->steps))
-    return refuse("42804", "RETURN cannot have a parameter in this function");
-  if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return {};
+  const auto block = routine.language == "plpgsql" ? must(unplaced(block_of(routine.body))) : nullptr;
+  if (block && (routine.rows || routine.returns == "void" || !routine.columns.empty()) && returns_value(block->steps))
+    stop("42804", "RETURN cannot have a parameter in this function");
+  if (routine.language != "sql" || routine.returns == "void" || routine.procedure) return;
   const uint32_t declared = type_of_cast(routine.returns), sole = declared == oid::record ? oid::unknown : declared;
   const auto wrong = [&](std::string detail) {
     auto error = refuse("42P13", "return type mismatch in function declared to return " +
@@ -100,53 +98,49 @@ SqlResult<void> check_result(const Routine& routine, const sql::Schema& schema) 
                                       : sole == oid::unknown                           ? routine.returns
                                                                                        : std::string{type_of(sole).words}));
     error.error().error.detail = std::move(detail);
-    return error;
+    stop(error.error());
   };
   const std::vector<std::string_view> statements = split(routine.body);
   if (statements.empty() || !gives_rows(statements.back()))
-    return wrong("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+    wrong("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
   const auto last = read_query({.text = statements.back(), .schema = schema});
-  if (!last || last->columns.empty()) return {};
+  if (!last || last->columns.empty()) return;
   const std::vector<NamedKind>& given = last->columns;
   const bool counted = !statements.back().contains('*'), typed = !has_numbered_parameter(statements.back());
   if (sole != oid::unknown) {
-    if (counted && given.size() != 1) return wrong("Final statement must return exactly one column.");
+    if (counted && given.size() != 1) wrong("Final statement must return exactly one column.");
     const uint32_t type = given.front().kind.type;
-    return !typed || is_assignable(type, sole) ? SqlResult<void>{}
-                                               : wrong("Actual return type is " + std::string{type_of(type).words} + ".");
+    if (typed && !is_assignable(type, sole)) wrong("Actual return type is " + std::string{type_of(type).words} + ".");
+    return;
   }
-  if (!counted || given.size() == 1 || routine.columns.empty()) return {};  // one may be a row itself
+  if (!counted || given.size() == 1 || routine.columns.empty()) return;  // one may be a row itself
   if (given.size() != routine.columns.size())
-    return wrong(given.size() < routine.columns.size() ? "Final statement returns too few columns."
-                                                       : "Final statement returns too many columns.");
+    wrong(given.size() < routine.columns.size() ? "Final statement returns too few columns."
+                                                : "Final statement returns too many columns.");
   for (size_t i = 0; typed && i < given.size(); ++i) {
     const uint32_t wanted = type_of_cast(routine.columns[i].type);
     if (wanted == oid::unknown || is_assignable(given[i].kind.type, wanted)) continue;
-    return wrong(fmt::format("Final statement returns {} instead of {} at column {}.", type_of(given[i].kind.type).words,
-                             type_of(wanted).words, i + 1));
+    wrong(fmt::format("Final statement returns {} instead of {} at column {}.", type_of(given[i].kind.type).words,
+                      type_of(wanted).words, i + 1));
   }
-  return {};
 }
 
 /// SQLite would notice a wrong column only at the next ALTER TABLE, of any table.
-SqlResult<void> check_columns(const TriggerCommand& command, const sql::Table& table) {
+void check_columns(const TriggerCommand& command, const sql::Table& table) {
   const auto absent = [&](const std::string& column) {
-    return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", column, table.name));
+    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", column, table.name));
   };
   const sql::ParsedStatement s = sql::parse_statement(command.condition);
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     if ((!s.is(i, "OLD") && !s.is(i, "NEW")) || !s.symbol(i + 1, ".")) continue;
-    if (!command.each_row) return refuse("42P17", "statement trigger's WHEN condition cannot reference column values");
+    if (!command.each_row) stop("42P17", "statement trigger's WHEN condition cannot reference column values");
     if (const std::string event = s.is(i, "OLD") ? "INSERT" : "DELETE"; std::ranges::count(command.events, event) > 0)
-      return refuse("42P17",
-                    fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
-    if (!s.symbol(i + 2, "*") && !s.is(i + 2, "TABLEOID") && table.find_column(s.name(i + 2)) == nullptr)
-      return absent(s.name(i + 2));
+      stop("42P17", fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
+    if (!s.symbol(i + 2, "*") && !s.is(i + 2, "TABLEOID") && table.find_column(s.name(i + 2)) == nullptr) absent(s.name(i + 2));
   }
   const sql::ParsedStatement update = sql::parse_statement(command.events.back());
   for (size_t i = 2; i < update.tokens.size(); i += 2)
-    if (table.find_column(update.name(i)) == nullptr) return absent(update.name(i));
-  return {};
+    if (table.find_column(update.name(i)) == nullptr) absent(update.name(i));
 }
 
 std::string stored_rule(std::string_view name, std::string_view table) {
@@ -155,7 +149,7 @@ std::string stored_rule(std::string_view name, std::string_view table) {
 
 }  // namespace
 
-SqlResult<std::vector<TriggerCommand>> RoutineDefiner::take_triggers(const AlterCommand& command) {
+std::vector<TriggerCommand> RoutineDefiner::take_triggers(const AlterCommand& command) {
   std::vector<TriggerCommand> out;
   const bool other_columns = std::ranges::any_of(
       command.actions, [](const AlterCommand::Action& one) { return !one.dropped.empty() || one.sql.contains(" ADD COLUMN "); });
@@ -168,61 +162,48 @@ SqlResult<std::vector<TriggerCommand>> RoutineDefiner::take_triggers(const Alter
     known->table = trigger.table;
     out.push_back(*std::move(known));
   }
-  if (out.empty()) return out;
-  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
-  for (const TriggerCommand& one : out)
-    for (const std::string& drop : drops_of(*schema, one.name, one.table))
-      if (auto done = execute_own(drop); !done) return std::unexpected(done.error());
+  for (const TriggerCommand& one : out) execute(drops_of(*schema, one.name, one.table));
   return out;
 }
 
-SqlResult<void> RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) {
-  for (const TriggerCommand& one : triggers) {
-    const auto made = trigger_statements(one);
-    if (!made) return std::unexpected(made.error());
-    for (const std::string& text : *made)
-      if (auto done = execute_own(text); !done) return done;
-  }
-  return {};
+void RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) {
+  for (const TriggerCommand& one : triggers) execute(trigger_statements(one));
 }
 
 /// Of this session alone, and never stored.
-Tag RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
+std::string RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
   const std::string name = routine.stored_name();
   std::vector<sql::View>& routines = schemas().edit_temporary_routines();
   const auto removed = std::erase_if(routines, [&](const sql::View& one) { return replaces && one.name == name; });
   if (removed == 0 && std::ranges::count(routines, name, &sql::View::name) > 0)
-    return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
+    stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
   routines.push_back({.name = name, .sql = routine.create_text()});
   return "CREATE " + routine.kind();
 }
 
-Tag RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
+std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool alone) {
   const Routine& routine = command.routine;
-  if (state().settings.is_on("check_function_bodies"))
-    if (auto fits = check_result(routine, *with_temporaries()); !fits) return std::unexpected(fits.error());
+  if (state().settings.is_on("check_function_bodies")) check_result(routine, *with_temporaries());
   if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
   const auto schema = this->schema();
   const sql::View* const stored = stored_as(routine, *schema);
   const bool exists = stored != nullptr;
-  if (exists && !command.replaces)
-    return refuse("42723", "function \"" + routine.name + "\" already exists with same argument types");
+  if (exists && !command.replaces) stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
   const auto before = exists ? Routine::of(*stored) : std::nullopt;
-  if (before && before->aggregate.has_value() != routine.aggregate.has_value())
-    return refuse("42809", "cannot change routine kind");
+  if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
   std::vector statements{routine.create_text()};
   if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
   if (exists) std::ranges::move(kept_by_successor(*stored, *schema, state()), std::back_inserter(statements));
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
   const bool own = is_own(alone);
-  auto done = run_together(statements, alone && !renews);
-  if (done && renews) done = renew_copies(routine);
-  if (done && renews && own) done = transaction().end_implicit();
-  return done ? Tag{"CREATE " + routine.kind()} : std::unexpected(done.error());
+  run_together(statements, alone && !renews);
+  if (renews) renew_copies(routine);
+  if (renews && own) commit();
+  return "CREATE " + routine.kind();
 }
 
 /// Indexes and generated columns have a copy of an immutable function, and of those that it calls.
-SqlResult<void> RoutineDefiner::renew_copies(const Routine& routine) {
+void RoutineDefiner::renew_copies(const Routine& routine) {
   const auto schema = with_temporaries();
   for (const auto& [id, table] : schema->tables) {
     if (id >= temporary_ids || table.text) continue;
@@ -236,14 +217,11 @@ SqlResult<void> RoutineDefiner::renew_copies(const Routine& routine) {
             Severity::warning, "01000",
             fmt::format("table {} keeps the former definition of {}: {}", table.name, routine.name, refusal.error.error.message));
     }
-    AlterCommand command = changes.take();
-    if (auto done = command.actions.empty() ? SqlResult<void>{} : perform(*Statement::of_command({}, std::move(command))); !done)
-      return done;
+    if (AlterCommand command = changes.take(); !command.actions.empty()) perform(*Statement::of_command({}, std::move(command)));
   }
-  return {};
 }
 
-Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
+std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
   const auto schema = this->schema();
   std::vector<std::string> statements, cascade;
   for (const DropFunctionCommand::Name& named : command.names) {
@@ -251,97 +229,92 @@ Tag RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alon
     const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
     if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
     const std::vector<std::string> found = named.views_in(*schema);
-    if (found.size() > 1)
-      return refuse("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
-    if (found.empty() && !command.if_exists)
-      return refuse("42883", "function " + name + "(" + types.value_or("") + ") does not exist");
+    if (found.size() > 1) stop("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
     if (found.empty()) {
-      notice(Severity::notice, "00000", "function " + name + "(" + types.value_or("") + ") does not exist, skipping");
+      skip(command.if_exists, "42883", "function " + name + "(" + types.value_or("") + ") does not exist");
       continue;
     }
     const sql::View& view = *schema->find_view(found[0]);
     if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
-      return refuse("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
+      stop("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
     const std::vector<Dependent> dependents = dependents_of(*schema, view);
     if (!dependents.empty() && !command.cascades)
-      return refuse("2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
-                    dependents[0].what + " does: drop it first, or use DROP ... CASCADE");
+      stop("2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
+           dependents[0].what + " does: drop it first, or use DROP ... CASCADE");
     if (!dependents.empty())
-      notice(Severity::notice, "00000",
-             "drop cascades to " +
-                 (dependents.size() == 1 ? dependents[0].what : fmt::format("{} other objects", dependents.size())));
+      notice("drop cascades to " +
+             (dependents.size() == 1 ? dependents[0].what : fmt::format("{} other objects", dependents.size())));
     std::ranges::transform(dependents, std::back_inserter(cascade), &Dependent::drop);
     statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(found[0]));
   }
-  if (auto done = run_after(cascade, statements, alone); !done) return std::unexpected(done.error());
+  run_after(cascade, statements, alone);
   return command.tag;
 }
 
 /// One for each event, in SQLite's words.
-SqlResult<std::vector<std::string>> RoutineDefiner::trigger_statements(const TriggerCommand& command) {
+std::vector<std::string> RoutineDefiner::trigger_statements(const TriggerCommand& command) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
   const bool is_instead = command.timing == "INSTEAD OF";
-  if (table == nullptr && schema->find_view(command.table) == nullptr)
-    return refuse("42P01", "relation \"" + command.table + "\" does not exist");
-  if (table != nullptr && is_instead) return refuse("42809", "\"" + command.table + "\" is a table");
-  if (table == nullptr && !is_instead && command.each_row) return refuse("42809", "\"" + command.table + "\" is a view");
-  if (table == nullptr && !is_instead) return refuse("0A000", "a trigger FOR EACH STATEMENT on a view is not supported");
-  if (auto known = table != nullptr ? check_columns(command, *table) : SqlResult<void>{}; !known)
-    return std::unexpected(known.error());
+  if (!has_relation(*schema, command.table)) stop("42P01", is_missing("relation", command.table));
+  if (table != nullptr && is_instead) stop("42809", "\"" + command.table + "\" is a table");
+  if (table == nullptr && !is_instead && command.each_row) stop("42809", "\"" + command.table + "\" is a view");
+  if (table == nullptr && !is_instead) stop("0A000", "a trigger FOR EACH STATEMENT on a view is not supported");
+  if (table != nullptr) check_columns(command, *table);
   const bool temporary = table != nullptr && table->id >= temporary_ids;
   if (!temporary && Partition::find(*schema, command.table))
-    return refuse("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
+    stop("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
   if (!temporary && command.function.starts_with(temporary_prefix))
-    return refuse("0A000", "a temporary function can only serve the triggers of temporary tables");
+    stop("0A000", "a temporary function can only serve the triggers of temporary tables");
   std::vector<std::string> out;
   for (const std::string& event : command.events) out.push_back(command.create_text(event, temporary));
   return out;
 }
 
-Tag RoutineDefiner::define_temporary(const sql::Table& table, const std::vector<std::string>& triggers) {
-  for (const std::string& text : triggers) {
-    if (auto done = execute_own(text); !done) return std::unexpected(done.error());
-    schemas().edit_temporary_triggers().push_back({.name = sql::parse_statement(text).name(3), .table = table.name, .sql = text});
-  }
-  return "CREATE TRIGGER";
-}
-
-Tag RoutineDefiner::define_routine(const TriggerCommand& command, bool alone) {
+std::string RoutineDefiner::define_routine(const TriggerCommand& command, bool alone) {
   const auto schema = with_temporaries();
   auto routine = Routine::find(*schema, command.function);
   if (!routine) routine = routines::built_in_trigger(command);
-  if (!routine) return refuse("42883", "function " + command.function + "() does not exist");
-  if (routine->returns != "trigger") return refuse("42P17", "function " + command.function + " must return type trigger");
+  if (!routine) stop("42883", "function " + command.function + "() does not exist");
+  if (routine->returns != "trigger") stop("42P17", "function " + command.function + " must return type trigger");
   std::vector<std::string> statements = drops_of(*schema, command.name, command.table);
   if (!statements.empty() && !command.replaces)
-    return refuse("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
-  auto made = trigger_statements(command);
-  if (!made) return std::unexpected(made.error());
+    stop("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
   const sql::Table* const table = schema->find_table(command.table);
-  if (table != nullptr && table->id >= temporary_ids) return define_temporary(*table, *made);
-  std::ranges::move(*made, std::back_inserter(statements));
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  const bool temporary = table != nullptr && table->id >= temporary_ids;
+  const std::vector<std::string> made = trigger_statements(command);
+  statements.insert(statements.end(), made.begin(), made.end());
+  run_together(statements, alone);
+  if (!temporary) return "CREATE TRIGGER";
+  forget_temporary(command.name, command.table);
+  for (const std::string& text : made)
+    schemas().edit_temporary_triggers().push_back(
+        {.name = sql::parse_statement(text).name(3), .table = table->name, .sql = text});
   return "CREATE TRIGGER";
 }
 
-Tag RoutineDefiner::define_routine(const DropTriggerCommand& command, bool alone) {
-  const auto statements = drops_of(*schema(), command.name, command.table);
-  const std::string absent = fmt::format("trigger \"{}\" for {} \"{}\" does not exist", command.name,
-                                         command.if_exists ? "relation" : "table", command.table);
-  if (statements.empty() && !command.if_exists) return refuse("42704", absent);
-  if (statements.empty()) return notice(Severity::notice, "00000", absent + ", skipping"), "DROP TRIGGER";
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+void RoutineDefiner::forget_temporary(const std::string& trigger, const std::string& table) {
+  std::erase_if(schemas().edit_temporary_triggers(), [&](const sql::Trigger& one) { return is_called(one, trigger, table); });
+}
+
+std::string RoutineDefiner::define_routine(const DropTriggerCommand& command, bool alone) {
+  const auto statements = drops_of(*with_temporaries(), command.name, command.table);
+  if (statements.empty())
+    skip(command.if_exists, "42704",
+         fmt::format("trigger \"{}\" for {} \"{}\" does not exist", command.name, command.if_exists ? "relation" : "table",
+                     command.table));
+  else run_together(statements, alone);
+  forget_temporary(command.name, command.table);
   return "DROP TRIGGER";
 }
 
 /// Each row that the event is about has the rule's statements run, with what it has as NEW and OLD.
-Tag RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
+std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
   const bool view = table == nullptr && schema->find_view(command.table) != nullptr;
-  if (table == nullptr && !view) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
-  if (view && !command.instead) return refuse("0A000", "a rule of a view has to say DO INSTEAD");
+  if (table == nullptr && !view) stop("42P01", is_missing("relation", command.table));
+  if (view && !command.instead) stop("0A000", "a rule of a view has to say DO INSTEAD");
   const std::string name = sql::quote_name(stored_rule(command.name, command.table));
   const bool temporary = table != nullptr && table->id >= temporary_ids;
   const char* const timing = view ? "INSTEAD OF " : command.instead ? "BEFORE " : "AFTER ";
@@ -351,26 +324,20 @@ Tag RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
   for (const std::string& one : command.statements) text += " " + one + ";";
   if (command.instead && !view) text += " SELECT RAISE(IGNORE);";
   else if (command.statements.empty()) text += " SELECT 1;";
-  const auto trigger = trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)});
-  if (!trigger) return std::unexpected(trigger.error());
-  std::vector<std::string> statements;
-  if (command.replaces) statements.push_back("DROP TRIGGER IF EXISTS " + name);
-  statements.push_back(*trigger);
-  if (auto done = run_together(statements, alone); !done) {
-    if (done.error().error.message.contains("already exists"))
-      return refuse("42710", "rule \"" + command.name + "\" for relation \"" + command.table + "\" already exists");
-    return std::unexpected(done.error());
-  }
-  return "CREATE RULE";
+  std::vector statements{
+      must(trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)}))};
+  if (command.replaces) statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
+  const auto done = define::caught([&] { run_together(statements, alone); });
+  if (!done && done.error().error.message.contains("already exists"))
+    stop("42710", exists_already("rule \"" + command.name + "\" for relation", command.table));
+  return must(done), "CREATE RULE";
 }
 
-Tag RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  const std::string name = sql::quote_name(stored_rule(command.name, command.table));
-  auto done = run_together({"DROP TRIGGER " + name}, alone);
-  if (done) return "DROP RULE";
-  const std::string absent = "rule \"" + command.name + "\" for relation \"" + command.table + "\" does not exist";
-  if (!command.if_exists) return refuse("42704", absent);
-  return notice(Severity::notice, "00000", absent + ", skipping"), "DROP RULE";
+std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
+  if (!define::caught(
+          [&] { run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone); }))
+    skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
+  return "DROP RULE";
 }
 
 }  // namespace ddb::pg

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/namespaces.hpp"
@@ -13,45 +14,41 @@
 
 namespace ddb::pg {
 
-Tag SchemaDefiner::create_schema(const SchemaCommand& command, bool alone) {
+std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alone) {
   const std::string& name = command.names.front();
   const auto schema = this->schema();
   const bool is_public = name == "public";
   const bool exists = is_public
                           ? !schema->tables.empty() || !std::ranges::all_of(schema->views | std::views::values, is_extension_note)
                           : find_namespace(*schema, name) != nullptr;
-  if (exists && !command.conditional) return refuse("42P06", fmt::format("schema \"{}\" already exists", name));
-  if (exists || (is_public && command.conditional))
-    notice(Severity::notice, "42P06", fmt::format("schema \"{}\" already exists, skipping", name));
+  if (exists || (is_public && command.conditional)) skip(command.conditional, "42P06", exists_already("schema", name));
   if (exists || is_public) return "CREATE SCHEMA";
   if (name.contains('.') || name.starts_with("pg_"))
-    return refuse("42939", fmt::format("schema name \"{}\" is not supported", name),
-                  "take one without a point that does not begin with pg_");
+    stop("42939", fmt::format("schema name \"{}\" is not supported", name),
+         "take one without a point that does not begin with pg_");
   const bool own = is_own(alone);
-  if (auto made = run_together({create_namespace(name)}, alone && command.elements.empty()); !made)
-    return std::unexpected(made.error());
-  if (auto made = create_elements(command); !made) return std::unexpected(made.error());
-  if (auto ended = own ? transaction().end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
+  run_together({create_namespace(name)}, alone && command.elements.empty());
+  create_elements(command);
+  if (own) commit();
   return "CREATE SCHEMA";
 }
 
 /// As if the new schema was the one that is searched first.
-SqlResult<void> SchemaDefiner::create_elements(const SchemaCommand& command) {
-  if (command.elements.empty()) return {};
+void SchemaDefiner::create_elements(const SchemaCommand& command) {
+  if (command.elements.empty()) return;
   const std::string path = *state().settings.get("search_path");
   (void)state().settings.set("search_path", sql::quote_name(command.names.front()) + ", " + path);
-  auto made = perform_all(command.elements);
+  const auto made = define::caught([&] { perform_all(command.elements); });
   (void)state().settings.set("search_path", path);
-  return made;
+  must(made);
 }
 
-Tag SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone) {
+std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone) {
   const auto schema = this->schema();
   bool dropped = false;
   for (const std::string& name : command.names) {
     if (name != "public" && find_namespace(*schema, name) == nullptr) {
-      if (!command.conditional) return refuse("3F000", fmt::format("schema \"{}\" does not exist", name));
-      notice(Severity::notice, "00000", fmt::format("schema \"{}\" does not exist, skipping", name));
+      skip(command.conditional, "3F000", is_missing("schema", name));
       continue;
     }
     DropCommand views{.kind = "VIEW", .names = {}}, tables{.kind = "TABLE", .names = {}, .cascades = true};
@@ -65,52 +62,45 @@ Tag SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone) {
       if (place_of(*schema, table.name).schema == name && !goes) tables.names.push_back(table.name);
     }
     if (!command.cascades && (!views.names.empty() || !tables.names.empty()))
-      return refuse("2BP01", fmt::format("cannot drop schema {} because other objects depend on it", name),
-                    "use DROP ... CASCADE");
+      stop("2BP01", fmt::format("cannot drop schema {} because other objects depend on it", name), "use DROP ... CASCADE");
     const size_t others = views.names.size() + tables.names.size();
     if (name != "public" && others == 1)
-      notice(Severity::notice, "00000",
-             "drop cascades to " + (tables.names.empty() ? "view " + views.names[0] : "table " + tables.names[0]));
-    if (name != "public" && others > 1)
-      notice(Severity::notice, "00000", fmt::format("drop cascades to {} other objects", others));
+      notice("drop cascades to " + (tables.names.empty() ? "view " + views.names[0] : "table " + tables.names[0]));
+    if (name != "public" && others > 1) notice(fmt::format("drop cascades to {} other objects", others));
     if (name != "public") views.names.push_back(name + ".");
     for (const DropCommand& all : {views, tables}) {
-      if (auto done = all.names.empty() ? Tag{} : partitions_.drop(all, false); !done) return std::unexpected(done.error());
+      if (!all.names.empty()) partitions_.drop(all, false);
       dropped = dropped || !all.names.empty();
     }
   }
-  if (auto ended = alone && dropped ? transaction().end_implicit() : SqlResult<void>{}; !ended)
-    return std::unexpected(ended.error());
+  if (alone && dropped) commit();
   return "DROP SCHEMA";
 }
 
 /// Whoever may not leave the note can use the extension all the same.
-Tag SchemaDefiner::create_extension(const std::string& name, bool alone) {
+std::string SchemaDefiner::create_extension(const std::string& name, bool alone) {
   const Extension& extension = *find_extension(name);
-  if (extension.is_language() || schema()->find_view(extension.note()) != nullptr) {
-    notice(Severity::notice, "42710", fmt::format("extension \"{}\" already exists, skipping", name));
-    return "CREATE EXTENSION";
-  }
+  if (extension.is_language() || schema()->find_view(extension.note()) != nullptr)
+    return skip(true, "42710", exists_already("extension", name)), "CREATE EXTENSION";
   const std::string note = fmt::format("CREATE VIEW IF NOT EXISTS {} (version) AS SELECT {}", sql::quote_name(extension.note()),
                                        sql::quote_text(extension.version));
-  if (auto made = run_together({note}, alone); !made && made.error().sqlstate != "42501") return std::unexpected(made.error());
+  if (const auto made = define::caught([&] { run_together({note}, alone); }); !made && made.error().sqlstate != "42501")
+    must(made);
   return "CREATE EXTENSION";
 }
 
-Tag SchemaDefiner::drop_extensions(const ExtensionCommand& command, bool alone) {
+std::string SchemaDefiner::drop_extensions(const ExtensionCommand& command, bool alone) {
   const bool own = is_own(alone);
-  if (auto begun = transaction().begin_implicit(); !begun) return std::unexpected(begun.error());
+  begin();
   for (const std::string& name : command.names) {
     const Extension& extension = *find_extension(name);
     const std::vector<std::string> dependents = extension.dropping_dependents(*schema());
     if (!dependents.empty() && !command.cascades)
-      return refuse("2BP01", fmt::format("cannot drop extension {} because other objects depend on it", name),
-                    "use DROP ... CASCADE");
-    if (auto done = perform_all(dependents); !done) return std::unexpected(done.error());
-    if (schema()->find_view(extension.note()) == nullptr) continue;
-    if (auto done = execute_own("DROP VIEW " + sql::quote_name(extension.note())); !done) return std::unexpected(done.error());
+      stop("2BP01", fmt::format("cannot drop extension {} because other objects depend on it", name), "use DROP ... CASCADE");
+    perform_all(dependents);
+    if (schema()->find_view(extension.note()) != nullptr) execute_own("DROP VIEW " + sql::quote_name(extension.note()));
   }
-  if (auto ended = own ? transaction().end_implicit() : SqlResult<void>{}; !ended) return std::unexpected(ended.error());
+  if (own) commit();
   return "DROP EXTENSION";
 }
 

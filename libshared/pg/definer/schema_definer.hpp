@@ -11,13 +11,13 @@ class SchemaDefiner : public Definer {
  public:
   SchemaDefiner(const Definer& base, PartitionDefiner& partitions) : Definer{base}, partitions_{partitions} {}
 
-  Tag create_schema(const SchemaCommand& command, bool alone);
-  Tag drop_schemas(const SchemaCommand& command, bool alone);
-  Tag create_extension(const std::string& name, bool alone);
-  Tag drop_extensions(const ExtensionCommand& command, bool alone);
+  std::string create_schema(const SchemaCommand& command, bool alone);
+  std::string drop_schemas(const SchemaCommand& command, bool alone);
+  std::string create_extension(const std::string& name, bool alone);
+  std::string drop_extensions(const ExtensionCommand& command, bool alone);
 
  private:
-  SqlResult<void> create_elements(const SchemaCommand& command);
+  void create_elements(const SchemaCommand& command);
 
   PartitionDefiner& partitions_;
 };

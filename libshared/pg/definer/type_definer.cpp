@@ -52,9 +52,7 @@ bool has_marked_column(const ConstraintView& constraint) {
 
 bool stores_type(const sql::Schema& schema, uint32_t type) {
   const auto is_it = [&](uint32_t one) { return one == type || one == array_type_of(type).oid; };
-  for (const auto& [id, table] : schema.tables)
-    if (std::ranges::any_of(table.columns, [&](const sql::Column& one) { return is_it(declared_type(one.type).oid); }))
-      return true;
+  if (!columns_of_type(schema, type).empty()) return true;
   for (const auto& [id, view] : schema.views) {
     const auto outer = Composite::of(view);
     const auto has_it = [&](const Composite::Attribute& one) { return is_it(type_written(schema, one.type).oid); };
@@ -66,72 +64,64 @@ bool stores_type(const sql::Schema& schema, uint32_t type) {
 
 }  // namespace
 
-Tag TypeDefiner::define_type(const TypeCommand& command, bool alone) {
+std::string TypeDefiner::define_type(const TypeCommand& command, bool alone) {
   using Change = TypeCommand::Kind;
   const auto schema = this->schema();
   const bool creates = command.kind == Change::create || command.kind == Change::compose || command.kind == Change::range;
   std::string tag = creates ? "CREATE TYPE" : command.kind == Change::drop ? "DROP TYPE" : "ALTER TYPE";
   std::vector<std::string> statements;
-  const auto replace = [&](const Enumeration& type) -> SqlResult<void> {
+  const auto replace = [&](const Enumeration& type) {
     if (loses_labels(type))
-      return refuse("0A000", "labels that are numbers are not supported in a type with \"int\" in its name",
-                    "give the type another name");
+      stop("0A000", "labels that are numbers are not supported in a type with \"int\" in its name", "give the type another name");
     if (command.kind != Change::create) statements.push_back("DROP VIEW " + sql::quote_name(type.name));
     statements.push_back(type.create_text());
-    return {};
   };
   if (creates) {
     const std::string& name = command.names.front();
-    if (schema->find_view(name) != nullptr || schema->find_table(name) != nullptr)
-      return refuse("42710", "type \"" + name + "\" already exists");
+    if (has_relation(*schema, name)) stop("42710", exists_already("type", name));
     for (const Composite::Attribute& one : command.attributes)
       if (type_written(*schema, one.type).oid == oid::unknown || schema->find_table(one.type) != nullptr)
-        return refuse("42704", "type \"" + one.type + "\" does not exist");
+        stop("42704", is_missing("type", one.type));
     if (command.kind == Change::range) statements.push_back(RangeType{name, command.element}.create_text());
     else if (command.kind == Change::compose) statements.push_back(Composite{name, command.attributes}.create_text());
-    else if (auto made = replace({name, command.labels}); !made) return std::unexpected(made.error());
+    else replace({name, command.labels});
   }
   if (command.kind == Change::drop) {
     for (const std::string& name : command.names) {
       const auto type = made_type(*schema, name);
       if (type && schema->find_table(name) != nullptr)
-        return refuse("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
-                      "You can drop table " + name + " instead.");
-      if (!type && !command.conditional) return refuse("42704", "type \"" + name + "\" does not exist");
+        stop("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
+             "You can drop table " + name + " instead.");
       if (!type) {
-        notice(Severity::notice, "00000", "type \"" + name + "\" does not exist, skipping");
+        skip(command.conditional, "42704", is_missing("type", name));
         continue;
       }
       if (const auto used = columns_of_type(*schema, type->type); !used.empty())
-        return refuse("2BP01", "cannot drop type " + name + " because other objects depend on it",
-                      "column " + used[0].second + " of table " + used[0].first + " does: drop it first");
+        stop("2BP01", "cannot drop type " + name + " because other objects depend on it",
+             "column " + used[0].second + " of table " + used[0].first + " does: drop it first");
       statements.push_back("DROP VIEW " + sql::quote_name(name));
     }
   }
   if (command.kind == Change::add || command.kind == Change::rename) {
     auto type = Enumeration::find(*schema, command.names.front());
-    if (!type) return refuse("42704", "type \"" + command.names.front() + "\" does not exist");
+    if (!type) stop("42704", is_missing("type", command.names.front()));
     const auto place = [&](const std::string& label) { return std::ranges::find(type->labels, label); };
     const std::string& made = command.labels.back();
-    if (place(made) != type->labels.end()) {
-      if (!command.conditional) return refuse("42710", "enum label \"" + made + "\" already exists");
-      notice(Severity::notice, "42710", "enum label \"" + made + "\" already exists, skipping");
-      return tag;
-    }
+    if (place(made) != type->labels.end()) return skip(command.conditional, "42710", exists_already("enum label", made)), tag;
     const std::string& known = command.kind == Change::rename ? command.labels.front() : command.neighbour;
     auto at = known.empty() ? type->labels.end() : place(known);
-    if (!known.empty() && at == type->labels.end()) return refuse("22023", "\"" + known + "\" is not an existing enum label");
+    if (!known.empty() && at == type->labels.end()) stop("22023", "\"" + known + "\" is not an existing enum label");
     const bool appends = command.kind == Change::add && (known.empty() || (!command.before && at + 1 == type->labels.end()));
     for (const auto& [table, column] :
          appends ? std::vector<std::pair<std::string, std::string>>{} : columns_of_type(*schema, type->type()))
       if (lists_labels(*schema->find_table(table)))
-        return refuse("0A000",
-                      "this change of type " + type->name + " is not supported: a CHECK or an index of table " + table +
-                          " depends on the order of its labels",
-                      "drop that first, or add the label at the end");
+        stop("0A000",
+             "this change of type " + type->name + " is not supported: a CHECK or an index of table " + table +
+                 " depends on the order of its labels",
+             "drop that first, or add the label at the end");
     if (command.kind == Change::rename) *at = made;
     else type->labels.insert(known.empty() || command.before ? at : at + 1, made);
-    if (auto done = replace(*type); !done) return std::unexpected(done.error());
+    replace(*type);
     for (const auto& [table, column] : command.kind == Change::rename ? columns_of_type(*schema, type->type())
                                                                       : std::vector<std::pair<std::string, std::string>>{}) {
       const std::string name = sql::quote_name(column), before = sql::quote_text(known), now = sql::quote_text(made);
@@ -141,82 +131,76 @@ Tag TypeDefiner::define_type(const TypeCommand& command, bool alone) {
       statements.push_back(fmt::format("UPDATE {} SET {} = {}{}", sql::quote_name(table), name, value, where));
     }
   }
-  if (auto done = run_together(statements, alone); !done) return std::unexpected(done.error());
+  run_together(statements, alone);
   return tag;
 }
 
-SqlResult<void> TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
+void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
   const auto schema = this->schema();
   auto composite = schema->find_view(type) == nullptr ? std::nullopt : Composite::find(*schema, type);
-  if (!composite) return refuse("42P01", "relation \"" + type + "\" does not exist");
+  if (!composite) stop("42P01", is_missing("relation", type));
   if (stores_type(*schema, composite->type()))
-    return refuse("0A000", "cannot alter type \"" + type + "\" because a column uses it",
-                  "create another type, and convert the column");
+    stop("0A000", "cannot alter type \"" + type + "\" because a column uses it", "create another type, and convert the column");
   const auto place = composite->place(change.name);
   const bool adds = change.kind == ChangeAttribute::Kind::add;
-  if (place.has_value() == adds) {
-    const std::string message =
-        fmt::format("column \"{}\" of relation \"{}\" {}", change.name, type, adds ? "already exists" : "does not exist");
-    if (!change.if_exists) return refuse(adds ? "42701" : "42703", message);
-    return notice(Severity::notice, "00000", message + ", skipping"), SqlResult<void>{};
-  }
+  const std::string column = "column \"" + change.name + "\" of relation";
+  if (place && adds) stop("42701", exists_already(column, type));
+  if (!place && !adds) return skip(change.if_exists, "42703", is_missing(column, type));
   if (!change.type.empty()) {
     const uint32_t wanted = type_written(*schema, change.type).oid;
-    if (wanted == oid::unknown) return refuse("42704", "type \"" + change.type + "\" does not exist");
+    if (wanted == oid::unknown) stop("42704", is_missing("type", change.type));
     if (is_composite(wanted) || is_composite_array(wanted))  // it might contain this one
-      return refuse("0A000", "ALTER TYPE is not supported with an attribute of a composite type", "create the type anew");
+      stop("0A000", "ALTER TYPE is not supported with an attribute of a composite type", "create the type anew");
   }
   if (adds) composite->attributes.push_back({change.name, change.type});
   else if (change.kind == ChangeAttribute::Kind::retype) composite->attributes[*place].type = change.type;
   else composite->attributes.erase(composite->attributes.begin() + static_cast<ptrdiff_t>(*place));
-  return execute({"DROP VIEW " + sql::quote_name(type), composite->create_text()});
+  execute({"DROP VIEW " + sql::quote_name(type), composite->create_text()});
 }
 
-Tag TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
+std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
   const auto schema = with_temporaries();
   std::vector<std::string> statements, columns;
   for (const Domain& one : command.domains) {
     const auto known = Domain::find(*schema, one.name);
     if (command.creates) {
-      if (known || schema->find_view(one.name) != nullptr || schema->find_table(one.name) != nullptr)
-        return refuse("42710", "type \"" + one.name + "\" already exists");
+      if (known || has_relation(*schema, one.name)) stop("42710", exists_already("type", one.name));
       statements.push_back(one.create_text());
       continue;
     }
-    if (!known && !command.if_exists) return refuse("42704", "type \"" + one.name + "\" does not exist");
     if (!known) {
-      notice(Severity::notice, "00000", "type \"" + one.name + "\" does not exist, skipping");
+      skip(command.if_exists, "42704", is_missing("type", one.name));
       continue;
     }
     const auto needed = [&](const sql::Table& table) {
-      return refuse("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
-                    "a column of table " + table.name + " does: drop it first");
+      stop("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
+           "a column of table " + table.name + " does: drop it first");
     };
     const std::string mark = domain_mark(one.name);
     for (const ConstraintView& constraint : constraints_of(*schema))
-      if (constraint.name == one.constraint() && !has_marked_column(constraint)) return needed(*constraint.table);
+      if (constraint.name == one.constraint() && !has_marked_column(constraint)) needed(*constraint.table);
     for (const auto& [id, table] : schema->tables) {
       for (const sql::Column& column : table.sql.contains(mark) ? std::span{table.columns} : std::span<const sql::Column>{}) {
         if (domain_of(table, column.name) != one.name) continue;
-        if (!command.cascades) return needed(table);
-        notice(Severity::notice, "00000", fmt::format("drop cascades to column {} of table {}", column.name, table.name));
+        if (!command.cascades) needed(table);
+        notice(fmt::format("drop cascades to column {} of table {}", column.name, table.name));
         columns.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", qualified_name(*schema, table.name),
                                       sql::quote_name(column.name)));
       }
     }
     statements.push_back("DROP VIEW " + sql::quote_name(one.name));
   }
-  if (auto done = run_after(columns, statements, alone); !done) return std::unexpected(done.error());
+  run_after(columns, statements, alone);
   return command.creates ? "CREATE DOMAIN" : "DROP DOMAIN";
 }
 
 /// Stored values of a row type are texts with a place for each field.
-SqlResult<void> TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
+void TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
   const auto schema = with_temporaries();
   const auto names_it = [&](const auto& other) {
     return other.first != table.id && sql::may_name(other.second.sql, table.name) && !Partition::find(*schema, other.second.name);
   };
-  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->views, names_it)) return {};
+  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->views, names_it)) return;
   const auto type = made_type(*schema, table.name);
   std::vector<std::pair<std::string, std::string>> columns;
   bool is_nested = type && stores_type(*schema, type->type);
@@ -227,17 +211,14 @@ SqlResult<void> TypeDefiner::follow_row_type(const sql::Table& table, bool adds)
       is_nested = is_nested || own == array_type_of(type->type).oid;
     }
   }
-  if (columns.empty() && !is_nested) return {};
+  if (columns.empty() && !is_nested) return;
   if (!adds || is_nested)
-    return refuse("0A000", "cannot alter table \"" + table.name + "\" because a column uses its row type",
-                  "create another type, and convert the column");
-  if (auto begun = transaction().begin_implicit(); !begun) return begun;
+    stop("0A000", "cannot alter table \"" + table.name + "\" because a column uses its row type",
+         "create another type, and convert the column");
+  begin();
   for (const auto& [other, column] : columns)
-    if (auto padded = move_rows(fmt::format("UPDATE {0} SET {1} = substr({1}, 1, length({1}) - 1) || ',)' WHERE {1} NOT NULL",
-                                            sql::quote_name(other), sql::quote_name(column)));
-        !padded)
-      return padded;
-  return {};
+    move_rows(fmt::format("UPDATE {0} SET {1} = substr({1}, 1, length({1}) - 1) || ',)' WHERE {1} NOT NULL",
+                          sql::quote_name(other), sql::quote_name(column)));
 }
 
 }  // namespace ddb::pg

@@ -12,11 +12,11 @@ class TypeDefiner : public Definer {
  public:
   explicit TypeDefiner(const Definer& base) : Definer{base} {}
 
-  Tag define_type(const TypeCommand& command, bool alone);
-  SqlResult<void> step(const std::string& type, const ChangeAttribute& change);
-  Tag define_domains(const DomainCommand& command, bool alone);
+  std::string define_type(const TypeCommand& command, bool alone);
+  void step(const std::string& type, const ChangeAttribute& change);
+  std::string define_domains(const DomainCommand& command, bool alone);
   /// Before a column of the table is added or dropped. 0A000: values of its row type are stored, and cannot follow.
-  SqlResult<void> follow_row_type(const sql::Table& table, bool adds);
+  void follow_row_type(const sql::Table& table, bool adds);
 };
 
 }  // namespace ddb::pg

@@ -4,7 +4,6 @@
 
 #include "keeper/space.hpp"
 #include "pg/catalog/catalog.hpp"
-#include "pg/catalog/row_locks.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"

@@ -12,6 +12,15 @@ namespace ddb::pg {
 
 namespace {
 
+constexpr int query_repetitions_max = 8;  // TB4
+
+/// A rollback undoes it.
+bool is_transactional(const Command& command) {
+  return std::holds_alternative<SqlCommand>(command) || std::holds_alternative<DoCommand>(command) ||
+         std::holds_alternative<BeginCommand>(command) || std::holds_alternative<SetCommand>(command) ||
+         std::holds_alternative<LockCommand>(command);
+}
+
 /// Characters of UTF-8: bytes that continue none.
 size_t count_characters(std::string_view text) {
   return static_cast<size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; }));
@@ -119,9 +128,8 @@ bool Conversation::handle(Message& message) {
           [&](CopyDone) { return true; },
           [&](const CopyFail&) { return true; },
           [&](FunctionCall) {
-            return fail(
-                       {{Code::refused, "function calls by protocol are not supported", "call it in a SELECT", {}}, "0A000", {}}),
-                   ready(), true;
+            fail(refuse("0A000", "function calls by protocol are not supported", "call it in a SELECT").error());
+            return ready(), true;
           },
           [&](const PasswordMessage& password) { return login_.prove(password), follow_login(), true; },
           [&](const Malformed& malformed) { return answer(refuse("08P01", malformed.reason)); },
@@ -152,7 +160,23 @@ void Conversation::begin_query(SimpleQuery message) {
   }
   query_->statements = split(query_->text);
   if (query_->statements.empty()) put_plain(output_.bytes(), 'I');
+  if (query_->statements.size() > 1 && !transaction_.is_open() && state_.settings.isolation() == env::Isolation::read_committed) {
+    query_->attempts_left = query_repetitions_max;
+    query_->output = output_.mark(), query_->flushes = output_.flushes(), query_->lasting_locks = state_.locks.lasting();
+  }
   run_query();
+}
+
+/// TB4.
+bool Conversation::starts_again(const SqlError& error) {
+  if (error.sqlstate != "40001" || query_->attempts_left == 0 || output_.leaves() || output_.flushes() != query_->flushes ||
+      state_.locks.lasting() != query_->lasting_locks)
+    return false;
+  if (transaction_.in_block()) (void)transaction_.end({.commit = false});
+  else transaction_.fail();
+  output_.take_back(query_->output);
+  --query_->attempts_left, query_->next = 0;
+  return true;
 }
 
 /// Until a COPY asks for data; then it goes on behind that.
@@ -178,7 +202,13 @@ void Conversation::run_query() {
       if (tag) put_command_complete(output_.bytes(), *tag);
       else done = std::unexpected(tag.error());
     }
-    if (done) continue;
+    if (done && query_->attempts_left > 0) {
+      if (!transaction_.is_open() || !is_transactional((*statement)->command) ||
+          state_.settings.isolation() != env::Isolation::read_committed)
+        query_->attempts_left = 0;
+      if (query_->next == query_->statements.size()) done = transaction_.end_implicit();
+    }
+    if (done || starts_again(done.error())) continue;
     if (shared) done.error().position.reset();  // which is one in its own text
     fail(done.error(), query_->text, static_cast<size_t>(text.data() - query_->text.data()));
     query_->next = query_->statements.size();

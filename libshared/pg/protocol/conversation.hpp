@@ -56,6 +56,10 @@ class Conversation {
     std::string text;
     std::vector<std::string_view> statements;  // in it
     size_t next = 0;
+    // TB4, as of its start:
+    int attempts_left = 0;
+    size_t output = 0;
+    uint64_t flushes = 0, lasting_locks = 0;
   };
 
   bool handle(Message& message);
@@ -63,6 +67,7 @@ class Conversation {
   void follow_login();
   void begin_query(SimpleQuery message);
   void run_query();
+  bool starts_again(const SqlError& error);
   void end_copy(const Tag& tag);
   void sync();
   void ready();

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "pg/define/refusals.hpp"
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/shown_value.hpp"
-#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -73,19 +73,13 @@ Tag copy_out(const Statement& statement, const CopyCommand& command, const Setti
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
   const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + sql::quote_name(command.table);
-  const auto made = command.query.empty() ? planner.read(all) : planner.inner_query(statement, command.query);
-  if (!made) return std::unexpected(made.error());
-  const std::string& query = (*made)->sql();
-  CopyRows rows{settings, output, command, **made};
-  if (auto added = planner.add_functions_for(query); !added) return std::unexpected(added.error());
-  auto result = session.execute(query, {}, rows);
-  if (!result) {
-    result.error().position.reset();
-    return std::unexpected(result.error());
-  }
+  const auto query = define::must(command.query.empty() ? planner.read(all) : planner.inner_query(statement, command.query));
+  CopyRows rows{settings, output, command, *query};
+  define::must(planner.add_functions_for(query->sql()));
+  const auto result = define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
   if (command.binary) put_copy_data(output.bytes(), "\xff\xff");
   put_plain(output.bytes(), 'c');
-  return fmt::format("COPY {}", result->rows);
+  return fmt::format("COPY {}", result.rows);
 }
 
 }  // namespace ddb::pg

@@ -6,7 +6,7 @@
 
 namespace ddb::pg {
 
-/// May suspend the caller.
+/// May suspend the caller. Errors are thrown (define/refusals.hpp).
 Tag copy_out(const Statement& statement, const CopyCommand& command, const Settings& settings, Planner& planner,
              sql::Session& session, Output& output);
 

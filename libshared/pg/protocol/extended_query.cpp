@@ -63,10 +63,7 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
     if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
     (*portal)->describe = false;
-    auto fields = (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, (*portal)->formats, {});
-    statement.types.clear();
-    for (const Field& field : fields) statement.types.push_back(field.type);
-    output_.tell_columns(fields);
+    tell_fields(statement, (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, (*portal)->formats, {}));
     return {};
   }
   const auto prepared = prepared_.find(message.name);
@@ -75,15 +72,16 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
   for (uint32_t& type : types) type = type == oid::unknown ? oid::text : type;
   put_parameter_description(output_.bytes(), types);
   Statement& statement = prepared_.meant(***prepared);
-  if (!statement.columns || statement.columns->empty()) {
-    put_plain(output_.bytes(), 'n');
-    return {};
-  }
-  const auto fields = fields_of(statement, *statement.columns, {}, {});
+  if (!statement.columns || statement.columns->empty()) put_plain(output_.bytes(), 'n');
+  else tell_fields(statement, fields_of(statement, *statement.columns, {}, {}));
+  return {};
+}
+
+/// The statement keeps these types from now on.
+void ExtendedQuery::tell_fields(Statement& statement, const std::vector<Field>& fields) {
   statement.types.clear();
   for (const Field& field : fields) statement.types.push_back(field.type);
   output_.tell_columns(fields);
-  return {};
 }
 
 SqlResult<void> ExtendedQuery::close(const Close& message) {
@@ -93,37 +91,27 @@ SqlResult<void> ExtendedQuery::close(const Close& message) {
   return {};
 }
 
-SqlResult<void> ExtendedQuery::ready_to_run(const Statement& statement) {
-  if (auto may = planner_.may_run(statement); !may) return may;
-  return portals_.hold_before(statement);
-}
-
 SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
   auto found = portals_.find(message.portal);
   if (!found) return std::unexpected(found.error());
   Portal& portal = **found;
   const std::shared_ptr<Statement> statement = portal.statement;  // which may close itself
   const uint64_t rows_max = message.rows_max == 0 ? UINT64_MAX : message.rows_max;
-  if (portal.started) {
-    if (auto runs = ready_to_run(*statement); !runs) return runs;
-    return continue_portal(portal, rows_max);
-  }
-  if (statement->text.empty()) {
-    put_plain(output_.bytes(), 'I');
-    return {};
-  }
-  if (auto runs = ready_to_run(*statement); !runs) return runs;
+  if (!portal.started && statement->text.empty()) return put_plain(output_.bytes(), 'I'), SqlResult<void>{};
+  if (auto may = planner_.may_run(*statement); !may) return may;
+  if (auto held = portals_.hold_before(*statement); !held) return held;
+  if (portal.started) return continue_portal(portal, rows_max);
   if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return copy_.begin(*statement, *copy, false);
   portal.started = true;
   const std::vector<sql::Parameter> parameters = std::move(portal.parameters);
   if (rows_max == UINT64_MAX) {  // it cannot be suspended
     PortalRows all{state_, connection_, output_, portal, rows_max};
-    const auto tag = runner_.run(*statement, parameters, all, alone);
+    const auto tag = portals_.while_running(portal, [&] { return runner_.run(*statement, parameters, all, alone); });
     if (!tag) return std::unexpected(tag.error());
     return put_command_complete(output_.bytes(), *tag), SqlResult<void>{};
   }
   const auto rows = std::make_shared<PortalRows>(state_, connection_, output_, portal, rows_max);
-  auto tag = runner_.run(*statement, parameters, *rows, alone);
+  auto tag = portals_.while_running(portal, [&] { return runner_.run(*statement, parameters, *rows, alone); });
   if (!tag) return std::unexpected(tag.error());
   const bool suspended = portals_.contains(message.portal) && (rows->waits() || !portal.held.empty());
   if (suspended) portal.later = rows;
@@ -134,13 +122,9 @@ SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
 }
 
 SqlResult<void> ExtendedQuery::continue_portal(Portal& portal, uint64_t rows_max) {
-  uint64_t sent = 0;
-  for (; sent < rows_max && !portal.held.empty(); ++sent) {
-    const auto row = portal.held.pop();
-    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    output_.bytes() += *row;
-    if (!output_.flush_batch()) return {};
-  }
+  const auto held = portals_.send_held(portal, rows_max);
+  if (!held) return std::unexpected(held.error());
+  uint64_t sent = *held;
   if (portal.later && sent < rows_max) {
     const auto more = runner_.timed([&] { return portal.later->go_on(rows_max - sent); });
     if (!more) return std::unexpected(more.error());

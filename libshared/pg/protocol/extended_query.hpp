@@ -30,7 +30,7 @@ class ExtendedQuery {
   SqlResult<void> execute(const Execute& message, bool alone);
 
  private:
-  SqlResult<void> ready_to_run(const Statement& statement);
+  void tell_fields(Statement& statement, const std::vector<Field>& fields);
   SqlResult<void> continue_portal(Portal& portal, uint64_t rows_max);
 
   SessionState& state_;

@@ -8,7 +8,6 @@
 
 #include "pg/catalog/session_defaults.hpp"
 #include "pg/type/values.hpp"
-#include "sql/access/password.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -33,7 +32,7 @@ void Login::start(const Startup& message) {
     else if (name != "replication" && name != "options") wanted.emplace_back(name, value);
     if (name != "options") continue;
     auto options = command_line(value);
-    if (!options) return output_.say_goodbye(options.error().sqlstate, options.error().error.message);
+    if (!options) return turn_away(options.error());
     wanted.insert(wanted.begin(), options->begin(), options->end());
   }
   for (auto one = wanted.begin(); one != wanted.end();) {  // what is said by name, or later, wins
@@ -43,8 +42,7 @@ void Login::start(const Startup& message) {
   }
   if (message.minor > 0 || !unknown.empty()) put_version(output_.bytes(), unknown);
   for (const auto& [name, value] : wanted) {
-    if (auto set = state_.settings.begin_with(name, value); !set)
-      return output_.say_goodbye(set.error().sqlstate, set.error().error.message);
+    if (auto set = state_.settings.begin_with(name, value); !set) return turn_away(set.error());
     asked_.insert(sql::to_lower(name));
   }
   if (state_.environment.user.empty()) return output_.say_goodbye("28000", "no PostgreSQL user name specified in startup packet");
@@ -115,10 +113,9 @@ void Login::welcome(uint64_t role) {
   welcomed_ = true;
   if (state_.environment.database.empty()) state_.environment.database = state_.environment.user;
   std::vector<std::string> refused;
-  if (const auto begun = begin_with_defaults(refused); !begun)
-    return output_.say_goodbye(begun.error().sqlstate, begun.error().error.message);
+  if (const auto begun = begin_with_defaults(refused); !begun) return turn_away(begun.error());
   const auto is_new = connect_to(state_.environment.database);
-  if (!is_new) return output_.say_goodbye(is_new.error().sqlstate, is_new.error().error.message);
+  if (!is_new) return turn_away(is_new.error());
   monitor_.open_account();
   state_.settings.initialize("session_authorization", state_.environment.user);
   put_authentication_ok(output_.bytes());

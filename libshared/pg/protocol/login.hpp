@@ -25,6 +25,7 @@ class Login {
   bool take_ready() { return std::exchange(ready_, false); }
 
  private:
+  void turn_away(const SqlError& error) { output_.say_goodbye(error.sqlstate, error.error.message); }
   void log_in();
   void let_in(const Result<std::string>& proof);
   void welcome(uint64_t role);

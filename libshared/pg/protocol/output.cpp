@@ -7,6 +7,7 @@ namespace ddb::pg {
 bool Output::flush() {
   if (leaves_ && !over_) return true;  // it goes with the goodbye
   if (out_.empty() || gone_) return !gone_;
+  ++flushes_;
   constexpr size_t usual_bytes = 255;
   Bytes next;
   next.reserve(usual_bytes);

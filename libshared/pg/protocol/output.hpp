@@ -22,6 +22,8 @@ class Output final : public Notices {
   bool flush() override;
   /// Flushes if a batch is full. False: the client is gone.
   bool flush_batch() { return out_.size() < output_batch_bytes || flush(); }
+  /// How often bytes have been sent.
+  uint64_t flushes() const { return flushes_; }
   size_t mark() const override { return out_.size(); }
   void take_back(size_t mark) override { out_.resize(std::min(mark, out_.size())); }
 
@@ -41,6 +43,7 @@ class Output final : public Notices {
  private:
   const SessionState& state_;
   Bytes out_;
+  uint64_t flushes_ = 0;
   bool gone_ = false;  // the client
   bool leaves_ = false;
   bool over_ = false;

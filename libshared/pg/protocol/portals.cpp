@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "pg/define/refusals.hpp"
 #include "pg/execute/statement_traits.hpp"
 
 namespace ddb::pg {
+
+using define::must;
 
 namespace {
 
@@ -39,7 +42,26 @@ SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenC
 
 void Portals::end_transaction() {
   cursors_->clear();
-  std::erase_if(portals_, [](const auto& item) { return !item.second.hold; });
+  erase_where([](const auto& one) { return !one.second.hold; });
+}
+
+void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {
+  for (auto next = portals_.begin(); next != portals_.end();) {
+    const auto one = next++;
+    if (!goes(*one)) continue;
+    if (&one->second == running_) erased_ = portals_.extract(one);
+    else portals_.erase(one);
+  }
+}
+
+SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most, bool passes) {
+  uint64_t sent = 0;
+  for (; sent < most && !portal.held.empty() && output_.flush_batch(); ++sent) {
+    const auto row = portal.held.pop();
+    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
+    if (!passes) output_.bytes() += *row;
+  }
+  return output_.is_open() ? SqlResult<uint64_t>{sent} : refuse("08006", "the client is gone");
 }
 
 std::vector<Cursor> Portals::list() const {
@@ -59,27 +81,27 @@ SqlResult<void> Portals::hold_before(const Statement& statement) {
 Tag Portals::declare(const Statement& declaration, const DeclareCommand& command) {
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
-  const auto query = planner_.inner_query(declaration, command.query);
-  if (!query) return std::unexpected(query.error());
-  auto statement = Statement::of_sql((*query)->sql(), (*query)->written.columns);
-  if (auto described = planner_.describe(*statement); !described) return std::unexpected(described.error());
+  const auto query = must(planner_.inner_query(declaration, command.query));
+  auto statement = Statement::of_sql(query->sql(), query->written.columns);
+  must(planner_.describe(*statement));
   Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
-  if (command.hold) {
-    if (auto held = hold_rows(portal); !held) return std::unexpected(held.error());
-  }
+  if (command.hold) must(hold_rows(portal));
   portals_.try_emplace(command.cursor, std::move(portal));
   return "DECLARE CURSOR";
 }
 
+SqlResult<void> Portals::start(Portal& portal, PortalRows& rows) {
+  portal.started = true;
+  const auto result = executor_.execute_sql(*portal.statement, {}, rows);
+  return result ? SqlResult<void>{} : std::unexpected(rows.take_refusal().value_or(result.error()));
+}
+
 /// All of a cursor's rows wait from now on.
 SqlResult<void> Portals::hold_rows(Portal& portal) {
-  portal.started = true;
   PortalRows rows{state_, connection_, output_, portal, 0};
-  auto result = executor_.execute_sql(*portal.statement, {}, rows);
-  if (auto refusal = rows.take_refusal(); refusal && !result) return std::unexpected(*std::move(refusal));
-  if (!result) return std::unexpected(result.error());
-  rows.finish();
-  return {};
+  auto started = start(portal, rows);
+  if (started) rows.finish();
+  return started;
 }
 
 Tag Portals::fetch(const FetchCommand& command) {
@@ -88,38 +110,25 @@ Tag Portals::fetch(const FetchCommand& command) {
   Portal& portal = **found;
   const bool forward = !portal.scrolls && !command.move && command.way == FetchCommand::Way::forward && command.count > 0;
   if (!portal.started && forward) {  // the others are computed when they are asked for
-    portal.started = portal.describe = true;
+    portal.describe = true;
     const auto rows = portal.later =
         std::make_shared<PortalRows>(state_, connection_, output_, portal, static_cast<uint64_t>(command.count));
-    auto result = executor_.execute_sql(*portal.statement, {}, *rows);
-    if (auto refusal = rows->take_refusal(); refusal && !result) return std::unexpected(*std::move(refusal));
-    if (!result) return std::unexpected(result.error());
+    must(start(portal, *rows));
     return fmt::format("FETCH {}", rows->sent());
   }
-  if (!portal.started) {
-    if (auto held = hold_rows(portal); !held) return std::unexpected(held.error());
-  }
+  if (!portal.started) must(hold_rows(portal));
   if (portal.later && !forward) {
     portal.later->take_all();
-    if (const auto held = portal.later->go_on(0); !held) return std::unexpected(held.error());
+    must(portal.later->go_on(0));
   }
   if (portal.scrolls) return scroll(command, portal);
   if (command.way != FetchCommand::Way::forward)
     return refuse("55000", "cursor can only scan forward", "Declare it with SCROLL option to enable backward scan.");
-  int64_t moved = 0;
   if (!command.move) output_.tell_columns(portal.fields);
-  for (; moved < command.count && !portal.held.empty(); ++moved) {
-    const auto row = portal.held.pop();
-    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    if (!command.move) output_.bytes() += *row;
-    if (!output_.flush_batch()) break;
-  }
-  if (portal.later && moved < command.count) {
-    const auto more = portal.later->go_on(static_cast<uint64_t>(command.count - moved));
-    if (!more) return std::unexpected(more.error());
-    moved += static_cast<int64_t>(*more);
-  }
-  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", moved);
+  const auto wanted = static_cast<uint64_t>(command.count);
+  const uint64_t held = must(send_held(portal, wanted, command.move));
+  const uint64_t more = portal.later && held < wanted ? must(portal.later->go_on(wanted - held)) : 0;
+  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", held + more);
 }
 
 /// Of a cursor that has all its rows, and a place: zero before the first, one more than there are behind the last.
@@ -163,9 +172,9 @@ Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
 }
 
 Tag Portals::close(const CloseCommand& command) {
-  if (command.cursor.empty()) return portals_.clear(), "CLOSE CURSOR ALL";
-  if (auto found = find(command.cursor); !found) return std::unexpected(found.error());
-  portals_.erase(command.cursor);
+  if (command.cursor.empty()) return erase_where([](const auto&) { return true; }), "CLOSE CURSOR ALL";
+  must(find(command.cursor));
+  erase_where([&](const auto& one) { return one.first == command.cursor; });
   return "CLOSE CURSOR";
 }
 

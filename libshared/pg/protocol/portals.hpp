@@ -33,16 +33,29 @@ class Portals {
   void erase(const std::string& name) { portals_.erase(name); }
   /// Erases all but cursors WITH HOLD.
   void end_transaction();
+  /// Calls `run`. Meanwhile the portal stays valid though it may be erased, as it is before its statement is repeated after a conflict.
+  Tag while_running(const Portal& portal, const auto& run) {
+    running_ = &portal;
+    Tag tag = run();
+    running_ = nullptr, erased_ = {};
+    return tag;
+  }
+  /// Sends up to `most` of the rows that it holds, or passes over them. Returns how many.
+  SqlResult<uint64_t> send_held(Portal& portal, uint64_t most, bool passes = false);
   /// For pg_cursors.
   std::vector<Cursor> list() const;
   /// A cursor sees the rows as of its DECLARE, so those that have not started compute theirs before a statement changes any.
   SqlResult<void> hold_before(const Statement& statement);
 
+  /// These may also throw their errors (define/refusals.hpp).
   Tag declare(const Statement& declaration, const DeclareCommand& command);
   Tag fetch(const FetchCommand& command);
   Tag close(const CloseCommand& command);
 
  private:
+  using All = std::map<std::string, Portal>;
+  void erase_where(const std::function<bool(const All::value_type&)>& goes);
+  SqlResult<void> start(Portal& portal, PortalRows& rows);
   SqlResult<void> hold_rows(Portal& portal);
   SqlResult<Portal*> adopt(const std::string& name, const routines::OpenCursor& cursor);
   Tag scroll(const FetchCommand& command, Portal& portal);
@@ -54,7 +67,9 @@ class Portals {
   Executor& executor_;
   Output& output_;
   routines::Cursors* cursors_ = nullptr;
-  std::map<std::string, Portal> portals_;
+  All portals_;
+  const Portal* running_ = nullptr;
+  All::node_type erased_;  // that one
 };
 
 }  // namespace ddb::pg

@@ -9,6 +9,7 @@
 #include "base/result.hpp"
 #include "pg/catalog/advisory_locks.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::keeper {
@@ -39,6 +40,16 @@ struct DatabaseRoom {
 };
 
 /// An error of those calls, with PostgreSQL's SQLSTATE.
-sql::SqlError database_error(Error error);
+inline sql::SqlError database_error(Error error) {
+  const char* state = "58000";
+  switch (error.code) {
+    case Code::exists: state = "42P04"; break;
+    case Code::not_found: state = "3D000"; break;
+    case Code::refused: state = "0A000"; break;
+    case Code::try_again: state = "55006"; break;
+    default: return sql::to_sql_error(std::move(error));
+  }
+  return {std::move(error), state, {}};
+}
 
 }  // namespace ddb::pg

@@ -4,15 +4,17 @@
 #include <functional>
 
 #include "codec/archive.hpp"
-#include "pg/catalog/catalog.hpp"
+#include "pg/define/refusals.hpp"
+#include "pg/session/first_column.hpp"
 #include "pg/translate/table_functions.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/foreign_key.hpp"
-#include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
+
+using define::must;
 
 namespace {
 
@@ -49,12 +51,9 @@ Columns keyed_columns(const sql::Schema& schema) {
 }
 
 /// A gateway of the first release may go on to store what its clients write.
-Result<bool> is_first_release_there(env::Meta& meta) {
-  const auto gateways = meta.range("gateway/", "gateway0");
-  if (!gateways) return std::unexpected(gateways.error());
-  const auto known = meta.range("knows/", "knows0");
-  if (!known) return std::unexpected(known.error());
-  return gateways->entries.size() > known->entries.size();
+bool is_first_release_there(env::Meta& meta) {
+  const size_t gateways = must(meta.range("gateway/", "gateway0")).entries.size();
+  return gateways > must(meta.range("knows/", "knows0")).entries.size();
 }
 
 /// The same may be done again, by a smaller statement: a value that is in its form stays.
@@ -63,21 +62,12 @@ bool is_worth_another_try(const Error& error) {
          error.code == Code::conflict;
 }
 
-class FirstColumn final : public sql::RowSink {
- public:
-  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
-  Result<void> row(std::span<const sql::ValueView> row) override {
-    return values.push_back(codec::to_owned(row.front())), Result<void>{};
-  }
-  std::vector<codec::Value> values;
-};
-
 /// What happens to a row that would violate a UNIQUE after the conversion.
 enum class Equal : uint8_t { stays, refused };
 
 /// Converts a column's values to their form, in batches. `went_on` is called after each.
-SqlResult<void> form_column(sql::Session& session, const sql::Table& table, const sql::Column& column, Equal equal,
-                            const std::function<void()>& went_on = {}) {
+void form_column(sql::Session& session, const sql::Table& table, const sql::Column& column, Equal equal,
+                 const std::function<void()>& went_on = {}) {
   const uint32_t type = declared_type(declaration_of(table, column)).oid;
   const std::string called = sql::quote_name(column.name), from = sql::quote_name(table.name);
   const std::string formed = "pg_formed(" + called + ", " + std::to_string(type) + ")";
@@ -95,10 +85,9 @@ SqlResult<void> form_column(sql::Session& session, const sql::Table& table, cons
   for (;;) {
     const std::vector<sql::Parameter> before = last;
     FirstColumn found;
-    const auto read = session.execute(query(last.empty() ? " IS NOT NULL" : " > ?1"), last, found);
-    if (!read) return std::unexpected(read.error());
+    must(session.execute(query(last.empty() ? " IS NOT NULL" : " > ?1"), last, found));
     const auto& rows = found.values;
-    if (rows.empty()) return {};
+    if (rows.empty()) return;
     last = {{.name = {}, .value = rows.back()}};
     const bool is_formed = type != oid::interval && std::ranges::all_of(rows, [&](const codec::Value& value) {
                              return in_canonical_form(codec::to_view(value), type) == value;
@@ -107,17 +96,16 @@ SqlResult<void> form_column(sql::Session& session, const sql::Table& table, cons
     const auto changed = is_formed ? sql::SqlResult<sql::StatementResult>{} : session.execute(change, bounds, found);
     if (went_on) went_on();
     if (changed) continue;
-    if (!is_worth_another_try(changed.error().error) || at_once <= values_at_once_min) return std::unexpected(changed.error());
+    if (!is_worth_another_try(changed.error().error) || at_once <= values_at_once_min) define::stop(changed.error());
     at_once /= 4;
     last = before;
   }
 }
 
 /// Removes columns whose values are in their form already.
-Result<void> leave_out_formed(env::Meta& meta, Columns& wanted) {
-  const auto known = meta.range(formed_prefix, "pg/formed0");
-  if (!known) return std::unexpected(known.error());
-  for (const env::MetaEntry& entry : known->entries) {
+void leave_out_formed(env::Meta& meta, Columns& wanted) {
+  const auto known = must(meta.range(formed_prefix, "pg/formed0"));
+  for (const env::MetaEntry& entry : known.entries) {
     const auto done = codec::decode<std::vector<uint32_t>>(entry.value);
     const auto table =
         std::ranges::find_if(wanted, [&](const auto& one) { return formed_prefix + std::to_string(one.first) == entry.key; });
@@ -125,66 +113,57 @@ Result<void> leave_out_formed(env::Meta& meta, Columns& wanted) {
     for (const uint32_t column : *done) table->second.erase(column);
     if (table->second.empty()) wanted.erase(table);
   }
-  return {};
 }
 
 }  // namespace
 
 /// A session for conversions, without rights, foreign keys and triggers.
-SqlResult<std::unique_ptr<sql::Session>> KeyForms::open_former() {
+std::unique_ptr<sql::Session> KeyForms::open_former() {
   sql::SessionOptions options;
   options.foreign_keys = false;  // both sides change
   options.table_text = with_typed_defaults;
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
   options.extend = [this](sqlite3* db) { return add_functions(db, &state_.environment); };
-  auto session = state_.surroundings.open_session(std::move(options));
-  if (!session) return std::unexpected(sql::to_sql_error(session.error()));
+  auto session = must(state_.surroundings.open_session(std::move(options)));
   // What a row becomes depends on that row alone, and unique entries are looked at when they are written: so nothing that is read has to
   // be looked at once more.
-  (*session)->isolation(env::Isolation::snapshot);
-  if (auto minded = (*session)->mind(false, false); !minded) return std::unexpected(sql::to_sql_error(minded.error()));
-  return *std::move(session);
+  session->isolation(env::Isolation::snapshot);
+  must(session->mind(false, false));
+  return session;
 }
 
-SqlResult<void> KeyForms::form_columns(const sql::Schema& schema, const sql::Table* one) {
+void KeyForms::form_columns(const sql::Schema& schema, const sql::Table* one) {
   const auto session = open_former();
-  if (!session) return std::unexpected(session.error());
   for (const auto& [id, table] : schema.tables) {
     if (one != nullptr && id != one->id) continue;
     for (const sql::Column& column : table.columns)
-      if (column.generated == sql::Generated::no && varies(table, column))
-        if (auto formed = form_column(**session, table, column, Equal::refused); !formed) return formed;
+      if (column.generated == sql::Generated::no && varies(table, column)) form_column(*session, table, column, Equal::refused);
   }
-  return {};
 }
 
 /// One session converts, and others wait, because an index only finds values in their form.
-SqlResult<void> KeyForms::form_keys() {
+void KeyForms::form_keys() {
   auto schema = state_.surroundings.schema();
-  if (schema == formed_) return {};
+  if (schema == formed_) return;
   Columns wanted = keyed_columns(*schema);
   env::Meta* const meta = state_.surroundings.locks.meta;
-  auto left = wanted.empty() || meta == nullptr ? Result<void>{} : leave_out_formed(*meta, wanted);
-  if (left && !wanted.empty()) {
+  if (meta == nullptr) form(*schema, wanted);
+  else if (!wanted.empty()) leave_out_formed(*meta, wanted);
+  if (meta != nullptr && !wanted.empty()) {
     state_.locks.begin_statement();
-    if (meta != nullptr) left = state_.locks.wait_for(forming, false);
-    if (left && meta != nullptr) left = leave_out_formed(*meta, wanted);
-    auto formed = left ? form(*schema, wanted) : SqlResult<void>{};
-    if (meta != nullptr) (void)state_.locks.give_back(forming);
-    if (!formed) return formed;
+    must(state_.locks.wait_for(forming, false));
+    const auto formed = define::caught([&] { leave_out_formed(*meta, wanted), form(*schema, wanted); });
+    (void)state_.locks.give_back(forming);
+    must(formed);
   }
-  if (!left) return std::unexpected(sql::to_sql_error(left.error()));
   formed_ = std::move(schema);
-  return {};
 }
 
-SqlResult<void> KeyForms::form(const sql::Schema& schema, const std::map<uint64_t, std::set<uint32_t>>& wanted) {
-  if (wanted.empty()) return {};
+void KeyForms::form(const sql::Schema& schema, const std::map<uint64_t, std::set<uint32_t>>& wanted) {
+  if (wanted.empty()) return;
   const auto session = open_former();
-  if (!session) return std::unexpected(session.error());
   env::Meta* const meta = state_.surroundings.locks.meta;
-  const auto older = meta == nullptr ? Result<bool>{true} : is_first_release_there(*meta);
-  if (!older) return std::unexpected(sql::to_sql_error(older.error()));
+  const bool older = meta == nullptr || is_first_release_there(*meta);
   const int64_t begun = state_.surroundings.unix_microseconds();
   bool told = false;
   const auto went_on = [&] {
@@ -196,17 +175,13 @@ SqlResult<void> KeyForms::form(const sql::Schema& schema, const std::map<uint64_
   };
   for (const auto& [id, columns] : wanted) {
     const sql::Table& table = schema.tables.at(id);
-    for (const uint32_t column : columns)
-      if (auto formed = form_column(**session, table, *table.column(column), Equal::stays, went_on); !formed) return formed;
-    if (*older) continue;
+    for (const uint32_t column : columns) form_column(*session, table, *table.column(column), Equal::stays, went_on);
+    if (older) continue;
     std::vector<uint32_t> done;
     for (const auto& [other, all] : keyed_columns(schema))
       if (other == id) done.assign(all.begin(), all.end());
-    const auto noted =
-        meta->txn({}, {{.key = formed_prefix + std::to_string(id), .value = codec::encode(done), .end = {}, .lease = {}}});
-    if (!noted) return std::unexpected(sql::to_sql_error(noted.error()));
+    must(meta->txn({}, {{.key = formed_prefix + std::to_string(id), .value = codec::encode(done), .end = {}, .lease = {}}}));
   }
-  return {};
 }
 
 }  // namespace ddb::pg

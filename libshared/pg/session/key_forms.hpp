@@ -11,19 +11,19 @@
 
 namespace ddb::pg {
 
-/// Of one session. Not thread-safe; calls may suspend the caller.
+/// Of one session. Errors are thrown (define/refusals.hpp). Not thread-safe; calls may suspend the caller.
 class KeyForms {
  public:
   KeyForms(SessionState& state, Notices& notices) : state_{state}, notices_{notices} {}
 
   /// Converts the keys that nobody has converted yet. Only between transactions.
-  SqlResult<void> form_keys();
+  void form_keys();
   /// Converts all columns of a table; nullptr: of all tables. 23505: two values of a unique column are the same in their form.
-  SqlResult<void> form_columns(const sql::Schema& schema, const sql::Table* one);
+  void form_columns(const sql::Schema& schema, const sql::Table* one);
 
  private:
-  SqlResult<std::unique_ptr<sql::Session>> open_former();
-  SqlResult<void> form(const sql::Schema& schema, const std::map<uint64_t, std::set<uint32_t>>& wanted);
+  std::unique_ptr<sql::Session> open_former();
+  void form(const sql::Schema& schema, const std::map<uint64_t, std::set<uint32_t>>& wanted);
 
   SessionState& state_;
   Notices& notices_;

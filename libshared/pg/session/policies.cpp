@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "pg/catalog/catalog.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"

@@ -52,6 +52,7 @@ void SchemaView::note_temporary(const std::string& table) {
   const auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
   std::erase_if(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, table); });
   with_.reset();
+  if (!found) std::erase_if(temporary_triggers_, [&](const sql::Trigger& one) { return sql::same_name(one.table, table); });
   if (!found && !connection_->in_transaction()) return;
   sql::Table made;
   made.name = table;
@@ -77,6 +78,7 @@ void SchemaView::note_temporary(const std::string& table) {
 void SchemaView::roll_back() {
   doubt_temporaries();
   edit_temporary_routines() = routines_at_begin_;
+  edit_temporary_triggers() = triggers_at_begin_;
 }
 
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.

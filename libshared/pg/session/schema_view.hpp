@@ -42,7 +42,7 @@ class SchemaView {
   std::vector<sql::View>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
   std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
 
-  void begin_transaction() { routines_at_begin_ = temporary_routines_; }
+  void begin_transaction() { routines_at_begin_ = temporary_routines_, triggers_at_begin_ = temporary_triggers_; }
   /// The session is not asked about temporary tables while its transaction has failed.
   void set_failed(bool failed) { frozen_ = failed; }
   void roll_back();
@@ -60,7 +60,7 @@ class SchemaView {
   bool frozen_ = false;
   std::vector<sql::View> temporary_routines_;
   std::vector<sql::View> routines_at_begin_;
-  std::vector<sql::Trigger> temporary_triggers_;
+  std::vector<sql::Trigger> temporary_triggers_, triggers_at_begin_;
 
   // The last argument and result of shown(), joined() and known().
   std::shared_ptr<const sql::Schema> seen_, shown_;

@@ -2,30 +2,21 @@
 
 #include <fmt/format.h>
 
+#include "pg/session/first_column.hpp"
 #include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg {
-
-namespace {
-
-struct LastValue final : sql::RowSink {
-  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
-  Result<void> row(std::span<const sql::ValueView> values) override { return value = codec::to_owned(values[0]), Result<void>{}; }
-  codec::Value value;
-};
-
-}  // namespace
 
 SqlResult<void> SequenceRestarts::note(const std::string& sequence) {
   const auto schema = connection_->present_schema();
   const auto found = sql::find_sequence(*schema, sequence);
   if (!found) return {};
   const std::string name = sql::quote_text(sequence);
-  LastValue last;
+  FirstColumn last;
   if (auto read = connection_->execute(fmt::format("SELECT sequence_last_value({})", name), {}, last); !read)
     return std::unexpected(read.error());
   // Numbers that others have drawn meanwhile stay drawn.
-  if (const auto* const value = std::get_if<int64_t>(&last.value))
+  if (const auto* const value = std::get_if<int64_t>(&last.values.at(0)))
     undo_.push_back(fmt::format("SELECT setval({0}, {1}({2}, coalesce(sequence_last_value({0}), {2})))", name,
                                 found->sequence.increment > 0 ? "max" : "min", *value));
   return {};

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "pg/session/first_column.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -21,17 +22,6 @@ struct Kept {
 constexpr std::string_view setting_prefix = "ddb.";
 constexpr std::string_view seen_name = "ddb.seen";
 constexpr std::array kept_by_session{Kept{"ddb.as_of_system_time", "off"}, Kept{"ddb.migration", ""}, Kept{seen_name, "0"}};
-
-/// PRAGMA seen's one number.
-class Number final : public sql::RowSink {
- public:
-  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
-  Result<void> row(std::span<const sql::ValueView> values) override {
-    value = std::get<int64_t>(values.front());
-    return {};
-  }
-  int64_t value = 0;
-};
 
 }  // namespace
 
@@ -135,9 +125,7 @@ SqlResult<void> SqlConnection::isolate() {
 
 SqlResult<void> SqlConnection::tell_session(std::string_view name) {
   const std::string wanted = *state_.settings.get(name);
-  std::string quoted;
-  for (const char c : wanted) quoted.append(c == '\'' ? 2 : 1, c);
-  auto done = session_->execute(fmt::format("PRAGMA {} = '{}'", name.substr(setting_prefix.size()), quoted));
+  auto done = session_->execute(fmt::format("PRAGMA {} = {}", name.substr(setting_prefix.size()), sql::quote_text(wanted)));
   if (done) {
     told_[name] = wanted;
     return {};
@@ -160,9 +148,9 @@ SqlResult<void> SqlConnection::change_setting(const SetCommand& command, bool in
 }
 
 SqlResult<void> SqlConnection::learn_seen() {
-  Number seen;
+  FirstColumn seen;
   if (auto done = session_->execute("PRAGMA seen", {}, seen); !done) return std::unexpected(done.error());
-  const std::string value = std::to_string(seen.value);
+  const std::string value = std::to_string(std::get<int64_t>(seen.values.at(0)));
   if (state_.settings.get(seen_name) == value) return {};
   state_.settings.initialize(seen_name, value);
   told_[seen_name] = value;

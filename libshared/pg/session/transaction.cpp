@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/parse/sql_error.hpp"
+#include "pg/define/refusals.hpp"
 #include "sql/read/as_of.hpp"
 
 namespace ddb::pg {
@@ -23,7 +23,7 @@ SqlResult<void> Transaction::ready_session() {
   if (auto opened = connection_.open(); !opened || connection_->is_running()) return opened;
   if (auto followed = connection_.follow_role(is_open()); !followed) return followed;
   if (is_open()) return mind_changed_settings(), SqlResult<void>{};
-  if (auto formed = forms_.form_keys(); !formed) return formed;
+  if (auto formed = define::caught([&] { forms_.form_keys(); }); !formed) return formed;
   return connection_.follow_settings();
 }
 
@@ -138,9 +138,7 @@ SqlResult<void> Transaction::import_snapshot(const std::string& id) {
 }
 
 SqlResult<void> Transaction::start_block(const TransactionModes& modes) {
-  if (!is_implicit()) {
-    if (auto begun = begin_implicit(modes); !begun) return begun;
-  }
+  if (auto begun = begin_implicit(modes); !begun) return begun;
   enter(Phase::block);
   return apply(modes);
 }

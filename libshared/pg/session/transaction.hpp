@@ -9,6 +9,8 @@
 // TB2. A statement that is all there is between two Syncs, or in a Query, is a transaction of the SQL session's own, which that may
 //      restart after a conflict. So an Execute waits until the message behind it has come.
 // TB3. After an error in a transaction block nothing but its end, or ROLLBACK TO a savepoint, is done (25P02).
+// TB4. At read committed, a Query of several statements that begins a transaction runs again after a conflict, if the client has heard
+//      nothing of it and its rollback leaves nothing. PostgreSQL's clients do not expect 40001 at that level.
 #pragma once
 
 #include <functional>

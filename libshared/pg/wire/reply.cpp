@@ -28,6 +28,19 @@ std::string_view name_of(Severity severity) {
   return "ERROR";
 }
 
+struct Raw {
+  BytesView bytes;
+};
+void put_field(MessageWriter& message, uint32_t number) { message.u32(number); }
+void put_field(MessageWriter& message, std::string_view text) { message.text(text); }
+void put_field(MessageWriter& message, Raw raw) { message.bytes(raw.bytes); }
+
+void put_message(Bytes& out, char type, auto... fields) {
+  MessageWriter message{out, type};
+  (put_field(message, fields), ...);
+  message.end();
+}
+
 }  // namespace
 
 MessageWriter::MessageWriter(Bytes& out, char type) : out_{out}, begin_{out.size() + 1} { put_head(out, type, 0); }
@@ -54,52 +67,22 @@ void put_sasl(Bytes& out, std::span<const std::string_view> mechanisms) {
   message.end();
 }
 
-void put_sasl_data(Bytes& out, bool last, std::string_view data) {
-  MessageWriter message{out, 'R'};
-  message.u32(last ? 12 : 11);
-  message.bytes(data);
-  message.end();
-}
+void put_sasl_data(Bytes& out, bool last, std::string_view data) { put_message(out, 'R', last ? 12U : 11U, Raw{data}); }
 
-void put_md5_challenge(Bytes& out, BytesView drawn) {
-  MessageWriter message{out, 'R'};
-  message.u32(5);
-  message.bytes(drawn);
-  message.end();
-}
+void put_md5_challenge(Bytes& out, BytesView drawn) { put_message(out, 'R', 5U, Raw{drawn}); }
 
-void put_authentication_ok(Bytes& out) {
-  MessageWriter message{out, 'R'};
-  message.u32(0);
-  message.end();
-}
+void put_authentication_ok(Bytes& out) { put_message(out, 'R', 0U); }
 
-void put_parameter_status(Bytes& out, std::string_view name, std::string_view value) {
-  MessageWriter message{out, 'S'};
-  message.text(name);
-  message.text(value);
-  message.end();
-}
+void put_parameter_status(Bytes& out, std::string_view name, std::string_view value) { put_message(out, 'S', name, value); }
 
-void put_key(Bytes& out, uint32_t process, uint32_t secret) {
-  MessageWriter message{out, 'K'};
-  message.u32(process);
-  message.u32(secret);
-  message.end();
-}
+void put_key(Bytes& out, uint32_t process, uint32_t secret) { put_message(out, 'K', process, secret); }
 
 void put_ready(Bytes& out, Status status) {
   put_head(out, 'Z', 1);
   out += static_cast<char>(status);
 }
 
-void put_notification(Bytes& out, uint32_t process, std::string_view channel, std::string_view payload) {
-  MessageWriter message{out, 'A'};
-  message.u32(process);
-  message.text(channel);
-  message.text(payload);
-  message.end();
-}
+void put_notification(Bytes& out, uint32_t process, std::string_view channel, std::string_view payload) { put_message(out, 'A', process, channel, payload); }
 
 void put_report(Bytes& out, const Report& report) {
   MessageWriter message{out, report.severity <= Severity::warning ? 'N' : 'E'};
@@ -146,11 +129,7 @@ void put_parameter_description(Bytes& out, std::span<const uint32_t> types) {
   message.end();
 }
 
-void put_command_complete(Bytes& out, std::string_view tag) {
-  MessageWriter message{out, 'C'};
-  message.text(tag);
-  message.end();
-}
+void put_command_complete(Bytes& out, std::string_view tag) { put_message(out, 'C', tag); }
 
 void put_version(Bytes& out, std::span<const std::string> unknown_options) {
   MessageWriter message{out, 'v'};
@@ -168,10 +147,6 @@ void put_copy_response(Bytes& out, char type, size_t columns, Format format) {
   message.end();
 }
 
-void put_copy_data(Bytes& out, BytesView data) {
-  MessageWriter message{out, 'd'};
-  message.bytes(data);
-  message.end();
-}
+void put_copy_data(Bytes& out, BytesView data) { put_message(out, 'd', Raw{data}); }
 
 }  // namespace ddb::pg

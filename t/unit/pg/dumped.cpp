@@ -58,3 +58,17 @@ TEST_CASE("a dump of another schema, with its collations and identities") {
   CHECK(rows(talk, "SELECT pg_catalog.setval('shop.c_id_seq', 2, true)") == "2");
   CHECK(rows(talk, "INSERT INTO shop.c (n) VALUES ('c') RETURNING id") == "3");
 }
+
+TEST_CASE("expiry rules and table groups are options of columns, which pg_dump prints") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (tenant int NOT NULL, id int NOT NULL, at timestamptz, PRIMARY KEY (tenant, id))"));
+  const std::string options =
+      "SELECT attname, array_to_string(attoptions, ', ') FROM pg_attribute WHERE attoptions IS NOT NULL ORDER BY attnum";
+  CHECK(does(talk, "ALTER TABLE ONLY public.t ALTER COLUMN at SET (ddb.expire_after='30 days')"));
+  CHECK(does(talk, "ALTER TABLE ONLY public.t ALTER COLUMN tenant SET (ddb.table_group='shop')"));
+  CHECK(rows(talk, options) == "tenant|ddb.table_group='shop' at|ddb.expire_after='30 days'");
+  CHECK(rows(talk, "ALTER TABLE t ALTER COLUMN at SET (ddb.expires='1 day')").starts_with("E 22023"));
+  CHECK(does(talk, "ALTER TABLE t ALTER COLUMN at RESET (ddb.expire_after)"));
+  CHECK(does(talk, "ALTER TABLE t ALTER COLUMN tenant RESET (ddb.table_group)"));
+  CHECK(rows(talk, options).empty());
+}

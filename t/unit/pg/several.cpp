@@ -132,3 +132,61 @@ TEST_CASE("parameters are what their places want") {
   CHECK(rows(talk, "SELECT parameter_types FROM pg_prepared_statements") == "{integer,boolean,numeric,integer,boolean}");
   CHECK(rows(talk, "EXECUTE p (3, false, 1.25, 5, true)") == "3 days|NULL|1.3|t|f");
 }
+
+TEST_CASE("at read committed, a query of several statements runs again after a conflict that the client has not heard of (TB4)") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (n int); CREATE SEQUENCE tries"));
+  const auto conflicts = [&](int times) {
+    rows(talk, "SELECT setval('tries', 1, false)");
+    return "DO $$ BEGIN IF nextval('tries') <= " + std::to_string(times) + " THEN RAISE SQLSTATE '40001'; END IF; END $$";
+  };
+  CHECK(rows(talk, "INSERT INTO t VALUES (0); " + conflicts(1)).starts_with("E 40001"));
+  REQUIRE(does(talk, "SET default_transaction_isolation = 'read committed'"));
+  CHECK(talk.sql("INSERT INTO t VALUES (1); " + conflicts(1)) == "C INSERT 0 1\nC DO\nZ I\n");
+  CHECK(talk.sql("BEGIN; INSERT INTO t VALUES (2); " + conflicts(2) + "; COMMIT") ==
+        "C BEGIN\nC INSERT 0 1\nC DO\nC COMMIT\nZ I\n");
+  CHECK(rows(talk, "INSERT INTO t VALUES (0); " + conflicts(100)).starts_with("E 40001"));
+  // What has been committed is not done twice.
+  CHECK(rows(talk, "BEGIN; INSERT INTO t VALUES (3); COMMIT; " + conflicts(1)).starts_with("E 40001"));
+  CHECK(rows(talk, "BEGIN; INSERT INTO t VALUES (4); COMMIT AND CHAIN; " + conflicts(1)).starts_with("E 40001"));
+  REQUIRE(does(talk, "ROLLBACK"));
+  CHECK(rows(talk, "SELECT n FROM t ORDER BY n") == "1 2 3 4");
+}
+
+TEST_CASE("a portal outlives the attempt that a conflict ends") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE TABLE t (n int); CREATE FUNCTION add() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NOTIFY added; "
+               "RETURN NEW; END $$; CREATE TRIGGER a AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION add()"));
+  int commits = 0;
+  talk.memory.kv.on_request = [&](const char* request) -> Result<void> {
+    if (std::string_view{request} == "commit" && ++commits == 1) return fail(Code::conflict, "another was first");
+    return {};
+  };
+  CHECK(talk.ask(parse("", "INSERT INTO t VALUES (1)") + bound("", "") + execute("") + sync_point()) ==
+        "1\n2\nC INSERT 0 1\nZ I\n");
+  talk.memory.kv.on_request = nullptr;
+  CHECK(commits == 2);
+}
+
+TEST_CASE("a role goes in the transaction that drops its table") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE ROLE ada; CREATE TABLE t (n int); GRANT SELECT ON t TO ada"));
+  CHECK(rows(talk, "DROP ROLE ada").starts_with("E 2BP01"));
+  CHECK(does(talk, "DROP TABLE t; DROP ROLE ada"));
+  CHECK(rows(talk, "SELECT count(*) FROM pg_roles WHERE rolname = 'ada'") == "0");
+}
+
+TEST_CASE("a trigger of a temporary table can be replaced and dropped") {
+  Talk talk;
+  const std::string trigger = "TRIGGER a BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION put";
+  REQUIRE(does(talk,
+               "CREATE TEMP TABLE t (n text); "
+               "CREATE FUNCTION put() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n = TG_ARGV[0]; RETURN NEW; END $$"));
+  REQUIRE(does(talk, "CREATE " + trigger + "('first')"));
+  REQUIRE(does(talk, "CREATE OR REPLACE " + trigger + "('second')"));
+  REQUIRE(does(talk, "BEGIN; DROP TRIGGER a ON t; ROLLBACK"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('own') RETURNING n") == "second");
+  REQUIRE(does(talk, "DROP TRIGGER a ON t"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('own') RETURNING n") == "own");
+}

@@ -1,10 +1,11 @@
-#include "pg/define/ignored_options.hpp"
-
+// Options of tables and columns, in WITH (...) and SET (...). ddb accepts all of them, but only its own have an effect.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
+#include "pg/define/readers.hpp"
+#include "sql/parse/group_request.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -44,6 +45,27 @@ std::vector<std::string> ignored_options(const Node& root) {
   for (const Node& change : root["cmds"])
     if (change["subtype"].text() == "AT_SetRelOptions") look_at(change["def"]);
   return warnings;
+}
+
+std::vector<std::string> own_options(const std::string& table, const Node& change) {
+  const std::string column{change["name"].text()};
+  const bool resets = change["subtype"].text() == "AT_ResetOptions";
+  std::vector<std::string> out;
+  for (const Node& option : change["def"]) {
+    if (option["defnamespace"].text() != "ddb") continue;
+    using Action = sql::GroupRequest::Action;
+    const std::string name{option["defname"].text()}, value{option["arg"].text()};
+    const Action action = resets || (name == "spread" && value == "false") ? Action::ungroup
+                          : name == "spread"                               ? Action::spread
+                                                                           : Action::group;
+    if (name == "table_group" || name == "spread") out.push_back(sql::GroupRequest{action, value, {{table, column}}}.text());
+    else if (name != "expire_after")
+      stop("22023", "unrecognized parameter \"ddb." + name + "\"", "ddb has expire_after, table_group and spread");
+    else
+      out.push_back(fmt::format("ALTER TABLE {} ALTER COLUMN {} EXPIRE {}", sql::quote_name(table), sql::quote_name(column),
+                                resets ? "NEVER" : "AFTER " + sql::quote_text(value)));
+  }
+  return out;
 }
 
 }  // namespace ddb::pg::define

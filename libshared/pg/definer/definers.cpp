@@ -1,0 +1,34 @@
+#include "pg/definer/definers.hpp"
+
+#include <variant>
+
+#include "base/overloaded.hpp"
+#include "pg/define/names.hpp"
+
+namespace ddb::pg {
+
+std::string Definers::run(const Definition& definition, bool alone) {
+  const auto* const added = std::get_if<AddPartition>(&definition.steps.front());
+  const auto schema = this->schema();
+  const sql::Table* const attached = added != nullptr && added->attaches ? schema->find_table(added->name) : nullptr;
+  if (attached != nullptr && state().surroundings.schema()->tables.contains(attached->id))
+    return partitions.attach_shared(attached->name, alone, [&] { return run_steps(definition); });
+  return atomically(alone, [&] { return run_steps(definition); });
+}
+
+std::string Definers::run_steps(const Definition& definition) {
+  const auto schema = with_temporaries();
+  if (!definition.created.empty() && has_relation(*schema, definition.created))
+    return skip(definition.if_not_exists, "42P07", exists_already("relation", definition.created)), definition.tag;
+  if (definition.if_exists && !has_relation(*schema, definition.object))
+    return skip(true, "42P01", is_missing("relation", definition.object)), definition.tag;
+  const Overloaded step{[&](const PlainStep& plain) { perform(*Statement::of_command({}, plain.command)); },
+                        [&](const ChangeAttribute& change) { types.step(definition.object, change); },
+                        [&](const SwitchRowSecurity& change) { policies.step(definition.object, change); },
+                        [&](const ChangePolicy& change) { policies.step(definition.object, change); },
+                        [&](const auto& change) { partitions.step(definition.object, change); }};
+  for (const Definition::Step& next : definition.steps) std::visit(step, next);
+  return definition.tag;
+}
+
+}  // namespace ddb::pg
