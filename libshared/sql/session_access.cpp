@@ -175,18 +175,18 @@ SqlResult<bool> Session::Impl::put_off_access(const ParsedStatement& s, AccessKi
   const auto roles = options.roles != nullptr ? options.roles->access() : grants;
   if (!roles) return std::unexpected(to_sql_error(roles.error()));
   const bool of_roles = kind == AccessKind::roles, elsewhere = of_roles && options.roles != nullptr, drops = s.is(0, "DROP");
-  const std::set<std::string> named = roles_named(s, **roles);
+  const std::set<std::string> mentioned = roles_named(s, **roles);
   const bool follows = std::ranges::any_of(granted, [&](const Granted& earlier) {
     if (earlier.kind != AccessKind::roles && !(of_roles && drops)) return false;
     return std::ranges::any_of(roles_named(parse_statement(earlier.text), **roles),
-                               [&](const std::string& name) { return named.contains(name); });
+                               [&](const std::string& name) { return mentioned.contains(name); });
   });
   const auto schema = elsewhere ? options.roles->schema() : executor.present_schema();
   Access access = elsewhere ? **roles : **grants;
   std::string state = "HY000";
   if (of_roles && !follows) {
     if (!drops || elsewhere) return false;
-    if (std::ranges::none_of(named, [&](const std::string& name) { return has_objects(access, access.find(name)->id); }))
+    if (std::ranges::none_of(mentioned, [&](const std::string& name) { return has_objects(access, access.find(name)->id); }))
       return false;
   }
   if (elsewhere && !drops) return false;
