@@ -245,6 +245,7 @@ Trouble Connection::enter(const Stub& stub) {
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
   seat_ = *std::move(seat);
+  counters_.use_catalog(seat_.database->catalog());
   seat_.kv->on_commit = [this](Timestamp at) {
     has_committed_ = true;
     data_version_.note_own_commit(at);

@@ -77,7 +77,9 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
     take_counts(request, result);
     const bool is_undone = result ? result->kind == sql::StatementKind::rollback : result.error().sqlstate.starts_with("23");
     const bool is_alone = write_lock_->is_held() && seat_.shared->holder == write_lock_.get();
-    if (is_alone && !in_transaction_ && is_undone && !has_committed_) counters_.go_back(seat_.database->catalog());
+    const bool is_undone_in_part = result && result->kind == sql::StatementKind::rollback_to;
+    counters_.follow_savepoints(savepoints_.count());
+    if (is_alone && (is_undone_in_part || (!in_transaction_ && is_undone && !has_committed_))) counters_.go_back();
     end_statement(request.effect, answer);
     return result;
   };
@@ -263,9 +265,9 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   // Rows that it locks may have changed, and then the whole query has to run again.
   if (history_.is_immediate() && write_lock_->writers() == Writers::concurrent && answer.query) answer.query->prefer_all();
   const bool sets_counters = request.effect == Effect::changes && changes_counters(request.sql);
-  if (sets_counters) counters_.before_change(seat_.database->catalog());
+  if (sets_counters) counters_.before_change();
   Ran result = history_.run(session, request.sql, request.parameters, answer);
-  if (sets_counters) counters_.after_change(seat_.database->catalog());
+  if (sets_counters) counters_.after_change();
   if (failed_within && answer.query) answer.query->stop();
   // Its first rows may have needed no read, and what others commit after its first step is not to be seen.
   if (answer.query && answer.query->waits() && !seat_.kv->snapshot()) {

@@ -55,6 +55,7 @@ void RowLog::drew_rowid(uint64_t table, int64_t rowid) {
 }
 
 void RowLog::changes(const sql::Table& table, const sql::RowView* before, const sql::RowView* after) {
+  if (table.autoincrement && after != nullptr) counters_.writes(table.id);
   if (table.autoincrement && before == nullptr && drawn_from_.contains(table.id)) drew_autoincrement_ = true;
   if (detail_ == Detail::none) return;
   const int operation = before == nullptr ? SQLITE_INSERT : after == nullptr ? SQLITE_DELETE : SQLITE_UPDATE;

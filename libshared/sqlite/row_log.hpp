@@ -31,7 +31,7 @@ class RowLog final : public sql::RowWatcher {
  public:
   enum class Detail : uint8_t { none, rowids, values };
 
-  /// It tells `counters` of drawn rowids.
+  /// It tells `counters` of rowids that are drawn or written.
   explicit RowLog(CounterMarks& counters) : counters_{counters} {}
 
   /// Before each statement. `inner`: the session's connection.

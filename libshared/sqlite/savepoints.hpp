@@ -26,6 +26,7 @@ class Savepoints {
     names_.clear();
     began_transaction_ = false;
   }
+  size_t count() const { return names_.size(); }
   bool commits(const sql::Head& head) const {
     if (head.kind == sql::StatementKind::commit) return true;
     return head.kind == sql::StatementKind::release && began_transaction_ && count_through(head.transaction.savepoint) == 1;

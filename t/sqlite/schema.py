@@ -196,6 +196,36 @@ class Schema(unittest.TestCase):
             DROP TABLE undone"""
         )
 
+    def test_counters_go_back_to_savepoints_and_behind_explicit_ids(self):
+        self.same(
+            """CREATE TABLE marked (id INTEGER PRIMARY KEY AUTOINCREMENT, n UNIQUE)
+            INSERT INTO marked (n) VALUES (1)
+            BEGIN
+            INSERT INTO marked VALUES (500, 2)
+            ROLLBACK
+            INSERT INTO marked (n) VALUES (3) RETURNING id
+            SAVEPOINT a
+            INSERT INTO marked (n) VALUES (4) RETURNING id
+            SAVEPOINT b
+            SAVEPOINT c
+            INSERT INTO marked VALUES (700, 5), (NULL, 6) RETURNING id
+            RELEASE c
+            UPDATE sqlite_sequence SET seq = 900 WHERE name = 'marked'
+            ROLLBACK TO b
+            INSERT INTO marked (n) VALUES (7) RETURNING id
+            ROLLBACK TO b
+            SELECT seq FROM sqlite_sequence WHERE name = 'marked'
+            ROLLBACK TO a
+            INSERT INTO marked VALUES (40, 8)
+            SAVEPOINT d
+            INSERT INTO marked (n) VALUES (9) RETURNING id
+            ROLLBACK TO d
+            RELEASE a
+            DELETE FROM marked WHERE n = 8
+            INSERT INTO marked (n) VALUES (10) RETURNING id
+            DROP TABLE marked"""
+        )
+
     def test_an_attached_file_that_cannot_commit_keeps_the_main_one_from_it(self):
         self.db.execute("ATTACH ? AS far", (OTHER,))
         self.memory.execute("ATTACH ':memory:' AS far")

@@ -227,6 +227,11 @@ RowIds::Holding RowIds::holding(uint64_t table) {
   return sequences_[table].holding;
 }
 
+uint64_t RowIds::next_here(uint64_t table) {
+  const std::lock_guard lock{mutex_};
+  return sequences_[table].next;
+}
+
 /// The block is given up first, because the request may succeed without an answer.
 void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
   std::unique_lock lock{mutex_};

@@ -59,6 +59,8 @@ class RowIds {
     uint64_t drawn_end = 1;  // above all that next() has given here
   };
   Holding holding(uint64_t table);
+  /// Above all ids that this gateway has given or observed. Makes no request.
+  uint64_t next_here(uint64_t table);
   /// After a rollback, while no other session of this gateway can have drawn: the next id is `next` again, if that is lower, and no other
   /// gateway has leased any since Holding::from was `held_from`. Errors are gaps.
   void take_back(uint64_t table, uint64_t next, uint64_t held_from);
