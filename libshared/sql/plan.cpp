@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "sql/catalog/token_conditions.hpp"
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -27,7 +28,7 @@ std::vector<ColumnInfo> columns_of(const Query& query) {
   std::vector<ColumnInfo> columns;
   for (int i = 0; i < query.columns(); ++i) {
     const char* type = sqlite3_column_decltype(query.get(), i);
-    columns.push_back({strip_stage_names(sqlite3_column_name(query.get(), i)), type == nullptr ? "" : type});
+    columns.push_back({without_volatile_marks(strip_stage_names(sqlite3_column_name(query.get(), i))), type == nullptr ? "" : type});
   }
   return columns;
 }
@@ -259,7 +260,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
     return hosts.empty() ? make_temporary(s) : make_on_view(s, head, dml.table);
   }
   if (const Table* table = schema_->find_table(dml.table)) {
-    const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_);
+    const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_, db_);
     if (!changed) return std::unexpected(changed.error());
     return *changed ? make_changed(s, **changed, *table) : make_dml(s, head, *table, s);
   }
@@ -347,6 +348,7 @@ void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t tar
   temporary_.triggers().replace_names(s, edits);
   replace_not_indexed(s, *schema_, edits, target);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
+  VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
   if (has_decimals_ && !tells_decimals_) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
 }
 
@@ -420,9 +422,15 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   number_parameters(s, edits);
   fit_read_tables(s, edits, head.dml.indexed_clause.first);
   Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
-  RewrittenDml rewritten = rewrite_dml(s, head, table, std::move(edits), Place::top);
+  LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce::nothing;
+  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once = std::max(once, LoadedOnce::rows);
+  if (once != LoadedOnce::nothing) {  // SQLite judges the whole statement, which is about to be taken apart
+    Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
+    if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
+  }
+  RewrittenDml rewritten = rewrite_dml(s, head, table, std::move(edits), Place::top, once);
   if (head.kind != StatementKind::insert && name_token_conditions(s, *schema_, with_tokens)) {  // only the load reads an index
-    std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top).load;
+    std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top, once).load;
     if (Query::prepare(db_, load)) rewritten.load = std::move(load);
   }
   auto main = prepare(s, rewritten.edits);

@@ -2,6 +2,7 @@
 //
 // They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
 // for the loop lock itself.
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/write/looking.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
@@ -107,6 +108,7 @@ int add(Connection& connection, const char* name, int arguments, int encoding, c
   connection.mirror().forget();
   const std::string own_name = name != nullptr ? name : "";
   connection.function_names.insert(sql::to_lower(own_name));
+  if ((encoding & SQLITE_DETERMINISTIC) == 0) sql::declare_volatile(own_name);
   connection.beside.adopted().share(sql::to_lower(own_name) + "/" + std::to_string(arguments), [=](sqlite3* db) {
     Connection& attachment = *Connection::find(db);
     add(attachment, own_name.c_str(), arguments, encoding,

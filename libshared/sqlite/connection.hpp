@@ -60,7 +60,6 @@ struct Statement {
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
   BoundPointers pointers{};
-  std::string rewritten{};    // what the session runs; empty: `sql`
   bool is_recursive = false;  // as may_be_endless() says of its own text
 };
 

@@ -42,6 +42,15 @@ bool uses_session_state(const sql::ParsedStatement& s) {
   return std::ranges::any_of(words, [&](std::string_view word) { return has_keyword(s, word); });
 }
 
+/// REGEXP, MATCH, LIKE and GLOB call functions without parentheses.
+bool calls_any(const sql::ParsedStatement& s, const std::set<std::string>& functions) {
+  for (size_t i = 0; i < s.tokens.size() && !functions.empty(); ++i) {
+    const bool may_call = s.symbol(i + 1, "(") || s.is(i, "REGEXP") || s.is(i, "MATCH") || s.is(i, "LIKE") || s.is(i, "GLOB");
+    if (may_call && s.is_identifier(i) && functions.contains(sql::to_lower(s.name(i)))) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool may_be_endless(const sql::ParsedStatement& s) {
@@ -75,7 +84,8 @@ QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std
   QueryTraits traits;
   for (size_t i = 0; i < texts.size(); ++i) {
     const sql::ParsedStatement s = sql::parse_statement(texts[i]);
-    if (uses_session_state(s) || calls_any(s, {0, s.tokens.size()}, functions)) traits.is_portable = false;
+    if (calls_any(s, functions)) traits.calls_program = true;
+    if (uses_session_state(s) || traits.calls_program) traits.is_portable = false;
     if (may_be_endless(s)) traits.may_be_endless = true;
     for (const sql::SourceName& source : sql::sources_of(s)) {
       const sql::View* const view = schema.find_view(s.name(source.name));
@@ -83,15 +93,6 @@ QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std
     }
   }
   return traits;
-}
-
-/// REGEXP, MATCH, LIKE and GLOB call functions without parentheses.
-bool calls_any(const sql::ParsedStatement& s, sql::TokenSpan span, const std::set<std::string>& functions) {
-  for (size_t i = span.first; i < span.last && !functions.empty(); ++i) {
-    const bool may_call = s.symbol(i + 1, "(") || s.is(i, "REGEXP") || s.is(i, "MATCH") || s.is(i, "LIKE") || s.is(i, "GLOB");
-    if (may_call && s.is_identifier(i) && functions.contains(sql::to_lower(s.name(i)))) return true;
-  }
-  return false;
 }
 
 }  // namespace ddb::sqlite

@@ -22,11 +22,9 @@ bool begins_like_generator(std::string_view sql);
 struct QueryTraits {
   bool may_be_endless = false;
   bool is_portable = true;  // it means the same in a new session, temporary objects aside
+  bool calls_program = false;
 };
-/// `functions`: of the program.
+/// `functions`: of the program, in lower case.
 QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions);
-
-/// `functions` are in lower case.
-bool calls_any(const sql::ParsedStatement& s, sql::TokenSpan span, const std::set<std::string>& functions);
 
 }  // namespace ddb::sqlite

@@ -1,6 +1,7 @@
 #include "sqlite/module_statements.hpp"
 
 #include "shell/sqlite_file.hpp"
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -157,6 +158,7 @@ class RowStatement {
     if (!transfer) return std::unexpected(to_error(transfer.error()));
     transfer_ = *std::move(transfer);
     writes_ = (transfer_ && transfer_->attachment.empty()) || aims_at_module_table(connection, parsed, **schema);
+    calls_volatile_ = sql::VolatileCalls{connection.outer(), **schema, parsed}.in({0, parsed.tokens.size()});
     schema_ = *schema;
     losses_ = connection.beside.shown().losses();
     return {};
@@ -197,6 +199,7 @@ class RowStatement {
   Ran step(const Statement& statement, Answer& answer) const {
     const ReentrancyGuard inside;
     sqlite3* const outer = statement.connection.outer();
+    statement.connection.modules.calls_volatile = calls_volatile_;
     const auto query = sql::Query::prepare(outer, text_);
     if (!query) return std::unexpected(to_error(trouble_at(outer)));
     if (const auto taken = take_rows(*query, statement.arguments, answer); !taken) return std::unexpected(taken.error());
@@ -213,6 +216,7 @@ class RowStatement {
   uint64_t losses_ = 0;
   std::optional<Transfer> transfer_;
   bool writes_ = false;
+  bool calls_volatile_ = false;
 };
 
 /// Why a definition cannot name the table; empty: it can.

@@ -103,6 +103,8 @@ class Modules {
 
   /// A statement of a module has failed for a reason that is not its own. The module might go on without it, so all further ones fail, too.
   std::optional<sql::SqlError> failure;
+  /// The statement that is being prepared may call a volatile function.
+  bool calls_volatile = false;
   ModuleProxies proxies;
 
  private:

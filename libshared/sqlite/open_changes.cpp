@@ -20,9 +20,8 @@ bool has_subquery(const Statement& statement) {
 }
 
 sql::SqlResult<sql::StatementResult> run_in_session(const Statement& statement, Answer& answer) {
-  const std::string& sql = statement.rewritten.empty() ? statement.sql : statement.rewritten;
-  if (!statement.pointers.any()) return statement.connection.run(sql, statement.arguments, answer);
-  const BoundPointers::Run run{statement.pointers, sql, statement.arguments};
+  if (!statement.pointers.any()) return statement.connection.run(statement.sql, statement.arguments, answer);
+  const BoundPointers::Run run{statement.pointers, statement.sql, statement.arguments};
   return statement.connection.run(run.sql, run.arguments, answer);
 }
 

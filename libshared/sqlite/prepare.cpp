@@ -109,18 +109,6 @@ bool resets(sqlite3* outer) {
   return on != 0;
 }
 
-/// The session evaluates the condition of an UPDATE or DELETE to find its rows, and again when it changes them, unless that calls random().
-/// A function of the program may be as random. Returns a text that says so; empty: there is no need.
-std::string with_one_evaluation(const Connection& connection, const sql::ParsedStatement& s) {
-  const sql::TokenSpan where = s.head.dml.where;
-  if (s.head.kind != sql::StatementKind::update && s.head.kind != sql::StatementKind::erase) return {};
-  if (!calls_any(s, where, connection.function_names)) return {};
-  sql::Edits edits{s.text};
-  edits.insert(s.tokens[where.first].offset, "(");
-  edits.insert(s.tokens[where.last - 1].end(), ") AND (1 OR random())");
-  return edits.apply();
-}
-
 /// Says what the statement returns, and who runs it.
 sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& parsed) {
   Connection& connection = statement.connection;
@@ -140,7 +128,6 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   statement.about = *std::move(about);
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
-  statement.rewritten = with_one_evaluation(connection, parsed);
   statement.is_recursive = parsed.head.kind == sql::StatementKind::select && may_be_endless(parsed);
   if (is_lone_call(connection, parsed)) statement.instead = run_lone_call;
   if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;

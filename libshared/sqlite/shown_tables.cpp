@@ -44,7 +44,8 @@ int connect_shown(sqlite3* outer, void* data, int, const char* const* words, sql
 /// A plan's number is this more than the position of its key; zero: it has none.
 constexpr int key_plans = 2;
 
-/// SQLite checks each row again, so a lookup may give more rows than match.
+/// SQLite checks each row again, so a lookup may give more rows than match. It would evaluate a volatile operand again for that (BI6),
+/// so then only numeric keys serve, whose lookups are exact.
 int plan_shown(sqlite3_vtab* where, sqlite3_index_info* plan) {
   const auto& table = *static_cast<ShownTable*>(where);
   // Another statement may run outside of a transaction, where each lookup would have a snapshot of its own.
@@ -55,7 +56,9 @@ int plan_shown(sqlite3_vtab* where, sqlite3_index_info* plan) {
     const auto& one = plan->aConstraint[i];
     const auto key = one.usable != 0 && one.op == SQLITE_INDEX_CONSTRAINT_EQ ? keys.find(one.iColumn) : keys.end();
     if (key == keys.end() || !sql::same_name(key->second.collation, sqlite3_vtab_collation(plan, i))) continue;
-    plan->aConstraintUsage[i].argvIndex = 1;
+    const bool is_volatile = table.connection->modules.calls_volatile;
+    if (is_volatile && !key->second.is_numeric) continue;
+    plan->aConstraintUsage[i] = {.argvIndex = 1, .omit = is_volatile};
     plan->idxNum = one.iColumn + key_plans;
     plan->estimatedCost = 100;
     plan->estimatedRows = 1;

@@ -241,7 +241,7 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
     return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" + found->table->name + "\" (" +
                                   std::to_string(up ? found->sequence.max : found->sequence.min) + ")");
   };
-  const auto number = repeated_.next([&] { return drawn_.draw(id, fresh); });
+  const auto number = repeated_.next(id, [&] { return drawn_.draw(id, fresh); });
   if (!number) return number;
   drawn_.note(id, *number);
   return found->sequence.value(*number);

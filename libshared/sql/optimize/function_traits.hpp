@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/optimize/syntax.hpp"
+#include "sql/catalog/syntax.hpp"
 
 struct sqlite3;
 
@@ -23,6 +23,7 @@ enum class FunctionKind : uint8_t {
 class FunctionTraits {
  public:
   explicit FunctionTraits(sqlite3* db) : db_{db} {}
+  sqlite3* db() const { return db_; }
 
   /// `call`: a token for which Syntax::is_call() holds.
   FunctionKind of_call(const Syntax& s, size_t call);

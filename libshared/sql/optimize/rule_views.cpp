@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -31,7 +32,7 @@ bool rename_results(const Syntax& s, const Block& query, const std::vector<Token
 }
 
 /// With the edits that ReadTables makes when it creates the view. nullopt: it would mean something else in the statement.
-std::optional<std::string> query_of_view(const View& view, const QueryBlocks& statement) {
+std::optional<std::string> query_of_view(const View& view, const QueryBlocks& statement, sqlite3* db) {
   const std::string sql = runnable_sql(view);
   const Syntax s{sql};
   const auto is_shadowed = [&](const SourceName& source) { return statement.is_shadowed(s.name(source.name)); };
@@ -43,6 +44,7 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
   replace_names(s, schema, edits);
   replace_not_indexed(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
+  VolatileCalls{db, schema, s}.mark_comparisons(edits);
   if (const size_t list = s.find({0, as}, {"("}); list < as) {
     const QueryBlocks blocks{s, statement.names()};
     const Block* const query = blocks.find(body);
@@ -55,7 +57,8 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
 
 void inline_views(Rewrite& rewrite, const Block& block) {
   for (const Source& source : block.sources) {
-    const auto query = source.view != nullptr ? query_of_view(*source.view, rewrite.blocks) : std::nullopt;
+    const auto query =
+        source.view != nullptr ? query_of_view(*source.view, rewrite.blocks, rewrite.functions.db()) : std::nullopt;
     if (query)
       rewrite.replace(source.item, fmt::format("({}){}", *query, source.has_alias ? "" : " AS " + quote_name(source.label)));
   }

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "base/assert.hpp"
+#include "sql/parse/chosen_change.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -16,6 +17,11 @@ namespace ddb::sql {
 void Edits::replace(size_t begin, size_t end, std::string text) {
   edits_.push_back({begin, end, std::move(text)});
   sorted_ = false;
+}
+
+void Edits::overwrite(size_t begin, size_t end, std::string text) {
+  std::erase_if(edits_, [&](const Edit& edit) { return edit.begin >= begin && edit.end <= end; });
+  replace(begin, end, std::move(text));
 }
 
 void Edits::sort() {
@@ -183,6 +189,13 @@ bool rows_fit(const ParsedStatement& s, const DmlHead& head, const InsertColumns
   });
 }
 
+bool has_parentheses(const ParsedStatement& s, TokenSpan span) {
+  for (size_t i = span.first; i < span.last; ++i) {
+    if (s.symbol(i, "(")) return true;
+  }
+  return false;
+}
+
 void supply_rowids(const ParsedStatement& s, const DmlHead& head, const Table& table, const InsertColumns& columns,
                    Edits& edits) {
   const std::string fresh = call(internal::rowid_function, table.id);
@@ -195,8 +208,10 @@ void supply_rowids(const ParsedStatement& s, const DmlHead& head, const Table& t
     if (part.last == part.first + 1 && s.is(part.first, "NULL")) {
       edits.replace(begin_of(s, part), end_of(s, part), fresh);
     } else {
-      edits.insert(begin_of(s, part), "coalesce(");
-      edits.insert(end_of(s, part), ", " + fresh + ")");
+      // SQLite computes the rowid of a single row before its BEFORE triggers and again behind them, but a subquery only once.
+      const bool may_call = head.rows.size() == 1 && has_parentheses(s, part);
+      edits.insert(begin_of(s, part), may_call ? "coalesce((SELECT " : "coalesce(");
+      edits.insert(end_of(s, part), (may_call ? "), " : ", ") + fresh + ")");
     }
   }
 }
@@ -264,13 +279,13 @@ std::vector<std::string> loaded_columns(const Table& table, const std::string& a
   for (std::string& column : key) column = alias + "." + column;
   return key;
 }
-std::string load_call(const Table& table, const std::vector<std::string>& key) {
+std::string load_call(const Table& table, const std::vector<std::string>& key, bool chooses = false) {
   const std::string_view function = has_key_column(table) ? internal::load_function : internal::find_function;
-  return "SELECT " + std::string{function} + "(" + std::to_string(table.id) + ", " + join(key) + ")";
+  return "SELECT " + (chooses ? chosen_names().choose : std::string{function}) + "(" + std::to_string(table.id) + ", " + join(key) + ")";
 }
 
-/// SELECT "$load"(table, key, row) over the rows that an UPDATE or DELETE will change.
-std::string load_text(const ParsedStatement& s, const DmlHead& head, const Table& table, Edits& edits) {
+/// SELECT "$load"(table, key, row) over the rows that an UPDATE or DELETE will change. `chosen`: "$choose"() instead.
+std::string load_text(const ParsedStatement& s, const DmlHead& head, const Table& table, Edits& edits, const ChosenChange* chosen) {
   const auto cut = [&](TokenSpan span) {
     return span.empty() ? std::string{} : edits.apply(begin_of(s, span), end_of(s, span));
   };
@@ -281,29 +296,22 @@ std::string load_text(const ParsedStatement& s, const DmlHead& head, const Table
   if (!head.from.empty()) rows += ", " + cut(head.from);
   if (!head.where.empty()) rows += " WHERE " + cut(head.where);
   std::vector<std::string> key = loaded_columns(table, alias);
+  if (chosen != nullptr) std::ranges::copy(chosen->packs(), std::back_inserter(key));
   if (!head.order_limit.empty()) {  // SQLite calls functions before it sorts: they would see the rows beyond the LIMIT
+    if (chosen != nullptr && !head.from.empty()) rows += " GROUP BY " + key.front();  // LIMIT counts rows, not their matches
     const std::string source{internal::source_table};
     std::vector<std::string> names;
     for (size_t i = 0; i < key.size(); ++i) names.push_back("\"$" + std::to_string(i + 1) + "\"");
     rows = " FROM (WITH " + source + "(" + join(names) + ") AS MATERIALIZED (SELECT " + join(key) + rows + " " + cut(head.order_limit) + ") SELECT * FROM " + source + ")";
     key = std::move(names);
   }
-  return cut(head.with) + " " + load_call(table, key) + rows;
+  return cut(head.with) + " " + load_call(table, key, chosen != nullptr) + rows;
 }
 
-bool is_random(const ParsedStatement& s, TokenSpan span) {
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s.is(i, "random") || s.is(i, "randomblob")) return true;
-  }
-  return false;
-}
-
-/// What is in the stage has been chosen: a second LIMIT, or another throw of the dice, would choose among that once more.
+/// For a table whose rows no text can name. At the top its stage has just the rows that were loaded, unless a foreign key adds children.
 void take_all_loaded(const ParsedStatement& s, const DmlHead& head, bool searches, Edits& edits) {
-  if (!head.order_limit.empty()) edits.replace(begin_of(s, head.order_limit), end_of(s, head.order_limit), "");
-  if (head.where.empty() || !head.from.empty() || !is_random(s, head.where) || searches) return;
-  edits.insert(begin_of(s, head.where), "true OR (");
-  edits.insert(end_of(s, head.where), ")");
+  if (!head.order_limit.empty()) edits.overwrite(begin_of(s, head.order_limit), end_of(s, head.order_limit), "");
+  if (!head.where.empty() && head.from.empty() && !searches) edits.overwrite(begin_of(s, head.where), end_of(s, head.where), "true");
 }
 
 /// FT8: the stage cannot search. At the top it has just the rows that were found; in a trigger it may have others, too.
@@ -431,7 +439,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     static_assert(internal::unindexed_suffix.size() == internal::stage_suffix.size());
     const bool suffix = name.ends_with(internal::stage_suffix) || name.ends_with(internal::unindexed_suffix);
     if (suffix && schema.find_table(stem) != nullptr) return token;
-    if (name.ends_with(command_stage_name(""))) return token;
+    if (name.ends_with(command_stage_name("")) || name == internal::volatile_function) return token;
   }
   return std::nullopt;
 }
@@ -447,15 +455,17 @@ bool needs_claims(const DmlHead& head, const Table& table) {
   return false;
 }
 
-RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place) {
+RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place, LoadedOnce once) {
   const DmlHead& d = head.dml;
   RewrittenDml out{std::move(edits), {}};
   const bool searches = d.from.empty() && searches_text(s, d.where, table);
+  const auto chosen = head.kind != StatementKind::insert ? ChosenChange::of(s, d, table, once, out.edits) : std::nullopt;
   if (head.kind != StatementKind::insert) {
-    out.load = load_text(s, d, table, out.edits);
-    if (place == Place::top) take_all_loaded(s, d, searches, out.edits);
+    out.load = load_text(s, d, table, out.edits, chosen ? &*chosen : nullptr);
+    if (chosen && place == Place::trigger) out.load = "SELECT " + chosen_names().choose + "();" + out.load;
+    if (!chosen && place == Place::top && (once != LoadedOnce::nothing || !d.order_limit.empty())) take_all_loaded(s, d, searches, out.edits);
     require_all_columns(s, d, table, out.edits);
-    if (searches) take_found(s, d, table, place, out.edits);
+    if (!chosen && searches) take_found(s, d, table, place, out.edits);
   } else if (!is_text_command(d, table)) {
     rewrite_insert(s, d, table, out.edits);
   }
@@ -464,6 +474,7 @@ RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table
   if (place == Place::trigger) {
     for (const TokenSpan span : {d.upsert, d.set, d.from, searches ? TokenSpan{} : d.where}) qualify_by_stage(s, span, table, out.edits);
   }
+  if (chosen) chosen->apply(place == Place::trigger ? stage_name(table.name) : d.alias.empty() ? table.name : d.alias, out.edits);
   return out;
 }
 
@@ -519,7 +530,10 @@ bool sets_new_values(const ParsedStatement& s, TokenSpan statement) {
 }
 
 RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema) {
-  const ParsedStatement s = parse_statement(sql);
+  return rewrite_trigger(parse_statement(sql), schema, [](const DmlHead&) { return LoadedOnce::nothing; });
+}
+
+RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema, const std::function<LoadedOnce(const DmlHead&)>& once) {
   const TriggerHead trigger = parse_trigger(s);
   RewrittenTrigger out;
   Edits edits{s.text};
@@ -549,7 +563,7 @@ RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema) {
       count_it();
       continue;
     }
-    RewrittenDml dml = rewrite_dml(s, head, *table, std::move(edits), Place::trigger);
+    RewrittenDml dml = rewrite_dml(s, head, *table, std::move(edits), Place::trigger, once(head.dml));
     edits = std::move(dml.edits);
     if (!dml.load.empty()) edits.insert(begin_of(s, statement), dml.load + "; ");
     count_it();

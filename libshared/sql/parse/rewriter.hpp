@@ -22,6 +22,8 @@ class Edits {
   /// in the order of adding.
   void replace(size_t begin, size_t end, std::string text);
   void insert(size_t at, std::string text) { replace(at, at, std::move(text)); }
+  /// As replace(), but the edits so far that lie in this text go with it, also insertions at its ends.
+  void overwrite(size_t begin, size_t end, std::string text);
   bool empty() const { return edits_.empty(); }
 
   /// The text after all edits. They must not overlap, but for those within a text that a replacement takes away.
@@ -61,6 +63,7 @@ constexpr std::string_view raise_function = "\"$raise\"";  // (kind, message): R
 constexpr std::string_view ahead_function = "pg_ahead";    // (value): it is computed before the query is opened
 constexpr std::string_view text_function = "\"$text\"";    // (table id, is a command, rowid): see write/text_writer.hpp
 constexpr std::string_view narrow_function = "$narrow";    // (hidden column, condition): see catalog/token_conditions.hpp
+constexpr std::string_view volatile_function = "$volatile";  // (column, flags): see catalog/volatile_calls.hpp
 constexpr std::string_view key_column = "$key";            // of a read table, as hidden_name() has it
 constexpr std::string_view row_column = "$row";
 constexpr std::string_view source_table = "\"$src\"";
@@ -110,8 +113,12 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
 /// Where the statement stands: a trigger's body has no aliases and no WITH.
 enum class Place : uint8_t { top, trigger };
 
+/// The parts of an UPDATE or DELETE that only its load evaluates (ST4).
+enum class LoadedOnce : uint8_t { nothing, rows, rows_and_values };
+
 /// `edits`: what number_parameters() and replace_names() did, and in a trigger its statements so far.
-RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place);
+RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place,
+                         LoadedOnce once = LoadedOnce::nothing);
 
 /// SELECT that pages in the rows of a table that fulfil a condition.
 std::string load_rows(const Table& table, const std::string& where);
@@ -142,6 +149,8 @@ struct RewrittenTrigger {
   std::vector<std::string> views;  // that its body changes
 };
 RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema);
+/// `once`: is asked about each statement of the body.
+RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema, const std::function<LoadedOnce(const DmlHead&)>& once);
 
 /// The literal that `part` is. nullopt: an expression, or one that SQLite must judge. `real`: how to read a real number.
 std::optional<codec::Value> literal(const ParsedStatement& s, TokenSpan part, const std::function<double(std::string_view)>& real);

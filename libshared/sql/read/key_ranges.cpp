@@ -23,15 +23,6 @@ constexpr size_t pieces_max = 1 << 14;
 bool is_number(const Value& value) { return value.index() == 1 || value.index() == 2; }
 bool is_text(const Value& value) { return std::holds_alternative<std::string>(value); }
 
-using OwnedValue = std::unique_ptr<sqlite3_value, decltype(&sqlite3_value_free)>;
-
-Value as_number(sqlite3_value* text) {
-  const OwnedValue copy{sqlite3_value_dup(text), sqlite3_value_free};
-  if (copy == nullptr) return to_owned(view_of(text));
-  sqlite3_value_numeric_type(copy.get());
-  return to_owned(view_of(copy.get()));
-}
-
 Value as_text(sqlite3_value* number) { return text_of_number(number); }
 
 /// What one term says about its part of the key.
@@ -239,6 +230,13 @@ class PieceMaker {
 };
 
 }  // namespace
+
+Value as_number(sqlite3_value* text) {
+  const std::unique_ptr<sqlite3_value, decltype(&sqlite3_value_free)> copy{sqlite3_value_dup(text), sqlite3_value_free};
+  if (copy == nullptr) return to_owned(view_of(text));
+  sqlite3_value_numeric_type(copy.get());
+  return to_owned(view_of(copy.get()));
+}
 
 bool plain_piece(const Table& table, const ReadPlan& plan, sqlite3_value** arguments, KeyPiece& piece) {
   if (plan.lower || plan.upper) return false;

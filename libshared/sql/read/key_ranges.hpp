@@ -39,6 +39,9 @@ struct KeyPieces {
   bool ambiguous = false;        // a part that should have one value may have several: its order is not the path's
 };
 
+/// A text with numeric affinity applied. It stays as it is.
+codec::Value as_number(sqlite3_value* text);
+
 /// `arguments`: xFilter's argv.
 KeyPieces key_pieces(const RangeContext& context, sqlite3_value** arguments);
 

@@ -12,6 +12,7 @@
 #include "sql/catalog/index_expressions.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/read/selectivity.hpp"
+#include "sql/read/volatile_constraints.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -480,30 +481,7 @@ int best_equality(const ReadQuestion& question, const Selectivity& selectivity) 
   return best;
 }
 
-}  // namespace
-
-std::vector<KeyPath> key_paths(const Table& table) {
-  std::vector<KeyPath> paths{{.kind = KeyPath::Kind::rows, .parts = table.key_columns(), .unique = true}};
-  const auto expressions = index_expressions(table);
-  for (const auto& index : table.indexes) {
-    auto where = readable_where(table, index);
-    if (index.state != IndexState::public_ || !index.has_entries() || !where) continue;
-    KeyPath path{.kind = KeyPath::Kind::index, .index = index.id, .parts = index.columns, .unique = index.unique, .where = *std::move(where)};
-    for (size_t n = 0; n < expressions.size(); ++n)
-      if (expressions[n].index == index.id) path.parts[expressions[n].part].column = expression_id(n);
-    // Every key of an index that is not unique goes on with the row's key.
-    if (!index.unique) path.parts.insert(path.parts.end(), table.key_columns().begin(), table.key_columns().end());
-    paths.push_back(std::move(path));
-  }
-  return paths;
-}
-
-KeyPath column_path(const Column& column) {
-  return {.kind = KeyPath::Kind::column,
-          .parts = {KeyColumn{.column = column.id, .collation = column.collation, .expression = {}}}};
-}
-
-ChosenRead plan_read(const ReadQuestion& question) {
+ChosenRead cheapest_read(const ReadQuestion& question) {
   const Table& table = question.table;
   sqlite3_index_info* const info = question.info;
   const Selectivity selectivity{table, info, question.hints};
@@ -530,6 +508,45 @@ ChosenRead plan_read(const ReadQuestion& question) {
     const bool stage_drives = drives && info->estimatedCost > *question.hints->stage_rows * cost_of_round_trip;
     info->estimatedCost *= stage_drives ? 1e14 : 1e4;
   }
+  return chosen;
+}
+
+}  // namespace
+
+std::vector<KeyPath> key_paths(const Table& table) {
+  std::vector<KeyPath> paths{{.kind = KeyPath::Kind::rows, .parts = table.key_columns(), .unique = true}};
+  const auto expressions = index_expressions(table);
+  for (const auto& index : table.indexes) {
+    auto where = readable_where(table, index);
+    if (index.state != IndexState::public_ || !index.has_entries() || !where) continue;
+    KeyPath path{.kind = KeyPath::Kind::index, .index = index.id, .parts = index.columns, .unique = index.unique, .where = *std::move(where)};
+    for (size_t n = 0; n < expressions.size(); ++n)
+      if (expressions[n].index == index.id) path.parts[expressions[n].part].column = expression_id(n);
+    // Every key of an index that is not unique goes on with the row's key.
+    if (!index.unique) path.parts.insert(path.parts.end(), table.key_columns().begin(), table.key_columns().end());
+    paths.push_back(std::move(path));
+  }
+  return paths;
+}
+
+KeyPath column_path(const Column& column) {
+  return {.kind = KeyPath::Kind::column,
+          .parts = {KeyColumn{.column = column.id, .collation = column.collation, .expression = {}}}};
+}
+
+ChosenRead plan_read(const ReadQuestion& question) {
+  VolatileConstraints volatiles{question.table, *question.info};
+  ChosenRead chosen = cheapest_read(question);
+  // SQLite prefers an index to a scan, and programs rely on it: the operand is then evaluated once.
+  std::vector<KeyPath> serving;
+  for (const KeyPath& path : question.paths)
+    if (path.where.empty() && volatiles.are_on(path.parts.front().column)) serving.push_back(path);
+  if (!serving.empty() && (chosen.plan.whole() || chosen.plan.path.kind == KeyPath::Kind::column)) {
+    volatiles.erase_answer();
+    chosen = cheapest_read({question.table, serving, question.sort_keys, question.info, question.outer_joins, question.hints});
+  }
+  while (volatiles.leave_to_sqlite(chosen.plan)) chosen = cheapest_read(question);
+  chosen.plan.checks = volatiles.take(true);
   return chosen;
 }
 

@@ -87,6 +87,7 @@ struct ReadPlan {
   uint64_t table_rows = 0;           // by statistics, rounded to a power of two; zero: unknown
   std::optional<SortKeyOrder> key_order;
   std::vector<FilterTerm> filter;    // a row that fails any of these is not asked for; SQLite checks the others again
+  std::vector<FilterTerm> checks;    // terms of the key that SQLite does not check again (BI6)
   std::optional<std::vector<uint32_t>> columns;  // ids of those that the statement uses, where that is not all
   std::optional<Narrowing> narrowing;  // only on the path of rows
   std::string text;                  // for EXPLAIN QUERY PLAN

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "sql/catalog/index_expressions.hpp"
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
@@ -16,6 +17,7 @@
 #include "sql/read/schema_table.hpp"
 #include "sql/read/text_table.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/read/volatile_constraints.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -38,6 +40,25 @@ struct VirtualTable : sqlite3_vtab {
 struct TableCursor : ReadCursor {
   using ReadCursor::ReadCursor;
   std::optional<OrderedRead> ordered;  // steers the cursor, if the plan has a SortKeyOrder
+  RowChecks checks;
+
+  Result<void> advance() { return ordered ? ordered->next() : next(); }
+  bool is_over() { return ordered ? ordered->at_end() : at_end(); }
+  /// Stays at a row that passes the checks.
+  Result<void> skip_failing(const Table& table) {
+    const auto value_of = [&](uint32_t id) -> Result<ValueView> {
+      if (id != rowid_column) return column(table.position(id));
+      const auto number = rowid();
+      return number ? Result<ValueView>{*number} : std::unexpected(number.error());
+    };
+    while (!is_over()) {
+      const auto passes = checks.pass(value_of);
+      if (!passes) return std::unexpected(passes.error());
+      if (*passes) break;
+      if (auto moved = advance(); !moved) return moved;
+    }
+    return {};
+  }
 };
 
 TableCursor* self(sqlite3_vtab_cursor* cursor) { return static_cast<TableCursor*>(cursor); }
@@ -109,6 +130,8 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
   auto& ordered = self(cursor)->ordered;
   ordered.reset();
   auto done = plan.key_order ? ordered.emplace(*self(cursor), table, plan).start(arguments) : self(cursor)->filter(plan, arguments);
+  self(cursor)->checks.start(*table.table, plan.checks, arguments);
+  if (done && !plan.checks.empty()) done = self(cursor)->skip_failing(*table.table);
   if (const ReadContext& context = *table_of(cursor->pVtab)->context; context.log != nullptr && done) {
     context.log->count_loop(*table.table, PathLabel::parse(label));
     const auto cache = context.caches.find(table.table);
@@ -117,10 +140,11 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
 int read_next(sqlite3_vtab_cursor* cursor) {
-  auto done = self(cursor)->ordered ? self(cursor)->ordered->next() : self(cursor)->next();
+  auto done = self(cursor)->advance();
+  if (done && !self(cursor)->checks.empty()) done = self(cursor)->skip_failing(*table_of(cursor->pVtab)->table->table);
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
-int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->ordered ? self(cursor)->ordered->at_end() : self(cursor)->at_end(); }
+int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->is_over(); }
 int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int number) {
   if (ValueView cell; self(cursor)->read_cell(static_cast<size_t>(number), cell)) {
     set_result(context, cell);
@@ -144,10 +168,9 @@ int read_rowid(sqlite3_vtab_cursor* cursor, sqlite3_int64* id) {
 }
 
 /// "$narrow" is always true: it is there to be seen by xBestIndex (catalog/token_conditions.hpp).
-void narrows_nothing(sqlite3_context* context, int, sqlite3_value**) { sqlite3_result_int(context, 1); }
 int read_find_function(sqlite3_vtab*, int, const char* name, void (**function)(sqlite3_context*, int, sqlite3_value**), void**) {
-  if (name != internal::narrow_function) return 0;
-  *function = narrows_nothing;
+  if (name != internal::narrow_function) return find_volatile_mark(name, function);
+  *function = is_always_true;
   return SQLITE_INDEX_CONSTRAINT_FUNCTION;
 }
 
@@ -200,13 +223,14 @@ struct ReadTables::Impl {
     return {};
   }
   /// What a view reads without indexes hangs on whether there are any.
-  static std::string text_of(const View& view, const Schema& schema) {
+  std::string text_of(const View& view, const Schema& schema) const {
     const std::string sql = runnable_sql(view);
     const ParsedStatement s = parse_statement(sql);
     Edits edits{sql};
     replace_names(s, schema, edits);
     replace_not_indexed(s, schema, edits);
     keep_row_lists_whole(s, schema, edits);
+    VolatileCalls{context.db, schema, s}.mark_comparisons(edits);
     return edits.apply();
   }
   Result<void> remove_views(const Schema& schema) {
@@ -288,7 +312,9 @@ struct ReadTables::Impl {
 ReadTables::ReadTables(sqlite3* db, HiddenNames hidden) : impl_{std::make_unique<Impl>()} {
   impl_->context.db = db;
   impl_->context.hidden = std::move(hidden);
-  sqlite3_create_function_v2(db, std::string{internal::narrow_function}.c_str(), 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr, narrows_nothing, nullptr, nullptr, nullptr);
+  constexpr int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
+  for (const std::string_view mark : {internal::narrow_function, internal::volatile_function})
+    sqlite3_create_function_v2(db, std::string{mark}.c_str(), 2, flags, nullptr, is_always_true, nullptr, nullptr, nullptr);
   DDB_ASSERT(register_schema_table(&impl_->context) == SQLITE_OK);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/parse/schema.hpp"
+#include "sql/read/read_plan.hpp"
 
 struct sqlite3_index_info;
 
@@ -26,6 +27,7 @@ struct TextPlan {
   enum class Order : uint8_t { rowid, rank };
 
   std::vector<Argument> arguments;  // of xFilter. SQLite checks all again but match and rank, so bounds may be too wide
+  std::vector<FilterTerm> checks;   // and but these (BI6)
   Order order = Order::rowid;
   bool descending = false;
   std::string text;  // for EXPLAIN QUERY PLAN

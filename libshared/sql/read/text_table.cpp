@@ -9,6 +9,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/read/text_cursor.hpp"
+#include "sql/read/volatile_constraints.hpp"
 
 namespace ddb::sql {
 
@@ -17,8 +18,13 @@ namespace {
 /// FT9: the column of the table's own name is a pointer to the cursor, which SQL can neither make up nor store.
 constexpr const char* cursor_pointer = "ddb text cursor";
 
+struct CheckedTextCursor : TextCursor {
+  using TextCursor::TextCursor;
+  RowChecks checks;
+};
+
 TextTable& text_table(sqlite3_vtab* vtab) { return *static_cast<TextTable*>(vtab); }
-TextCursor& text_cursor(sqlite3_vtab_cursor* cursor) { return *static_cast<TextCursor*>(cursor); }
+CheckedTextCursor& text_cursor(sqlite3_vtab_cursor* cursor) { return *static_cast<CheckedTextCursor*>(cursor); }
 
 /// If the query for documents has failed, the context knows better already.
 int report_text(TextTable& table, const Error& error) {
@@ -49,8 +55,10 @@ int text_connect(sqlite3* db, void* aux, int, const char* const*, sqlite3_vtab**
 }
 
 int text_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
+  VolatileConstraints volatiles{text_table(vtab).table, *info};
   auto plan = plan_text(text_table(vtab).table, *info);
   if (!plan) return SQLITE_CONSTRAINT;
+  plan->checks = volatiles.take(false);
   auto& plans = text_table(vtab).plans;
   auto known = std::ranges::find_if(plans, [&](const auto& one) { return *one == *plan; });
   if (known == plans.end()) known = plans.insert(known, std::make_unique<const TextPlan>(*std::move(plan)));
@@ -59,16 +67,22 @@ int text_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
   return SQLITE_OK;
 }
 
-int text_filter(sqlite3_vtab_cursor* cursor, int plan, const char*, int count, sqlite3_value** arguments) {
-  TextTable& table = text_table(cursor->pVtab);
-  const auto done = text_cursor(cursor).filter(*table.plans[plan], {arguments, static_cast<size_t>(count)});
-  return done ? SQLITE_OK : report_text(table, done.error());
+/// Moves on to a row that passes the checks, which are all of its rowid.
+int skip_failing_text(sqlite3_vtab_cursor* base, Result<void> moved) {
+  CheckedTextCursor& cursor = text_cursor(base);
+  const auto rowid = [&](uint32_t) { return ValueView{cursor.rowid()}; };
+  while (moved && !cursor.checks.empty() && !cursor.at_end() && !cursor.checks.pass(rowid).value_or(false)) moved = cursor.next();
+  return moved ? SQLITE_OK : report_text(text_table(base->pVtab), moved.error());
 }
 
-int text_next(sqlite3_vtab_cursor* cursor) {
-  const auto done = text_cursor(cursor).next();
-  return done ? SQLITE_OK : report_text(text_table(cursor->pVtab), done.error());
+int text_filter(sqlite3_vtab_cursor* cursor, int plan, const char*, int count, sqlite3_value** arguments) {
+  TextTable& table = text_table(cursor->pVtab);
+  const std::span values{arguments, static_cast<size_t>(count)};
+  text_cursor(cursor).checks.start(table.table, table.plans[plan]->checks, values);
+  return skip_failing_text(cursor, text_cursor(cursor).filter(*table.plans[plan], values));
 }
+
+int text_next(sqlite3_vtab_cursor* cursor) { return skip_failing_text(cursor, text_cursor(cursor).next()); }
 
 int text_column(sqlite3_vtab_cursor* base, sqlite3_context* context, int number) {
   TextTable& table = text_table(base->pVtab);
@@ -113,7 +127,7 @@ int text_find_function(sqlite3_vtab*, int, const char* name, void (**function)(s
     *data = const_cast<char*>(known);
     return 1;
   }
-  return 0;
+  return find_volatile_mark(name, function);
 }
 
 const sqlite3_module text_module = [] {
@@ -123,7 +137,7 @@ const sqlite3_module text_module = [] {
   module.xDisconnect = [](sqlite3_vtab* vtab) { return delete &text_table(vtab), SQLITE_OK; };
   module.xBestIndex = text_best_index;
   module.xOpen = [](sqlite3_vtab* vtab, sqlite3_vtab_cursor** cursor) {
-    return *cursor = new TextCursor{text_table(vtab)}, SQLITE_OK;
+    return *cursor = new CheckedTextCursor{text_table(vtab)}, SQLITE_OK;
   };
   module.xClose = [](sqlite3_vtab_cursor* cursor) { return delete &text_cursor(cursor), SQLITE_OK; };
   module.xFilter = text_filter;

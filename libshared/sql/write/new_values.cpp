@@ -1,9 +1,11 @@
 #include "sql/write/new_values.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <vector>
 
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -13,6 +15,11 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t text_bytes_max = size_t{1} << 20;  // each value may say others several times
+
+/// Keeps SQLite from merging a subquery into its reader, which would evaluate a result once for each use.
+constexpr std::string_view unmerged = " LIMIT -1 OFFSET 0";
+
+using IsVolatile = std::function<bool(const std::string& expression)>;
 
 /// What one statement sets: all at the same time.
 struct NewValues {
@@ -124,7 +131,7 @@ std::optional<std::string> rows_of(const ParsedStatement& s, const DmlHead& d, c
           .append(" AS ")
           .append(name);
     }
-    source = next.append(" FROM (").append(source).append(") AS NEW");
+    source = next.append(" FROM (").append(source).append(unmerged).append(") AS NEW");
   }
   return "(" + columns + ") SELECT " + columns + " FROM (" + source + ") AS NEW WHERE true";
 }
@@ -144,9 +151,23 @@ std::string in_update(const std::string& text, const std::map<std::string, std::
   return edits.apply();
 }
 
+bool mentions(const NewValues& one, const std::string& lower_column) {
+  const auto has = [&](const std::string& text) { return to_lower(text).contains(lower_column); };
+  return has(one.condition) || std::ranges::any_of(one.values, [&](const auto& value) { return has(value.second); });
+}
+
+/// Moves the values into a subquery over `source`, which it returns, and leaves their names. `row`: a column, so that it runs for each row.
+std::string computed_once(std::map<std::string, std::string>& values, const std::string& row, const std::string& source) {
+  std::string query = " FROM (SELECT " + row + " AS \"$row\"";
+  for (auto& [column, value] : values)
+    query.append(", ").append(std::exchange(value, "\"$new\"." + quote_name(column))).append(" AS ").append(quote_name(column));
+  return query.append(source).append(unmerged).append(") AS \"$new\"");
+}
+
 /// What stands behind SET.
 SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan set, const DmlHead& d,
-                                             const std::vector<const Trigger*>& triggers, Edits& edits) {
+                                             const std::vector<const Trigger*>& triggers, Edits& edits,
+                                             const IsVolatile& is_volatile) {
   std::vector<std::string> columns;
   std::map<std::string, std::string> values;
   bool plain = true;
@@ -168,7 +189,10 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
                                          "set each column by itself",
                                          {}}));
   const std::string target = quote_name(d.alias.empty() ? d.table : d.alias);
+  std::string source;
   for (const NewValues& one : news) {
+    if (std::ranges::any_of(values, [&](const auto& value) { return mentions(one, value.first) && is_volatile(value.second); }))
+      source = computed_once(values, target + "." + quote_name(columns.front()), source);
     const std::map<std::string, std::string> before = values;
     const std::string condition = one.condition.empty() ? "" : in_update(one.condition, before, target);
     for (const auto& [name, value] : one.values) {
@@ -181,10 +205,12 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
         return std::unexpected(to_sql_error({Code::refused, "the table's triggers make too much of a row's new values", {}, {}}));
     }
   }
-  std::string out;
-  for (const std::string& column : columns)
-    out += (out.empty() ? "" : ", ") + quote_name(column) + " = " + values[to_lower(column)];
-  return out;
+  std::string names, out;
+  for (const std::string& column : columns) {
+    names += (names.empty() ? "" : ", ") + quote_name(column);
+    out += (out.empty() ? "" : ", ") + (source.empty() ? quote_name(column) + " = " : "") + values[to_lower(column)];
+  }
+  return source.empty() ? out : "(" + names + ") = (SELECT " + out + source + ")";
 }
 
 /// Each DO UPDATE SET, up to its WHERE or the next ON CONFLICT.
@@ -202,7 +228,7 @@ std::vector<TokenSpan> upserts(const ParsedStatement& s, TokenSpan upsert) {
 }  // namespace
 
 SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, const Head& head, const Table& table,
-                                                      const Schema& schema, const ProgramTriggers& programs) {
+                                                      const Schema& schema, const ProgramTriggers& programs, sqlite3* db) {
   const DmlHead& d = head.dml;
   const bool inserts = head.kind == StatementKind::insert;
   std::vector<const Trigger*> triggers = schema.triggers_of(table.name);
@@ -213,9 +239,13 @@ SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, 
   if (triggers.empty() || (!inserts && head.kind != StatementKind::update)) return std::nullopt;
   Edits edits{s.text};
   number_parameters(s, edits);
+  const auto is_volatile = [&](const std::string& expression) {
+    const ParsedStatement value = parse_statement(expression);
+    return VolatileCalls{db, schema, value}.in({0, value.tokens.size()});
+  };
   bool changed = false;
   for (const TokenSpan& set : inserts ? upserts(s, d.upsert) : std::vector{d.set}) {
-    auto text = set_of(s, set, d, triggers, edits);
+    auto text = set_of(s, set, d, triggers, edits, is_volatile);
     if (!text) return std::unexpected(text.error());
     if (!*text) continue;
     edits.replace(s.tokens[set.first].offset, s.tokens[set.last - 1].end(), **std::move(text));

@@ -19,6 +19,6 @@ namespace ddb::sql {
 
 /// The same change with the values of the table's triggers, its parameters numbered; nullopt: none has any for it. refused: SET (a, b) = ...
 SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, const Head& head, const Table& table,
-                                                      const Schema& schema, const ProgramTriggers& programs);
+                                                      const Schema& schema, const ProgramTriggers& programs, sqlite3* db);
 
 }  // namespace ddb::sql

@@ -8,6 +8,8 @@
 #include <deque>
 
 #include "base/assert.hpp"
+#include "sql/catalog/volatile_calls.hpp"
+#include "sql/parse/chosen_change.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/stand_in.hpp"
 #include "sql/row/counterpart.hpp"
@@ -145,13 +147,13 @@ std::string claimed_value(const Table& table, const Column& column) {
 constexpr std::string_view check_guard = "CASE WHEN \"$live\"() = 1 THEN ", check_guard_end = " END";
 
 /// A stored row may fail such a CHECK by now, and paging it in would skip it.
-std::string with_guarded_checks(std::string create) {
-  if (!calls_routine(create)) return create;
+std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string create) {
   const ParsedStatement s = parse_statement(create);
+  VolatileCalls calls{db, schema, s};
   Edits edits{create};
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     const size_t behind = s.is(i, "CHECK") ? skip_parentheses(s, i + 1, s.tokens.size()) : i;
-    if (behind == i || !calls_routine(s.cut({i, behind}))) continue;
+    if (behind <= i + 1 || !(calls_routine(s.cut({i, behind})) || calls.in({i + 1, behind}))) continue;
     edits.insert(s.tokens[i + 1].end(), std::string{check_guard});
     edits.insert(s.tokens[behind - 1].offset, std::string{check_guard_end});
   }
@@ -238,7 +240,9 @@ struct Stages::Hooks {
     }
   }
 
-  static void load(sqlite3_context* context, int, sqlite3_value** arguments) {
+  template <bool Chooses>
+  static void load(sqlite3_context* context, int count, sqlite3_value** arguments) {
+    if (count < 3) return self(context).chosen_.clear();
     Stage* at = stage(context, arguments);
     if (at == nullptr) return;
     const ValueView key = view_of(arguments[1]);
@@ -248,11 +252,13 @@ struct Stages::Hooks {
     if (key_bytes == nullptr || row_bytes == nullptr) return;  // an outer join's empty row
     if (self(context).rows_left_ == 0) {
       self(context).noted_stage_ = at;
+      self(context).noted_are_chosen_ = Chooses;
       return self(context).noted_.add(key_bytes->bytes, row_bytes->bytes);
     }
     if (self(context).rows_left_ != SIZE_MAX) --self(context).rows_left_;
     if (self(context).found_lock_ != env::LockMode::none) self(context).found_.emplace_back(key_bytes->bytes);
-    failed(context, self(context).page_in(*at, key_bytes->bytes, row_bytes->bytes));
+    failed(context, Chooses ? self(context).choose(*at, key_bytes->bytes, row_bytes->bytes, {arguments + 3, arguments + count})
+                            : self(context).page_in(*at, key_bytes->bytes, row_bytes->bytes));
   }
 
   static void find(sqlite3_context* context, int count, sqlite3_value** arguments) {
@@ -317,7 +323,8 @@ Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& 
   add(internal::act_function, 0, Hooks::act);
   add(internal::text_function, 3, Hooks::text);
   add(internal::rowid_function, 1, Hooks::rowid);
-  add(internal::load_function, 3, Hooks::load);
+  add(internal::load_function, 3, Hooks::load<false>);
+  add(chosen_names().choose, -1, Hooks::load<true>);
   add(internal::find_function, -1, Hooks::find);
   add(internal::claim_function, -1, Hooks::claim);
   sqlite3_preupdate_hook(db_, Hooks::preupdate, this);
@@ -373,7 +380,9 @@ Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
                                              .brought = {},
                                              .unnamed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
-    if (auto made = run_once(with_guarded_checks(runnable_sql(table, table_text_ ? table_text_(table, sql) : sql))); !made)
+    if (auto made =
+            run_once(with_guarded_checks(db_, *schema_, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)));
+        !made)
       return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
@@ -461,7 +470,10 @@ Result<void> Stages::create_triggers(const std::string& table_or_view, std::vect
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_view(table_or_view) == nullptr)
       continue;
-    const RewrittenTrigger rewritten = rewrite_trigger(runnable_sql(*trigger), *schema_);
+    const std::string sql = with_volatile_marks(db_, *schema_, runnable_sql(*trigger));
+    const ParsedStatement s = parse_statement(sql);
+    VolatileCalls calls{db_, *schema_, s};
+    const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) { return calls.loaded_once(one); });
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));
@@ -600,7 +612,9 @@ Result<size_t> Stages::page_noted(size_t rows, bool erases) {
     const auto gone = erases ? erase_if_plain(*noted_stage_, key, value) : false;
     if (!gone) return std::unexpected(gone.error());
     erased += *gone ? 1 : 0;
-    if (auto paged = *gone ? Result<void>{} : page_in(*noted_stage_, key, value); !paged) return std::unexpected(paged.error());
+    if (*gone) continue;
+    const auto paged = noted_are_chosen_ ? choose(*noted_stage_, key, value, {}) : page_in(*noted_stage_, key, value);
+    if (!paged) return std::unexpected(paged.error());
   }
   return erased;
 }
@@ -677,6 +691,7 @@ Result<void> Stages::empty_stages() {
 bool Stages::end_run() {
   pass_ = Pass::paging;
   paged_.clear();
+  chosen_.clear();
   counterparts_.clear();
   counterparts_wanted_.clear();
   for (auto& [id, stage] : stages_) {
@@ -806,6 +821,14 @@ Result<void> Stages::page_in(Stage& stage, BytesView key, BytesView value) {
   }
   paged_.insert_or_assign(Bytes{key}, Bytes{value});
   return {};
+}
+
+Result<void> Stages::choose(Stage& stage, BytesView key, BytesView value, std::span<sqlite3_value*> packs) {
+  const auto row = decode_stored(*stage.table, key, value);
+  if (!row) return std::unexpected(row.error());
+  chosen_.add(*stage.table, *row, packs);
+  if (chosen_.bytes() > bytes_max_) return std::unexpected(too_large(chosen_.bytes(), bytes_max_));
+  return page_in(stage, key, value);
 }
 
 Result<void> Stages::claim(Stage& stage, const RowView& row) {

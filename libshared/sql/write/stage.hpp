@@ -8,6 +8,8 @@
 //   ST2. A row that a statement may change, or that may conflict with what it writes, is in the stage before SQLite
 //        looks for it; but a plain INSERT looks for nothing: what it writes "must not exist", checked later.
 //   ST3. Paging in fires no trigger and writes nothing to the buffer.
+//   ST4. An UPDATE or DELETE evaluates its condition to page rows in, and again on the stage. If the two might differ, the load alone
+//        evaluates it, and the statement changes the rows that it has chosen (chosen_rows.hpp).
 #pragma once
 
 #include <cstdint>
@@ -31,6 +33,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/write_buffer.hpp"
+#include "sql/write/chosen_rows.hpp"
 #include "sql/write/noted_rows.hpp"
 #include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"
@@ -97,8 +100,8 @@ class Stages {
   Pass set_pass(Pass pass) { return std::exchange(pass_, pass); }
   /// The next run writes one row of VALUES, if `alone`: SQLite computes it once more behind BEFORE triggers, with the same rowid.
   void begin_row(bool alone);
-  /// The rows that a load finds from now on are to be changed, and locked so (K5); none: they are not.
-  void lock_found(env::LockMode mode) { found_lock_ = mode; }
+  /// A load begins. The rows that it finds are to be changed, and locked so (K5); none: they are not.
+  void lock_found(env::LockMode mode) { found_lock_ = mode, chosen_.clear(); }
   /// How rows are locked that are in the way of an INSERT with a conflict clause. `several`: even if there is more than one key to look up.
   void lock_claims(env::LockMode mode, bool several) { claim_lock_ = mode, locks_claims_ = several; }
   /// K18: the rows of this run's dry pass end up with these columns as they are, so their parents can be locked with the rows in their way.
@@ -176,6 +179,7 @@ class Stages {
   Result<void> create_claims(Stage& stage);
   Result<void> create_actions(const Table& table, std::vector<std::string>& writes);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
+  Result<void> choose(Stage& stage, BytesView key, BytesView value, std::span<sqlite3_value*> packs);
   Result<size_t> erase_keys(const std::vector<env::KeyValue>& rows);
   Result<bool> erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value);
   void note_drawn(Stage& stage, const RowView& row);
@@ -241,6 +245,8 @@ class Stages {
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
   NotedRows noted_;
+  bool noted_are_chosen_ = false;
+  ChosenRows chosen_{db_};
   UsedRowids used_rowids_;
   std::unordered_map<Bytes, Bytes> paged_;         // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;  // of rows that change, by key; empty: there is none (DualWrite)

@@ -1,9 +1,9 @@
-#include "sql/optimize/syntax.hpp"
+#include "sql/catalog/syntax.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace ddb::sql::optimize {
+namespace ddb::sql {
 
 std::optional<Comparison> Comparison::mirrored() const {
   using enum ConstraintOp;
@@ -155,4 +155,4 @@ std::vector<TokenSpan> Syntax::references(TokenSpan span) const {
   return found;
 }
 
-}  // namespace ddb::sql::optimize
+}  // namespace ddb::sql

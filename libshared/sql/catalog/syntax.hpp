@@ -8,7 +8,7 @@
 #include "sql/catalog/constraint.hpp"
 #include "sql/parse/head.hpp"
 
-namespace ddb::sql::optimize {
+namespace ddb::sql {
 
 /// A condition with exactly one comparison outside parentheses.
 struct Comparison {
@@ -67,4 +67,4 @@ class Syntax : public ParsedStatement {
   std::vector<size_t> ends_;  // what skip() returns
 };
 
-}  // namespace ddb::sql::optimize
+}  // namespace ddb::sql

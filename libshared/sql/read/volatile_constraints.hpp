@@ -1,0 +1,64 @@
+// Comparisons of a column with a volatile operand, which a mark points out (catalog/volatile_calls.hpp), in xBestIndex and xFilter: BI6.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "codec/value.hpp"
+#include "sql/read/read_plan.hpp"
+
+struct sqlite3_context;
+struct sqlite3_value;
+
+namespace ddb::sql {
+
+/// What xFindFunction does for the mark. Zero: `name` is another function.
+int find_volatile_mark(const char* name, void (**function)(sqlite3_context*, int, sqlite3_value**));
+/// The mark as a function.
+void is_always_true(sqlite3_context* context, int count, sqlite3_value** arguments);
+
+/// Of one call of xBestIndex. SQLite does not say which comparison a mark belongs to, so all on its column are treated alike.
+class VolatileConstraints {
+ public:
+  /// Makes those unusable that a cursor could not check as SQLite does.
+  VolatileConstraints(const Table& table, sqlite3_index_info& info);
+
+  /// One that is still usable is on this column.
+  bool are_on(uint32_t column) const;
+  /// Makes those unusable that the plan takes for anything but its key. True: there were some, and the answer in `info` is erased.
+  bool leave_to_sqlite(const ReadPlan& plan);
+  /// Tells SQLite not to check those that the answer takes, and returns them. `whole_lists`: it takes the values of IN all at once.
+  std::vector<FilterTerm> take(bool whole_lists);
+  void erase_answer();
+
+ private:
+  struct Marked {
+    int constraint;
+    uint32_t column;
+    bool joins;
+  };
+
+  sqlite3_index_info& info_;
+  std::vector<Marked> usable_;
+};
+
+/// The checks that a cursor makes in SQLite's place.
+class RowChecks {
+ public:
+  /// `arguments`: of xFilter. They are copied.
+  void start(const Table& table, std::span<const FilterTerm> terms, std::span<sqlite3_value*> arguments);
+  bool empty() const { return checks_.empty(); }
+  /// `value_of`: a column of the row, by its id.
+  Result<bool> pass(const std::function<Result<codec::ValueView>(uint32_t)>& value_of) const;
+
+ private:
+  struct Check {
+    FilterTerm term;
+    std::vector<Bytes> operands;  // as parts of keys, in order; none that can match nothing
+  };
+
+  std::vector<Check> checks_;
+};
+
+}  // namespace ddb::sql
