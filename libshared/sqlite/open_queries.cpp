@@ -41,11 +41,17 @@ sql::SqlResult<void> OpenQueries::advance(Answer& answer, size_t row) {
     });
     if (!fetched) return std::unexpected(sql::to_sql_error(fetched.error()));
   }
+  if (row >= answer.rows() && query.is_cut() && connection_.in_transaction_ && connection_.functions_running == 0 &&
+      std::erase(cut_, answer.query) > 0) {
+    const auto run = [&](const std::string& sql, const auto& parameters) { return connection_.run(sql, parameters, answer); };
+    if (auto again = query.go_beyond_cut(run); !again) return again;
+  }
   return row >= answer.rows() && query.error() ? std::unexpected(*query.error()) : sql::SqlResult<void>{};
 }
 
 void OpenQueries::end(Answer& answer) {
   auto query = std::exchange(answer.query, nullptr);
+  std::erase(cut_, query);
   if (!query || !query->waits() || connection_.with_inner([&](sqlite3*) { stop(*query); })) return;
   (void)std::make_unique<decltype(query)>(std::move(query)).release();  // its session is that of the parent process
 }
@@ -62,12 +68,15 @@ void OpenQueries::forget_ended() {
 }
 
 void OpenQueries::free_session() {
+  if (!connection_.in_transaction_) cut_.clear();
   const auto query = std::exchange(waiting_, nullptr);
   if (!query) return;
   const QueryTraits traits = traits_of(query->sql(), *connection_.seat_.session->present_schema(), connection_.function_names);
   if (!traits.may_be_endless || !traits.is_portable || !move_aside(*query)) {
     query->take_rest(traits.may_be_endless);
-    return connection_.go_on(*query);
+    connection_.go_on(*query);
+    if (query->is_cut() && connection_.in_transaction_ && !traits.calls_program) cut_.push_back(query);
+    return;
   }
   moved_.push_back(query);
   connection_.end_statement(Effect::queries, {});

@@ -5,6 +5,7 @@
 //   waits --otherwise-------------------------------> complete: its other rows are in its Answer, up to a bound if it may be endless
 //
 // Either way its rows are those of its first step, whatever the connection changes later, which is one of the outcomes that SQLite allows.
+// If the program reads past that bound in the same transaction, the query runs again and goes on there, and then sees these changes.
 #pragma once
 
 #include <memory>
@@ -43,6 +44,7 @@ class OpenQueries {
   Connection& connection_;
   std::shared_ptr<OpenQuery> waiting_;  // in the connection's session
   std::vector<std::shared_ptr<OpenQuery>> moved_;
+  std::vector<std::shared_ptr<OpenQuery>> cut_;  // at their bound in the open transaction, and can run again
 };
 
 }  // namespace ddb::sqlite

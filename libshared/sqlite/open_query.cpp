@@ -3,10 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/pausing_rows.hpp"
 #include "sqlite/errors.hpp"
 
 namespace ddb::sqlite {
+
+namespace {
+
+Error too_many_rows() {
+  return {Code::refused,
+          "a recursive query gave more than 1 GB of rows before another statement could run",
+          "give it a LIMIT, or reset it first",
+          {}};
+}
+
+}  // namespace
 
 /// Passes rows on, and tells the session when a batch is full.
 class OpenQuery::Rows final : public sql::PausingRows {
@@ -20,14 +32,16 @@ class OpenQuery::Rows final : public sql::PausingRows {
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override { return to_->columns(columns); }
   Result<void> row(std::span<const sql::ValueView> values) override {
     if (count_++ == 0) first_at_ = net::Loop::now();
-    if (is_bounded && to_->bytes() > rest_bytes_max) {
-      return ddb::fail(Code::refused, "a recursive query gave more than 1 GB of rows before another statement could run",
-                       "give it a LIMIT, or reset it first");
-    }
-    return to_->row(values);
+    is_cut = bytes_max != 0 && to_->bytes() > bytes_max;
+    if (is_cut) return std::unexpected(too_many_rows());
+    if (to_->rows() >= given.rows) return to_->row(values);
+    auto skipped = to_->row(values);
+    to_->drop_rows();
+    count_ = 0;
+    return to_->rows() == given.rows && to_->digest() != given.digest ? std::unexpected(too_many_rows()) : skipped;
   }
   bool full() override {
-    if (takes_all_) return false;
+    if (takes_all_ || count_ == 0) return false;
     return count_ >= batch_.rows ||
            (batch_.ends_early && (to_->bytes() >= batch_bytes_max || net::Loop::now() - first_at_ >= batch_time_max));
   }
@@ -37,13 +51,14 @@ class OpenQuery::Rows final : public sql::PausingRows {
     if (why != nullptr) error = *why;
   }
 
-  bool is_bounded = false;
+  Given given;
+  size_t bytes_max = 0;  // of a batch; zero: no limit
+  bool is_cut = false;   // it has reached that
   bool has_ended = false;
   std::optional<sql::SqlError> error;
 
  private:
   static constexpr size_t batch_bytes_max = 1 << 20;
-  static constexpr size_t rest_bytes_max = 1 << 30;
   static constexpr Duration batch_time_max = std::chrono::milliseconds{50};
 
   Answer* to_ = nullptr;
@@ -57,8 +72,9 @@ sql::SqlResult<sql::StatementResult> OpenQuery::start(sql::Session& session, std
                                                       std::span<const sql::Parameter> parameters) {
   session_ = &session;
   error_.reset();
-  is_complete_ = false;
+  is_complete_ = is_cut_ = false;
   auto rows = std::make_shared<Rows>();
+  rows->given = given_;
   rows->begin_batch(answer_, batch_);
   if (prefers_all_) rows->take_all();
   if (auto started = session.start_query(sql, parameters, rows); !started) {
@@ -77,7 +93,16 @@ sql::SqlResult<sql::StatementResult> OpenQuery::start(sql::Session& session, std
 
 void OpenQuery::take_rest(bool may_be_endless) {
   rows_->take_all();
-  rows_->is_bounded = may_be_endless;
+  rows_->bytes_max = may_be_endless ? rest_bytes_max_ : 0;
+}
+
+sql::SqlResult<void> OpenQuery::go_beyond_cut(const Run& run) {
+  given_ = {answer_.rows(), answer_.digest()};
+  rest_bytes_max_ *= 2;  // so all runs together take linear time
+  const auto ran = run(std::string{sql_}, std::vector{parameters_});
+  is_cut_ = false;
+  if (!ran) return std::unexpected(ran.error());
+  return answer_.rows() >= given_.rows || error_ ? sql::SqlResult<void>{} : std::unexpected(sql::to_sql_error(too_many_rows()));
 }
 
 void OpenQuery::fetch() {
@@ -90,6 +115,7 @@ void OpenQuery::note_end() {
   if (!rows_->has_ended) return;
   error_ = std::move(rows_->error);
   is_complete_ = !error_;
+  is_cut_ = rows_->is_cut;
   rows_.reset();
   leave_seat();
 }

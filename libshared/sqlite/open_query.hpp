@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,8 +33,11 @@ class OpenQuery {
   void prefer_all() { prefers_all_ = batch_.ends_early; }
   /// Of a query that waits: the next batch.
   void fetch();
-  /// The next batch is to be the last one. That of a query that may be endless ends with an error after a gigabyte.
+  /// The next batch is to be the last one. A query that may be endless is cut after a gigabyte, and has an error() then.
   void take_rest(bool may_be_endless);
+  /// Of a query that is cut: `run` leads to another start(), which passes over the rows so far. Errors: refused, if these differ.
+  using Run = std::function<sql::SqlResult<sql::StatementResult>(const std::string& sql, const std::vector<sql::Parameter>&)>;
+  sql::SqlResult<void> go_beyond_cut(const Run& run);
   /// No more rows are wanted.
   void stop();
   /// The same, and error() is this one.
@@ -47,11 +51,18 @@ class OpenQuery {
   bool waits() const { return rows_ != nullptr; }
   bool has_moved() const { return seat_.session != nullptr; }
   bool is_complete() const { return is_complete_; }
+  bool is_cut() const { return is_cut_; }
   /// It follows the last row.
   const std::optional<sql::SqlError>& error() const { return error_; }
 
  private:
   class Rows;
+  /// What the program has got of an earlier run.
+  struct Given {
+    size_t rows = 0;
+    uint64_t digest = 0;
+  };
+
   void note_end();
   void leave_seat();
 
@@ -64,6 +75,9 @@ class OpenQuery {
   sql::Session* session_ = nullptr;
   std::shared_ptr<Rows> rows_;
   bool is_complete_ = false;
+  bool is_cut_ = false;
+  Given given_;
+  size_t rest_bytes_max_ = size_t{1} << 30;
   std::optional<sql::SqlError> error_;
 };
 

@@ -15,12 +15,17 @@ import unittest
 
 PATH = sys.argv.pop(1)
 ROWS = 3000  # many batches
+FILE_BYTES = 64 << 20
 COUNT = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) "
 WALK = "WITH RECURSIVE walk(id) AS (SELECT 1 UNION ALL SELECT next FROM ring JOIN walk USING (id)) SELECT id FROM walk"
 
 
 def connect() -> sqlite3.Connection:
     return sqlite3.connect(PATH, timeout=600, isolation_level=None)
+
+
+def limit_files(size: int) -> None:
+    resource.setrlimit(resource.RLIMIT_FSIZE, (size, resource.getrlimit(resource.RLIMIT_FSIZE)[1]))
 
 
 def take(cursor: sqlite3.Cursor, count: int) -> list[object]:
@@ -30,7 +35,7 @@ def take(cursor: sqlite3.Cursor, count: int) -> list[object]:
 class Streams(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
-        resource.setrlimit(resource.RLIMIT_FSIZE, (64 << 20, 64 << 20))  # a query that is run to its end fails
+        limit_files(FILE_BYTES)  # a query that is run to its end fails
         connect().executescript(
             f"""CREATE TABLE line (id INTEGER PRIMARY KEY, n); INSERT INTO line {COUNT} SELECT i, 0 FROM n LIMIT {ROWS};
             CREATE TABLE ring (id INTEGER PRIMARY KEY, next); CREATE TABLE seen (id); CREATE VIEW walked AS {WALK}"""
@@ -91,6 +96,17 @@ class Streams(unittest.TestCase):
         for (row,) in itertools.islice(self.db.execute(WALK), 7):
             self.db.execute("INSERT INTO seen VALUES (?)", (row,))
         self.assertEqual(self.value("SELECT sum(id) FROM seen"), 13)
+
+    def test_a_recursive_query_in_a_transaction_goes_on_beyond_a_gigabyte(self) -> None:
+        limit_files(1200 << 20)
+        self.addCleanup(limit_files, FILE_BYTES)
+        self.db.execute("BEGIN")
+        cursor = self.db.execute(f"SELECT id, zeroblob(4000000) FROM ({WALK})")
+        self.assertEqual(take(cursor, 3), [1, 2, 3])
+        self.db.execute("INSERT INTO seen VALUES (1)")
+        self.assertEqual(take(cursor, 300), [1, 2, 3] * 100)
+        cursor.close()
+        self.db.execute("COMMIT")
 
     def test_a_scan_keeps_its_snapshot_and_its_schema(self) -> None:
         cursor = self.db.execute("SELECT id + n FROM line")
