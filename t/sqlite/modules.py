@@ -245,6 +245,13 @@ class Modules(unittest.TestCase):
         self.assertEqual(self.rows("SELECT twice(a) FROM called ORDER BY a COLLATE backwards"), [("bb",), ("aa",)])
         self.assertEqual(self.rows("SELECT count_called()"), [(2,)])
 
+    def test_random_keys_find_their_rows_beside_a_module(self):
+        self.db.executescript(
+            """CREATE VIRTUAL TABLE thrown USING rtree(id, a, b); INSERT INTO thrown VALUES (1, 0, 1), (2, 0, 1), (3, 0, 1);
+            CREATE TABLE side (id INTEGER PRIMARY KEY); INSERT INTO side VALUES (0), (1), (2), (3), (4), (5)"""
+        )
+        self.assertEqual(self.rows("SELECT count(*) FROM thrown CROSS JOIN side ON side.id = abs(random() % 6)"), [(3,)])
+
     def test_a_reader_and_a_copy(self):
         self.db.executescript("CREATE VIRTUAL TABLE copied USING rtree(id, a, b); INSERT INTO copied VALUES (1, 2, 3)")
         reader, copy = connect(f"file:{PATH}?mode=ro", uri=True), connect(":memory:")

@@ -208,7 +208,8 @@ class Schema(unittest.TestCase):
             INSERT INTO marked (n) VALUES (4) RETURNING id
             SAVEPOINT b
             SAVEPOINT c
-            INSERT INTO marked VALUES (700, 5), (NULL, 6) RETURNING id
+            INSERT INTO marked VALUES (700, 5)
+            INSERT INTO marked (n) VALUES (6) RETURNING id
             RELEASE c
             UPDATE sqlite_sequence SET seq = 900 WHERE name = 'marked'
             ROLLBACK TO b
