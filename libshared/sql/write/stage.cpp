@@ -1,105 +1,22 @@
 #include "sql/write/stage.hpp"
 
-#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>
 #include <array>
-#include <deque>
 
 #include "base/assert.hpp"
-#include "sql/catalog/volatile_calls.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/stand_in.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
-#include "sql/row/row_decoder.hpp"
-#include "sql/row/sqlite_versions.hpp"
 #include "sql/write/plain_stage.hpp"
-#include "sql/write/text_writer.hpp"
 
 namespace ddb::sql {
 
-struct Stages::Stage {
-  const Table* table;
-  std::string name;  // t$w
-  RowWriter writer;
-  Query insert;                       // pages a row in
-  std::vector<size_t> claim_columns;  // what the claim trigger passes
-  bool claims = false;                // it has the claim triggers
-  std::optional<int64_t> drawn;       // the rowid drawn last
-  std::optional<int64_t> brought;     // the highest one that a row brought, not told to row_ids_ yet
-  std::optional<int64_t> sole = {};   // that the row which is written has drawn: see begin_row()
-  Bytes* run = nullptr;               // in drawn_: the last key of the run that was added to last; null: none in this statement
-  int64_t run_end = 0;                // its rowid
-  /// Columns have all names of the rowid: no text can say it, and SQLite numbers the stage's rows itself. Theirs by those, of this run.
-  bool unnamed = false;
-  std::unordered_map<int64_t, int64_t> rowids = {};
-  std::set<int64_t> paged = {};   // of the rows that were there before
-  const Table* beyond = nullptr;  // SC10: the table as the other side has it, if foreign keys there want to hear of changes
-  std::optional<RowDecoder> decoder = {};  // of that
-  std::unique_ptr<TextWriter> text = {};   // of a full-text table, in place of `writer`
-  Query remove = {};                       // of that: takes a row off the stage
-  /// Where rows are stored by another key: the first and last of each run of rowids that the statement has drawn, which nobody else has.
-  std::vector<std::pair<int64_t, int64_t>> fresh = {};
-  struct Reserved {
-    int64_t rowid;
-    bool is_earlier;  // an earlier attempt has drawn it
-  };
-  std::deque<Reserved> reserved = {};  // for the next rows that draw one
-  size_t dry_rows = 0;                 // of the dry pass
-  size_t dry_draws = 0;
-
-  void add_drawn(int64_t rowid) {
-    if (fresh.empty() || fresh.back().second != rowid - 1) fresh.emplace_back(rowid, rowid);
-    fresh.back().second = rowid;
-  }
-  bool has_drawn(int64_t rowid) const {
-    return std::any_of(fresh.rbegin(), fresh.rend(), [&](const auto& one) { return one.first <= rowid && rowid <= one.second; });
-  }
-};
-
 namespace {
 
-/// Values the row's keys are made of; all columns when an expression may read any. `referring`: those of its foreign keys.
-std::vector<size_t> columns_in_claims(const Table& table, const std::vector<size_t>& referring) {
-  constexpr size_t arguments_max = 100;  // SQLite takes 127
-  std::set<size_t> columns;
-  const auto add = [&](const std::vector<KeyColumn>& key) {
-    for (const auto& part : key) {
-      if (part.column != rowid_column) columns.insert(table.position(part.column));
-    }
-  };
-  add(table.key_columns());
-  for (const Index& index : table.indexes) {
-    if (!index.unique) continue;
-    if (index.has_expressions()) {
-      for (size_t i = 0; i < table.columns.size(); ++i) columns.insert(i);
-    } else {
-      add(index.columns);
-    }
-  }
-  if (columns.size() + referring.size() <= arguments_max) columns.insert(referring.begin(), referring.end());
-  return {columns.begin(), columns.end()};
-}
-
 std::string without_quotes(std::string_view function) { return std::string{function.substr(1, function.size() - 2)}; }
-
-/// INSERT OR IGNORE INTO "t$w"(rowid, a, b) VALUES (?, ?, ?): a row that is there already stays.
-std::string page_in_text(const Table& table) {
-  std::string names;
-  std::string marks;
-  const auto add = [&](std::string_view name) {
-    names += (names.empty() ? "" : ", ") + quote_name(name);
-    marks += marks.empty() ? "?" : ", ?";
-  };
-  if (table.rowid_alias == 0 && !rowid_name(table).empty()) add(rowid_name(table));
-  for (const Column& column : table.columns) {
-    if (column.generated == Generated::no) add(column.name);
-  }
-  return "INSERT OR IGNORE INTO " + quote_name(stage_name(table.name)) + "(" + names + ") VALUES (" + marks + ")";
-}
 
 Error too_large(size_t bytes, size_t bytes_max) {
   return {Code::too_long,
@@ -118,14 +35,6 @@ std::vector<IndexEntry> claims_of_stored(const Table& table, RowWriter& writer, 
   return writer.claims({row->rowid, values}).value_or(std::vector<IndexEntry>{});
 }
 
-/// The key that keeps a rowid unique under Clustering::rowid: that of its row, or of its entry in the key index.
-IndexEntry rowid_claim(const Table& table, int64_t rowid) {
-  const Index* const index = table.key_index();
-  IndexEntry claim{.index = index, .key = index != nullptr ? index_prefix(table, *index) : row_prefix(table), .value = {}};
-  codec::append_key_part(claim.key, rowid);
-  return claim;
-}
-
 /// Copies the values of `holders` to `rows`, if all of them are among the keys.
 bool take_holders(std::span<const Bytes> keys, const std::vector<std::optional<Bytes>>& values, const std::vector<Bytes>& holders,
                   std::vector<std::optional<Bytes>>& rows) {
@@ -136,48 +45,16 @@ bool take_holders(std::span<const Bytes> keys, const std::vector<std::optional<B
   return true;
 }
 
-/// For a NULL that a column does not take, OR REPLACE puts the default.
-std::string claimed_value(const Table& table, const Column& column) {
-  std::string value = "NEW." + quote_name(column.name);
-  if (!column.not_null || column.default_sql.empty()) return value;
-  const std::string fallback = runnable_default(table, column);
-  return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
-}
-
-constexpr std::string_view check_guard = "CASE WHEN \"$live\"() = 1 THEN ", check_guard_end = " END";
-
-/// A stored row may fail such a CHECK by now, and paging it in would skip it.
-std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string create) {
-  const ParsedStatement s = parse_statement(create);
-  VolatileCalls calls{db, schema, s};
-  Edits edits{create};
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const size_t behind = s.is(i, "CHECK") ? skip_parentheses(s, i + 1, s.tokens.size()) : i;
-    if (behind <= i + 1 || !(calls_routine(s.cut({i, behind})) || calls.in({i + 1, behind}))) continue;
-    edits.insert(s.tokens[i + 1].end(), std::string{check_guard});
-    edits.insert(s.tokens[behind - 1].offset, std::string{check_guard_end});
-  }
-  return edits.apply();
-}
-
 }  // namespace
-
-std::string without_check_guard(std::string message) {
-  const size_t at = message.find(check_guard);
-  if (at == std::string::npos || !message.ends_with(check_guard_end)) return message;
-  message.resize(message.size() - check_guard_end.size());
-  return message.erase(at, check_guard.size());
-}
 
 /// SQLite's callbacks, as members' thin clothes.
 struct Stages::Hooks {
   static Stages& self(sqlite3_context* context) { return *static_cast<Stages*>(sqlite3_user_data(context)); }
 
   static Stage* stage(sqlite3_context* context, sqlite3_value** arguments) {
-    const auto found = self(context).stages_.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[0])));
-    if (found != self(context).stages_.end()) return found->second.get();
-    sqlite3_result_error(context, "internal function", -1);
-    return nullptr;
+    Stage* const found = self(context).stages_.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[0])));
+    if (found == nullptr) sqlite3_result_error(context, "internal function", -1);
+    return found;
   }
 
   static bool failed(sqlite3_context* context, const Result<void>& result) {
@@ -213,18 +90,17 @@ struct Stages::Hooks {
   /// one that the user means, and replace it. Such a statement looks the key up in any case (ST2), so it does that here.
   static Result<int64_t> draw_free(Stages& stages, Stage& stage) {
     const Table& table = *stage.table;
-    const bool claims = stage.claims && (stages.claims_ || stages.always_claims_);
-    if (!claims || table.clustering != Clustering::rowid) return stages.draw_rowid(stage);
+    const bool claims = stage.claims && stages.looks_up_claims();
+    if (!claims || table.clustering != Clustering::rowid) return stages.rowids_.draw(table);
     for (int64_t skip = 0;; skip = std::min<int64_t>(2 * skip + 1, RowIds::block_max)) {
-      const auto drawn = stages.draw_rowid(stage);
+      const auto drawn = stages.rowids_.draw(table);
       if (!drawn) return drawn;
       const IndexEntry claim = rowid_claim(table, *drawn);
       if (!stages.looked_up_.contains(claim.key)) {
         if (auto looked = stages.look_up({{&stage, claim}}); !looked) return std::unexpected(looked.error());
       }
       if (claim.index != nullptr ? stages.absent_.contains(claim.key) : !stages.paged_.contains(claim.key)) return drawn;
-      stage.sole.reset();
-      if (*drawn < INT64_MAX / 2) stage.brought = *drawn + skip;  // it may be the first of many
+      stages.rowids_.pass_over(table, *drawn, skip);  // it may be the first of many
     }
   }
 
@@ -285,7 +161,7 @@ struct Stages::Hooks {
     if (at == nullptr) return;
     Stages& stages = self(context);
     sqlite3_result_int(context, stages.pass_ == Pass::dry ? 1 : 0);
-    if (!stages.claims_ && !stages.always_claims_) return;
+    if (!stages.looks_up_claims()) return;
     std::vector<ValueView> values(at->table->columns.size());
     for (size_t i = 0; i < at->claim_columns.size(); ++i) values[at->claim_columns[i]] = view_of(arguments[i + 2]);
     const RowView row{sqlite3_value_int64(arguments[1]), values};
@@ -308,12 +184,11 @@ struct Stages::Hooks {
 Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
                DeferredUnique& deferred_unique, ProgramTriggers& programs)
     : db_{db},
-      row_ids_{row_ids},
-      numbers_{numbers},
       foreign_keys_{foreign_keys},
       deferred_unique_{deferred_unique},
       programs_{programs},
-      used_rowids_{row_ids, floors} {
+      stages_{db, row_ids, foreign_keys, programs},
+      rowids_{row_ids, floors, numbers} {
   const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db_, without_quotes(name).c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr,
                                nullptr);
@@ -333,80 +208,23 @@ Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& 
 Stages::~Stages() { sqlite3_preupdate_hook(db_, nullptr, nullptr); }
 
 Result<void> Stages::use_schema(const Schema& schema) {
-  for (const auto& name : view_triggers_) {
-    if (auto done = run_once("DROP TRIGGER IF EXISTS " + quote_name(name)); !done) return done;
-  }
-  for (auto& [id, stage] : stages_) {
-    stage->insert = {};
-    if (auto done = run_once("DROP TABLE " + quote_name(stage->name)); !done) return done;
-    if (std::exchange(stage->text, nullptr) == nullptr) continue;
-    if (auto done = run_once("DROP TABLE " + quote_name(stage_name(stage->name))); !done) return done;
-  }
-  forget();
-  schema_ = &schema;
-  return {};
+  last_changed_ = nullptr;
+  rowids_.forget();
+  return stages_.use_schema(schema);
 }
 
 void Stages::forget() {
-  view_triggers_.clear();
-  stages_.clear();
-  triggers_ready_.clear();
-  shadow_tables_.clear();
   last_changed_ = nullptr;
-  always_claims_ = false;
+  rowids_.forget();
+  stages_.forget();
 }
 
 void Stages::use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_max) {
   reader_ = reader;
   buffer_ = buffer;
   bytes_max_ = bytes_max;
-  if (reader == nullptr) used_rowids_.end_transaction();
+  if (reader == nullptr) rowids_.used().end_transaction();
   if (watcher_ != nullptr && buffer != nullptr) watcher_->transaction_begins();
-}
-
-Result<Stages::Stage*> Stages::stage_of(uint64_t table_id) {
-  if (const auto found = stages_.find(table_id); found != stages_.end()) return found->second.get();
-  const Table& table = schema_->tables.at(table_id);
-  const std::string create = table_text_ ? table_text_(table, table.stage_sql.front()) : table.stage_sql.front();
-  if (auto can = can_stage(table, create); !can) return std::unexpected(can.error());
-  auto writer = RowWriter::open(table, row_ids_.numbering(table_id, table.autoincrement));
-  if (!writer) return std::unexpected(writer.error());
-  auto stage = std::make_unique<Stage>(Stage{.table = &table,
-                                             .name = stage_name(table.name),
-                                             .writer = *std::move(writer),
-                                             .insert = {},
-                                             .claim_columns = {},
-                                             .drawn = {},
-                                             .brought = {},
-                                             .unnamed = table.has_rowid() && rowid_name(table).empty()});
-  for (const auto& sql : table.stage_sql) {
-    if (auto made =
-            run_once(with_guarded_checks(db_, *schema_, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)));
-        !made)
-      return std::unexpected(made.error());
-  }
-  if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
-    stage->beyond = &schema_->beyond->tables.at(table_id);
-    stage->decoder.emplace(*stage->beyond);
-  }
-  if (auto made = table.text ? create_text(*stage) : Result<void>{}; !made) return std::unexpected(made.error());
-  auto insert = Query::prepare(db_, page_in_text(table), true);
-  if (!insert) return std::unexpected(insert.error());
-  stage->insert = *std::move(insert);
-  return stages_.emplace(table_id, std::move(stage)).first->second.get();
-}
-
-Result<void> Stages::create_text(Stage& stage) {
-  for (const std::string& sql : text_stage_sql(*stage.table))
-    if (auto made = run_once(sql); !made) return made;
-  while (text_slot_ <= 0) sqlite3_randomness(sizeof text_slot_, &text_slot_);
-  auto writer = TextWriter::open(db_, *stage.table, text_slot_);
-  if (!writer) return std::unexpected(writer.error());
-  auto remove = Query::prepare(db_, "DELETE FROM " + quote_name(stage.name) + " WHERE rowid = ?", true);
-  if (!remove) return std::unexpected(remove.error());
-  stage.text = *std::move(writer);
-  stage.remove = *std::move(remove);
-  return {};
 }
 
 Result<void> Stages::call_text(Stage& stage, bool command, int64_t number) {
@@ -421,96 +239,8 @@ Result<void> Stages::call_text(Stage& stage, bool command, int64_t number) {
   return removed;
 }
 
-/// One session in so many looks whether there is something to fold.
-std::vector<Bytes> Stages::take_folds() {
-  constexpr int64_t sessions = 32;
-  std::vector<Bytes> prefixes;
-  if (text_slot_ == 0 || text_slot_ % sessions != 0) return prefixes;
-  for (const auto& [id, stage] : stages_)
-    if (stage->text != nullptr && stage->text->take_new_slot())
-      prefixes.push_back(index_prefix(*stage->table, stage->table->indexes.front()));
-  return prefixes;
-}
-
 Result<void> Stages::check_size() const {
   return buffer_->bytes() > bytes_max_ ? std::unexpected(too_large(buffer_->bytes(), bytes_max_)) : Result<void>{};
-}
-
-Result<void> Stages::prepare(const std::string& table_or_view, bool claims) {
-  // Triggers write to tables that have triggers: all of them, each once.
-  std::set<std::string> seen;
-  std::vector<std::string> todo{to_lower(table_or_view)};
-  while (!todo.empty()) {
-    const std::string name = std::move(todo.back());
-    todo.pop_back();
-    if (!seen.insert(name).second) continue;
-    if (const Table* table = schema_->find_table(name)) {
-      const auto stage = stage_of(table->id);
-      if (!stage) return std::unexpected(stage.error());
-      if (claims) {  // the statement's conflict clause is that of its triggers, too
-        if (auto done = create_claims(**stage); !done) return done;
-      }
-    }
-    auto [ready, fresh] = triggers_ready_.try_emplace(name);
-    if (fresh) {
-      if (auto done = create_triggers(name, ready->second); !done) {
-        triggers_ready_.erase(ready);  // or the next statement would run without the rest of them
-        for (const Trigger* trigger : schema_->triggers_of(name))
-          (void)run_once("DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
-        return done;
-      }
-    }
-    todo.insert(todo.end(), ready->second.begin(), ready->second.end());
-  }
-  // Actions of foreign keys change children, which have triggers and children of their own: prepared when they run.
-  return {};
-}
-
-Result<void> Stages::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
-  for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
-    if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_view(table_or_view) == nullptr)
-      continue;
-    const std::string sql = with_volatile_marks(db_, *schema_, runnable_sql(*trigger));
-    const ParsedStatement s = parse_statement(sql);
-    VolatileCalls calls{db_, *schema_, s};
-    const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) { return calls.loaded_once(one); });
-    for (const uint64_t id : rewritten.writes) {
-      if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
-      writes.push_back(to_lower(schema_->tables.at(id).name));
-    }
-    for (const std::string& view : rewritten.views) {
-      writes.push_back(to_lower(view));
-      if (auto made = create_shadow_stages(view, writes); !made) return made;
-    }
-    for (const uint64_t id : rewritten.claims) {
-      always_claims_ = true;
-      if (auto done = create_claims(*stages_.at(id)); !done) return done;
-    }
-    if (auto made = run_once(rewritten.text); !made) return made;
-    if (schema_->find_view(table_or_view) != nullptr) view_triggers_.push_back(trigger->name);
-  }
-  const Table* const table = schema_->find_table(table_or_view);
-  // A duplicate has to fail at its own key, before a module finds it among its keys.
-  if (table != nullptr && !shadow_tables_.empty() &&
-      std::ranges::any_of(writes, [&](const std::string& name) { return schema_->find_view(name) != nullptr; }))
-    if (auto done = create_claims(*stages_.at(table->id)); !done) return done;
-  return table != nullptr && foreign_keys_.acts_at_once(table->id) ? create_actions(*table, writes) : Result<void>{};
-}
-
-/// If the view stands in for a module's table. No stage can be made once the trigger runs.
-Result<void> Stages::create_shadow_stages(const std::string& view, std::vector<std::string>& writes) {
-  const View* const found = schema_->find_view(view);
-  if (found == nullptr || !stand_in_condition(*found)) return {};
-  for (const auto& [id, table] : schema_->tables) {
-    if (!same_name(std::string_view{table.name}.substr(0, table.name.rfind('_')), view)) continue;
-    const auto stage = stage_of(id);
-    if (!stage) return std::unexpected(stage.error());
-    if (auto done = create_claims(**stage); !done) return done;
-    always_claims_ = true;
-    shadow_tables_.insert(id);
-    writes.push_back(to_lower(table.name));
-  }
-  return {};
 }
 
 void Stages::on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid) {
@@ -529,54 +259,9 @@ void Stages::on_temporary_change(int operation, const char* table, int64_t old_r
                      operation == SQLITE_DELETE ? nullptr : &after);
 }
 
-/// SQLite runs the trigger that was made last before the others, and actions before all of them. Children are found by their keys.
-Result<void> Stages::create_actions(const Table& table, std::vector<std::string>& writes) {
-  for (const ForeignKey* key : foreign_keys_.acting_below(table.id)) {
-    const auto child = stage_of(key->child->id);
-    if (!child) return std::unexpected(child.error());
-    writes.push_back(to_lower(key->child->name));
-    std::string columns;
-    for (const size_t column : key->child_columns)
-      columns += (columns.empty() ? "" : ", ") + quote_name(key->child->columns[column].name);
-    const std::string index = quote_name(fmt::format("${}({})", key->child->name, columns));
-    const std::string sql = fmt::format("CREATE INDEX IF NOT EXISTS {} ON {}({})", index, quote_name((*child)->name), columns);
-    if (auto made = run_once(sql); !made) return made;
-  }
-  for (const char* event : {"UPDATE", "DELETE"}) {
-    const std::string name = quote_name("$" + table.name + "$acts$" + event);
-    const std::string sql = "CREATE TRIGGER " + name + " AFTER " + event + " ON " + quote_name(stage_name(table.name)) +
-                            " WHEN " + std::string{internal::live_function} + "() = 1 BEGIN SELECT " +
-                            std::string{internal::act_function} + "(); END";
-    if (auto made = run_once(sql); !made) return made;
-  }
-  return {};
-}
-
-/// BEFORE triggers see the row with its affinities applied and its generated columns computed.
-Result<void> Stages::create_claims(Stage& stage) {
-  if (stage.claims) return {};
-  const Table& table = *stage.table;
-  stage.claim_columns = columns_in_claims(table, foreign_keys_.child_columns(table.id));
-  std::string call = std::string{internal::claim_function} + "(" + std::to_string(table.id);
-  const std::string rowid = rowid_name(table);
-  call += rowid.empty() ? ", 0" : ", NEW." + quote_name(rowid);
-  for (const size_t position : stage.claim_columns) call += ", " + claimed_value(table, table.columns[position]);
-  const bool claims_rowid = table.clustering == Clustering::primary_key && !rowid.empty();
-  const std::string guard = " ON " + quote_name(stage.name) + " WHEN " + std::string{internal::live_function} + "() BEGIN ";
-  for (const char* event : {"INSERT", "UPDATE"}) {
-    const std::string is_new = *event == 'I' ? ", 1" : ", NEW." + quote_name(rowid) + " <> OLD." + quote_name(rowid);
-    const std::string sql =
-        fmt::format("CREATE TRIGGER {} BEFORE {}{}SELECT RAISE(IGNORE) WHERE {}{}); END",
-                    quote_name("$" + table.name + "$" + event), event, guard, call, claims_rowid ? is_new : "");
-    if (auto made = run_once(sql); !made) return made;
-  }
-  stage.claims = true;
-  return {};
-}
-
 bool Stages::note_keys(uint64_t table, bool foreign_keys) {
   constexpr size_t paged_max = 32;  // these cost less than a second piece, which may need a request for locks
-  const Table& known = schema_->tables.at(table);
+  const Table& known = stages_.schema().tables.at(table);
   notes_keys_ = watcher_ == nullptr && std::ranges::none_of(known.indexes, &Index::has_entries) && known.second.empty() &&
                 !(foreign_keys && foreign_keys_.involves(table));
   if (!notes_keys_) return false;
@@ -644,15 +329,12 @@ void Stages::forget_noted() {
 }
 
 void Stages::begin_statement(bool stays_open) {
-  for (auto& [id, stage] : stages_) stage->fresh.clear();
+  rowids_.begin_statement();
   notes_freed_ = stays_open;
   freed_.clear();
   if (watcher_ != nullptr) watcher_->statement_begins();
   found_.clear();
   absent_.clear();
-  if (!drawn_.empty())
-    for (const auto& [id, stage] : stages_) stage->run = nullptr;
-  drawn_.clear();
   paged_rows_ = 0;
   error_.reset();
   counted_.reset();
@@ -678,7 +360,7 @@ Result<void> Stages::begin_run(bool claims, bool foreign_keys) {
 /// No trigger runs, because the pass is not the real one.
 Result<void> Stages::empty_stages() {
   std::string sql;
-  for (const auto& [id, stage] : stages_) {
+  for (const auto& [id, stage] : stages_.all()) {
     sql += "DELETE FROM main." + quote_name(stage->name) + ";";
     if (stage->text != nullptr) sql += "DELETE FROM main." + quote_name(stage_name(stage->name)) + ";";
   }
@@ -694,12 +376,12 @@ bool Stages::end_run() {
   chosen_.clear();
   counterparts_.clear();
   counterparts_wanted_.clear();
-  for (auto& [id, stage] : stages_) {
+  for (const auto& [id, stage] : stages_.all()) {
     stage->rowids.clear();
     stage->paged.clear();
-    stage->reserved.clear();
     stage->dry_rows = stage->dry_draws = 0;
   }
+  rowids_.end_run();
   paged_bytes_ = 0;
   claimed_.clear();
   proposed_.clear();
@@ -726,62 +408,8 @@ int64_t Stages::last_insert_rowid() const {
 
 std::optional<Error> Stages::take_error() { return std::exchange(error_, std::nullopt); }
 
-Result<void> Stages::end_statement() {
-  for (auto& [id, stage] : stages_) {
-    const auto brought = std::exchange(stage->brought, std::nullopt);
-    if (!brought) continue;
-    if (auto told = used_rowids_.observe(*stage->table, *brought); !told) return told;
-  }
-  return {};
-}
-
 void Stages::note(const Result<void>& result) {
   if (!result && !error_) error_ = result.error();
-}
-
-void Stages::begin_row(bool alone) {
-  alone_ = alone;
-  for (const auto& [id, stage] : stages_) stage->sole.reset();
-}
-
-/// Until the stage has so many.
-Result<void> Stages::reserve_rowids(Stage& stage, size_t count) {
-  if (stage.brought) {  // the next one is above what this statement's rows have brought
-    if (auto told = used_rowids_.observe(*stage.table, *stage.brought); !told) return told;
-    while (!stage.reserved.empty() && stage.reserved.front().rowid <= *stage.brought) stage.reserved.pop_front();
-    stage.brought.reset();
-  }
-  const bool has_other_key = stage.table->clustering == Clustering::primary_key;
-  if (has_other_key && stage.fresh.empty()) {
-    if (auto may = used_rowids_.before_drawing(*stage.table); !may) return std::unexpected(may.error());
-  }
-  const auto fresh = [&] { return row_ids_.next(stage.table->id, stage.table->autoincrement); };
-  while (stage.reserved.size() < count) {
-    const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(stage.table->id) : std::nullopt;
-    // A watcher remembers rowids itself, and two records of them would give one twice.
-    const auto drawn = earlier               ? Result<int64_t>{*earlier}
-                       : watcher_ != nullptr ? fresh()
-                                             : numbers_.draw(stage.table->id, fresh);
-    if (!drawn) return std::unexpected(drawn.error());
-    if (watcher_ != nullptr && !earlier) watcher_->drew_rowid(stage.table->id, *drawn);
-    stage.reserved.push_back({*drawn, earlier.has_value()});
-  }
-  return {};
-}
-
-Result<int64_t> Stages::draw_rowid(Stage& stage) {
-  if (alone_ && stage.sole) return *stage.sole;
-  if (auto reserved = reserve_rowids(stage, 1); !reserved) return std::unexpected(reserved.error());
-  const auto [drawn, is_earlier] = stage.reserved.front();
-  stage.reserved.pop_front();
-  if (stage.table->clustering == Clustering::primary_key) {
-    stage.add_drawn(drawn);
-    used_rowids_.drew(*stage.table, drawn);
-  }
-  stage.sole = drawn;
-  stage.drawn = is_earlier ? std::nullopt : stage.sole;  // an earlier one is looked up: it may be why that attempt failed
-  numbers_.note(stage.table->id, drawn);
-  return drawn;
 }
 
 Result<void> Stages::page_in(Stage& stage, BytesView key, BytesView value) {
@@ -837,8 +465,8 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   std::vector<std::pair<Stage*, IndexEntry>> fresh;
   // A row with this tenant and key would also have the entry in the key index, or the rowid that was just drawn.
   const Table& table = *stage.table;
-  const bool is_implied =
-      table.prepends_tenant() && (table.rowid_alias != 0 || (table.primary_key.empty() && stage.has_drawn(row.rowid)));
+  const bool is_implied = table.prepends_tenant() &&
+                          (table.rowid_alias != 0 || (table.primary_key.empty() && rowids_.has_drawn(*stage.table, row.rowid)));
   for (IndexEntry& entry : *claims) {
     if (is_implied && entry.index == nullptr) continue;
     if (!looked_up_.contains(entry.key)) fresh.emplace_back(&stage, std::move(entry));
@@ -852,14 +480,14 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
 
 /// ST2 for a rowid that no key has. A row that is replaced by its key mostly brings its own, which spares the scan.
 Result<void> Stages::claim_rowid(Stage& stage, const RowView& row) {
-  if (pass_ != Pass::real || stage.has_drawn(row.rowid)) return {};
+  if (pass_ != Pass::real || rowids_.has_drawn(*stage.table, row.rowid)) return {};
   const Table& table = *stage.table;
   const auto key = row_key(table, row);
   const auto stored = key ? reader_->get(*key) : std::unexpected(key.error());
   if (!stored) return std::unexpected(stored.error());
   if (const auto same = *stored ? decode_stored(table, *key, **stored) : Row{}; *stored && same && same->rowid == row.rowid)
     return {};
-  const auto holder = used_rowids_.holder(*reader_, table, row.rowid);
+  const auto holder = rowids_.used().holder(*reader_, table, row.rowid);
   if (!holder) return std::unexpected(holder.error());
   return *holder ? page_in(stage, (*holder)->key, (*holder)->value) : Result<void>{};
 }
@@ -868,30 +496,31 @@ Result<void> Stages::claim_rowid(Stage& stage, const RowView& row) {
 Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowView& after) {
   const Table& table = *stage.table;
   if (table.clustering != Clustering::primary_key || (before != nullptr && before->rowid == after.rowid)) return {};
-  const bool is_known = (before == nullptr && stage.has_drawn(after.rowid)) || (stage.claims && (claims_ || always_claims_));
-  const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : used_rowids_.holder(*reader_, table, after.rowid);
+  const bool is_known = (before == nullptr && rowids_.has_drawn(table, after.rowid)) || (stage.claims && looks_up_claims());
+  const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : rowids_.used().holder(*reader_, table, after.rowid);
   if (!holder) return std::unexpected(holder.error());
   if (*holder)
     return fail(Code::exists, "UNIQUE constraint failed: " + table.name + ".rowid",
                 "another row has " + std::to_string(after.rowid));
-  if (before != nullptr) used_rowids_.add(table, after.rowid);  // note_rowid() does it for new rows
+  if (before != nullptr) rowids_.used().add(table, after.rowid);  // StageRowids::note_row() does it for new rows
   return {};
 }
 
 /// If every row is going to draw a rowid, these are drawn now, so that their keys are looked up with the other claims.
 Result<void> Stages::claim_new_rowids(Stage& stage) {
   if (stage.dry_rows == 0 || stage.dry_draws != stage.dry_rows || stage.table->clustering != Clustering::rowid) return {};
-  if (auto reserved = reserve_rowids(stage, stage.dry_rows); !reserved) return reserved;
+  const auto reserved = rowids_.reserve(*stage.table, stage.dry_rows);
+  if (!reserved) return std::unexpected(reserved.error());
   std::erase_if(claimed_, [&](const auto& claim) {
     return claim.first == &stage && claim.second.index == stage.table->key_index();
   });  // of rowid -1
-  for (const Stage::Reserved& reserved : stage.reserved) claimed_.emplace_back(&stage, rowid_claim(*stage.table, reserved.rowid));
+  for (const int64_t rowid : *reserved) claimed_.emplace_back(&stage, rowid_claim(*stage.table, rowid));
   return {};
 }
 
 Result<void> Stages::resolve_claims(bool draws) {
   pass_ = Pass::paging;
-  for (const auto& [id, stage] : stages_)
+  for (const auto& [id, stage] : stages_.all())
     if (auto claimed = draws ? claim_new_rowids(*stage) : Result<void>{}; !claimed) return claimed;
   return look_up(std::exchange(claimed_, {}));
 }
@@ -967,8 +596,8 @@ Result<void> Stages::look_up(const std::vector<std::pair<Stage*, IndexEntry>>& c
 void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64_t new_rowid) {
   if (pass_ != Pass::real || error_) return;
   if (last_changed_ == nullptr || last_changed_->name != name) {
-    const auto at = std::ranges::find_if(stages_, [&](const auto& item) { return item.second->name == name; });
-    if (at == stages_.end()) return;
+    const auto at = std::ranges::find_if(stages_.all(), [&](const auto& item) { return item.second->name == name; });
+    if (at == stages_.all().end()) return;
     last_changed_ = at->second.get();
   }
   Stage& stage = *last_changed_;
@@ -987,7 +616,7 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   const bool inserts = operation == SQLITE_INSERT;
   if (stage.unnamed) {
     if (inserts) {
-      const auto drawn = draw_rowid(stage);
+      const auto drawn = rowids_.draw(table);
       if (!drawn) return note(std::unexpected(drawn.error()));
       stage.rowids[new_rowid] = *drawn;
       unnamed_insert_ = {new_rowid, *drawn};
@@ -1005,16 +634,16 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
   note(write_change(stage, inserts ? nullptr : &before, operation == SQLITE_DELETE ? nullptr : &after));
   if (inserts && !table.has_rowid())
     unnamed_insert_ = {new_rowid, last_insert_rowid()};  // the stage may have rowids all the same
-  if (operation != SQLITE_DELETE) note_rowid(stage, inserts ? nullptr : &before, after);
+  if (operation != SQLITE_DELETE) rowids_.note_row(*stage.table, inserts ? nullptr : &before, after);
 }
 
 Result<int64_t> Stages::draw_rowid(uint64_t table) {
   begin_row(true);
-  return draw_rowid(*stages_.at(table));
+  return rowids_.draw(*stages_.at(table).table);
 }
 
 Result<void> Stages::change_row(uint64_t table, const Found* before, const Row* after, bool foreign_keys) {
-  Stage& stage = *stages_.at(table);
+  Stage& stage = stages_.at(table);
   const auto view = [](const Row* row, std::vector<ValueView>& values) -> std::optional<RowView> {
     if (row == nullptr) return std::nullopt;
     values.resize(row->values.size());
@@ -1028,63 +657,19 @@ Result<void> Stages::change_row(uint64_t table, const Found* before, const Row* 
   if (updates) paged_.emplace(before->key, before->value);
   auto written = write_change(stage, was ? &*was : nullptr, is ? &*is : nullptr);
   if (updates) paged_.erase(before->key);
-  if (is) note_rowid(stage, was ? &*was : nullptr, *is);
+  if (is) rowids_.note_row(*stage.table, was ? &*was : nullptr, *is);
   if (written) --paged_rows_;
   return written;
 }
 
 Result<void> Stages::insert_row(uint64_t table, const RowView& row, bool foreign_keys) {
-  Stage& stage = *stages_.at(table);
+  Stage& stage = stages_.at(table);
   foreign_keys_on_ = foreign_keys;
   auto written = write_change(stage, nullptr, &row);
-  note_rowid(stage, nullptr, row);
+  rowids_.note_row(*stage.table, nullptr, row);
   if (auto clash = buffer_->take_clash(); clash && written) return fail(Code::exists, "the key exists", {}, *std::move(clash));
   if (written) --paged_rows_;
   return written;
-}
-
-/// Rowids that follow each other have no other key of the table between them, so a load leaves a few runs here, and not a key for each row.
-void Stages::note_drawn(Stage& stage, const RowView& row) {
-  const auto note_singly = [&](const Table& table) {
-    if (table.primary_key != stage.table->primary_key) return;  // a copy for ADD PRIMARY KEY
-    if (const auto key = row_key(table, row)) drawn_[*key] = *key;
-    if (table.rowid_alias == 0) return;
-    const Bytes claim = rowid_claim(table, row.rowid).key;
-    drawn_[claim] = claim;
-  };
-  std::ranges::for_each(stage.table->second, note_singly);
-  if (stage.table->prepends_tenant()) return note_singly(*stage.table);
-  auto key = row_key(*stage.table, row);
-  if (!key) return;
-  const bool follows = stage.run != nullptr && stage.run_end == row.rowid - 1;
-  if (!follows) stage.run = &drawn_[*key];
-  *stage.run = *std::move(key);
-  stage.run_end = row.rowid;
-}
-
-bool Stages::drawn(BytesView key) const {
-  const auto next = drawn_.upper_bound(key);
-  return next != drawn_.begin() && key <= std::prev(next)->second;
-}
-
-/// Of a row that was written. No `before`: it is new.
-void Stages::note_rowid(Stage& stage, const RowView* before, const RowView& after) {
-  const Table& table = *stage.table;
-  const int64_t new_rowid = after.rowid;
-  if (!table.has_rowid()) return;
-  const bool lowers =
-      before != nullptr && new_rowid < before->rowid && table.clustering == Clustering::primary_key;  // for UsedRowids
-  if (before != nullptr && (new_rowid > before->rowid || lowers))
-    stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
-  if (before != nullptr) return;
-  stage.sole.reset();
-  if (table.clustering == Clustering::primary_key) used_rowids_.add(table, new_rowid);
-  if (stage.drawn != new_rowid) {
-    stage.brought = std::max(stage.brought.value_or(new_rowid), new_rowid);
-  } else if (table.clustering == Clustering::rowid || table.primary_key.empty()) {
-    note_drawn(stage, after);
-    stage.drawn.reset();  // who brings the same one later is no longer next to certain of it
-  }
 }
 
 /// What is stored of the row on the other side of a migration; empty: nothing.

@@ -37,15 +37,13 @@
 #include "sql/write/noted_rows.hpp"
 #include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"
+#include "sql/write/stage_rowids.hpp"
+#include "sql/write/stage_set.hpp"
 #include "sql/write/temporary_keys.hpp"
-#include "sql/write/used_rowids.hpp"
 
 struct sqlite3;
 
 namespace ddb::sql {
-
-/// A stage's CHECK calls stored functions only for rows that are written. Returns SQLite's message as if it always did.
-std::string without_check_guard(std::string message);
 
 /// The stages of one connection. Not thread-safe.
 class Stages {
@@ -65,14 +63,14 @@ class Stages {
   Stages& operator=(const Stages&) = delete;
 
   /// As SessionOptions::table_text. Before the first stage.
-  void use_texts(std::function<std::string(const Table&, std::string_view)> text) { table_text_ = std::move(text); }
+  void use_texts(std::function<std::string(const Table&, std::string_view)> text) { stages_.use_texts(std::move(text)); }
   /// Changes of the connection's temporary tables go there: SQLite has one hook for all.
   void tell_temporary(TemporaryKeys& keys) { temporary_keys_ = &keys; }
   /// As SessionOptions::watcher.
-  void watch_by(RowWatcher* watcher) { watcher_ = watcher; }
+  void watch_by(RowWatcher* watcher) { watcher_ = watcher, rowids_.watch_by(watcher); }
   /// Triggers of users are made for stages, or not: those that are there stay as they are. False: it was so.
-  bool use_triggers(bool on) { return std::exchange(triggers_, on) != on; }
-  bool uses_triggers() const { return triggers_; }
+  bool use_triggers(bool on) { return stages_.use_triggers(on); }
+  bool uses_triggers() const { return stages_.uses_triggers(); }
   /// Called behind each row that has changed where foreign keys have to act at once. Before the first stage.
   void act_by(std::function<Result<void>()> act) { act_ = std::move(act); }
   /// The rows that are paged in from now on are about to be deleted, and the foreign keys want to know.
@@ -86,10 +84,10 @@ class Stages {
 
   /// Makes the stages that a statement on `table` (or view) needs, those of its triggers' targets included.
   /// `claims`: rows that conflict must be found (ST2). Between statements.
-  Result<void> prepare(const std::string& table_or_view, bool claims);
+  Result<void> prepare(const std::string& table_or_view, bool claims) { return stages_.prepare(table_or_view, claims); }
 
   /// A trigger that is prepared changes a module's table (read/virtual_table.hpp), which keeps its data in this one.
-  bool is_shadow_table(uint64_t table) const { return shadow_tables_.contains(table); }
+  bool is_shadow_table(uint64_t table) const { return stages_.is_shadow_table(table); }
 
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
   /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
@@ -99,7 +97,7 @@ class Stages {
   Result<void> begin_run(bool claims, bool foreign_keys);
   Pass set_pass(Pass pass) { return std::exchange(pass_, pass); }
   /// The next run writes one row of VALUES, if `alone`: SQLite computes it once more behind BEFORE triggers, with the same rowid.
-  void begin_row(bool alone);
+  void begin_row(bool alone) { rowids_.begin_row(alone); }
   /// A load begins. The rows that it finds are to be changed, and locked so (K5); none: they are not.
   void lock_found(env::LockMode mode) { found_lock_ = mode, chosen_.clear(); }
   /// How rows are locked that are in the way of an INSERT with a conflict clause. `several`: even if there is more than one key to look up.
@@ -124,7 +122,7 @@ class Stages {
   /// `draws`: and the rowids that the rows will draw.
   Result<void> resolve_claims(bool draws = true);
   /// ST2, for a row that the caller has read.
-  Result<void> page_in(uint64_t table, BytesView key, BytesView value) { return page_in(*stages_.at(table), key, value); }
+  Result<void> page_in(uint64_t table, BytesView key, BytesView value) { return page_in(stages_.at(table), key, value); }
   /// The first error of hook or page-in; it tells more than SQLite's about the same failure.
   std::optional<Error> take_error();
   /// While on, runs keep what they do to temporary tables: rows of stages are deleted instead. Returns whether it was on.
@@ -147,10 +145,10 @@ class Stages {
   /// Ids of tables that rows of were changed since the last call.
   std::set<uint64_t> take_written() { return std::exchange(written_, {}); }
   /// Prefixes of the token indexes whose totals this session is to fold after its commit (text/totals.hpp), since the last call.
-  std::vector<Bytes> take_folds();
+  std::vector<Bytes> take_folds() { return stages_.take_folds(); }
   /// Remembers the rowids that rows brought.
-  Result<void> end_statement();
-  UsedRowids& used_rowids() { return used_rowids_; }
+  Result<void> end_statement() { return rowids_.end_statement(); }
+  UsedRowids& used_rowids() { return rowids_.used(); }
 
   /// What the SQL functions of these names say while a statement changes rows: SQLite keeps the first by trigger, and so it is to be told of
   /// the one from before. nullopt: no trigger has changed anything that it may ask about.
@@ -161,30 +159,21 @@ class Stages {
   /// The snapshot was asked for the key during this statement and has none.
   bool known_absent(BytesView key) const { return absent_.contains(key); }
   /// The key is that of a rowid which the statement has drawn: next to certainly nobody has it, and the commit finds out.
-  bool drawn(BytesView key) const;
+  bool drawn(BytesView key) const { return rowids_.is_drawn(key); }
 
  private:
-  struct Stage;
   struct Hooks;  // SQLite's callbacks
 
+  bool looks_up_claims() const { return claims_ || stages_.always_claims(); }
   Result<void> run_once(const std::string& sql);
-  Result<Stage*> stage_of(uint64_t table);
-  Result<void> create_triggers(const std::string& table_or_view, std::vector<std::string>& writes);
   void on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid);
-  Result<void> create_shadow_stages(const std::string& view, std::vector<std::string>& writes);
   Result<void> empty_stages();
-  Result<void> create_text(Stage& stage);
   Result<void> call_text(Stage& stage, bool command, int64_t number);
   Result<void> check_size() const;
-  Result<void> create_claims(Stage& stage);
-  Result<void> create_actions(const Table& table, std::vector<std::string>& writes);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
   Result<void> choose(Stage& stage, BytesView key, BytesView value, std::span<sqlite3_value*> packs);
   Result<size_t> erase_keys(const std::vector<env::KeyValue>& rows);
   Result<bool> erase_if_plain(Stage& stage, const Bytes& key, const Bytes& value);
-  void note_drawn(Stage& stage, const RowView& row);
-  Result<int64_t> draw_rowid(Stage& stage);
-  Result<void> reserve_rowids(Stage& stage, size_t count);
   Result<void> claim_new_rowids(Stage& stage);
   Result<void> claim(Stage& stage, const RowView& row);
   Result<void> claim_rowid(Stage& stage, const RowView& row);
@@ -193,44 +182,33 @@ class Stages {
   Result<void> get_claimed(const std::vector<std::pair<Stage*, IndexEntry>>& claims, std::span<const Bytes> keys, Claimed& out);
   Result<void> look_up(const std::vector<std::pair<Stage*, IndexEntry>>& claims);
   void on_change(int operation, const char* stage_name, int64_t old_rowid, int64_t new_rowid);  // ST1
-  void note_rowid(Stage& stage, const RowView* before, const RowView& after);
   Result<void> write_change(Stage& stage, const RowView* before, const RowView* after);
   Result<std::optional<Row>> row_beyond(Stage& stage, const RowView& row, const StoredRow& stored);
   void tell_beyond(uint64_t table, const std::optional<Row>& before, const std::optional<Row>& after);
   Result<Bytes> counterpart_of(Stage& stage, const RowView& row);
   void note(const Result<void>& result);
 
-  std::function<std::string(const Table&, std::string_view)> table_text_;
   std::function<Result<void>()> act_;
   sqlite3* db_;
-  RowIds& row_ids_;
-  DrawnNumbers& numbers_;
   ForeignKeyChecks& foreign_keys_;
   DeferredUnique& deferred_unique_;
   ProgramTriggers& programs_;
+  StageSet stages_;
+  StageRowids rowids_;
   TemporaryKeys* temporary_keys_ = nullptr;
   RowWatcher* watcher_ = nullptr;
   bool notes_keys_ = false;
-  const Schema* schema_ = nullptr;
   Reader* reader_ = nullptr;
   WriteBuffer* buffer_ = nullptr;
   size_t bytes_max_ = 0;
-  int64_t text_slot_ = 0;  // in the totals of full-text tables; zero: none is drawn yet
 
-  std::map<uint64_t, std::unique_ptr<Stage>> stages_;  // by table id
-  std::map<std::string, std::vector<std::string>>
-      triggers_ready_;                      // by table or view, those that its triggers change; in lower case
-  std::vector<std::string> view_triggers_;  // to drop with the schema
-  Stage* last_changed_ = nullptr;           // whose change the hook saw last
+  Stage* last_changed_ = nullptr;  // whose change the hook saw last
   Query begin_, rollback_;
   bool nested_ = false;  // the run stands in a transaction of the connection (temporary.hpp)
 
   Pass pass_ = Pass::paging;
   bool claims_ = false;
-  bool always_claims_ = false;  // a trigger's statement needs them
-  bool triggers_ = true;
   bool keeps_temporary_ = false;
-  bool alone_ = false;
   bool expects_deletes_ = false;
   bool foreign_keys_on_ = false;
   size_t paged_bytes_ = 0;
@@ -247,17 +225,14 @@ class Stages {
   NotedRows noted_;
   bool noted_are_chosen_ = false;
   ChosenRows chosen_{db_};
-  UsedRowids used_rowids_;
   std::unordered_map<Bytes, Bytes> paged_;         // stored values of paged-in rows, by key
   std::unordered_map<Bytes, Bytes> counterparts_;  // of rows that change, by key; empty: there is none (DualWrite)
   std::vector<Bytes> counterparts_wanted_;         // keys to be looked up with the next one
   std::set<Bytes, std::less<>> looked_up_;         // claimed keys that need no second look in this run
   std::set<Bytes, std::less<>> absent_;            // those of the statement that the snapshot does not hold
-  std::map<Bytes, Bytes, std::less<>> drawn_;  // keys that the statement has drawn: of each run of rowids, the last by the first
   int64_t paged_rows_ = 0;
   std::vector<std::pair<Stage*, IndexEntry>> claimed_;  // in the dry pass
   std::set<uint64_t> written_;
-  std::set<uint64_t> shadow_tables_;
   std::vector<ValueView> old_values_, new_values_;
   std::optional<Error> error_;
   std::optional<int64_t> counted_;  // rows that a trigger's last statement has changed
