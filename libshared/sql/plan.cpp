@@ -422,9 +422,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   number_parameters(s, edits);
   fit_read_tables(s, edits, head.dml.indexed_clause.first);
   Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
-  LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce::nothing;
-  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once = std::max(once, LoadedOnce::rows);
-  if (once != LoadedOnce::nothing) {  // SQLite judges the whole statement, which is about to be taken apart
+  LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
+  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once.rows = true;
+  if (once.rows) {  // SQLite judges the whole statement, which is about to be taken apart
     Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
   }

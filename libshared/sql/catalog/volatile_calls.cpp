@@ -104,6 +104,12 @@ bool VolatileCalls::is_call(size_t token) {
 /// It may name a view or a common table that is read there.
 bool VolatileCalls::is_source(size_t token) const { return s_.is_name(token) && !s_.symbol(token + 1, "."); }
 
+bool VolatileCalls::names(TokenSpan span, std::string_view source) const {
+  for (size_t i = span.first; i < span.last; ++i)
+    if (is_source(i) && same_name(s_.name(i), source)) return true;
+  return false;
+}
+
 VolatileCalls* VolatileCalls::view_at(size_t token) {
   const View* const view = !schema_.views.empty() && is_source(token) ? schema_.find_view(s_.name(token)) : nullptr;
   if (view == nullptr) return nullptr;
@@ -127,17 +133,21 @@ bool VolatileCalls::in(TokenSpan span) {
 bool VolatileCalls::in_common_table(TokenSpan span) {
   for (size_t i = 0; !has_names_ && i < s_.tokens.size(); ++i)
     if (s_.is(i, "WITH")) find_names();
-  return std::ranges::any_of(common_tables_, [&](const Named& table) {
-    for (size_t i = span.first; i < span.last; ++i)
-      if (is_source(i) && same_name(s_.name(i), table.name)) return in(table.span);
-    return false;
-  });
+  return std::ranges::any_of(common_tables_, [&](const Named& table) { return names(span, table.name) && in(table.span); });
 }
 
 LoadedOnce VolatileCalls::loaded_once(const DmlHead& change) {
   // LIMIT, too: a second one would choose among all rows of the stage, which may have children of the loaded ones.
-  if (change.order_limit.empty() && !in(change.where) && !in(change.from)) return LoadedOnce::nothing;
-  return in_common_table(change.set) ? LoadedOnce::rows_and_values : LoadedOnce::rows;
+  if (change.order_limit.empty() && !in(change.where) && !in(change.from)) return {};
+  LoadedOnce once{.rows = true, .values = in_common_table(change.set)};
+  if (change.with.empty() || !in_common_table(change.returning)) return once;
+  for (const auto& [name, body] : common_tables_) {
+    const bool is_shared = body.last < change.with.last && !s_.is(body.first - 3, "NOT") && !names(body, name);
+    if (!is_shared || !names(change.returning, name) || !in(body)) continue;
+    const auto query = Query::prepare(db_, fmt::format("{} SELECT * FROM {}", s_.cut(change.with), quote_name(name)));
+    if (query) once.tables.push_back({name, body, static_cast<size_t>(query->columns())});
+  }
+  return once;
 }
 
 std::vector<TokenSpan> VolatileCalls::results_of(size_t select) {

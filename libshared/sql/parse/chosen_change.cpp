@@ -21,12 +21,16 @@ std::string cell_of_row(size_t offset) {
   return cell_at(fmt::format("{}.{}", chosen_names().table, chosen_names().column), offset);
 }
 
-/// The pack of the first row of a subquery. OFFSET keeps SQLite from calling "$pack"() for all rows before it sorts them.
-std::string pack_of_query(const std::string& query, size_t width) {
+std::string numbered_names(size_t width) {
   std::vector<std::string> names;
   for (size_t i = 1; i <= width; ++i) names.push_back(fmt::format("\"${}\"", i));
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+/// The pack of the first row of a subquery. OFFSET keeps SQLite from calling "$pack"() for all rows before it sorts them.
+std::string pack_of_query(const std::string& query, size_t width) {
   return fmt::format(R"((WITH "$set"({0}) AS {1} SELECT {2}({0}) FROM (SELECT * FROM "$set" LIMIT 1 OFFSET 0)))",
-                     fmt::join(names, ", "), query, chosen_names().pack);
+                     numbered_names(width), query, chosen_names().pack);
 }
 
 }  // namespace
@@ -39,10 +43,9 @@ const ChosenNames& chosen_names() {
   return *names;
 }
 
-std::optional<ChosenChange> ChosenChange::of(const ParsedStatement& s, const DmlHead& head, const Table& table, LoadedOnce once,
-                                             Edits& edits) {
-  if (once == LoadedOnce::nothing || !has_key_column(table) || (table.has_rowid() && rowid_name(table).empty()))
-    return std::nullopt;
+std::optional<ChosenChange> ChosenChange::of(const ParsedStatement& s, const DmlHead& head, const Table& table,
+                                             const LoadedOnce& once, Edits& edits) {
+  if (!once.rows || !has_key_column(table) || (table.has_rowid() && rowid_name(table).empty())) return std::nullopt;
   ChosenChange change{s, head};
   if (table.has_rowid()) change.key_.push_back(quote_name(rowid_name(table)));
   for (size_t i = 0; !table.has_rowid() && i < table.primary_key.size(); ++i) {
@@ -51,7 +54,8 @@ std::optional<ChosenChange> ChosenChange::of(const ParsedStatement& s, const Dml
     change.key_.push_back(quote_name(column.name) +
                           (table.primary_key[i].collation == column.collation ? "" : " COLLATE BINARY"));
   }
-  if (once == LoadedOnce::rows_and_values || !head.from.empty()) change.pack_values(edits);
+  if (once.values || !head.from.empty()) change.pack_values(edits);
+  for (const LoadedOnce::CommonTable& common : once.tables) change.pack_table(common);
   return change;
 }
 
@@ -90,9 +94,26 @@ void ChosenChange::pack_values(Edits& edits) {
   close();
 }
 
+/// Its pack has a JSON array of the packs of its rows. The subquery runs once, so all chosen rows share it.
+void ChosenChange::pack_table(const LoadedOnce::CommonTable& table) {
+  const std::string name = quote_name(table.name);
+  std::vector<std::string> cells;
+  while (cells.size() < table.width) cells.push_back(cell_at("value", cells.size()));
+  tables_.push_back({table.body, fmt::format("SELECT {} FROM json_each((SELECT {} FROM {}))", fmt::join(cells, ", "),
+                                             next_cell(0), chosen_names().table)});
+  packs_.push_back(fmt::format(R"((WITH "$all"({0}) AS (SELECT * FROM {1}) SELECT {2}(json_group_array({2}({0}))) FROM "$all"))",
+                               numbered_names(table.width), name, chosen_names().pack));
+  reads_tables_ += fmt::format("AND (SELECT count(*) FROM {}) >= 0 ", name);
+}
+
 void ChosenChange::apply(const std::string& stage, Edits& edits) const {
   const auto end_of = [&](TokenSpan span) { return s_.tokens[span.last - 1].end(); };
   for (const auto& [span, text] : values_) edits.overwrite(s_.tokens[span.first].offset, end_of(span), text);
+  // The body stays, without rows, for the names, affinities and collations of its columns.
+  for (const auto& [body, rows] : tables_) {
+    edits.insert(s_.tokens[body.first].offset, "SELECT * FROM (");
+    edits.insert(end_of(body), ") WHERE 0 UNION ALL " + rows);
+  }
   std::vector<std::string> columns, cells;
   for (const std::string& column : key_) {
     columns.push_back(quote_name(stage) + "." + column);
@@ -105,9 +126,9 @@ void ChosenChange::apply(const std::string& stage, Edits& edits) const {
   if (!head_.order_limit.empty()) edits.overwrite(s_.tokens[head_.order_limit.first].offset, end_of(head_.order_limit), "");
   // FROM and WHERE, or the place for them.
   const TokenSpan first = head_.from.empty() ? head_.where : head_.from, last = head_.where.empty() ? head_.from : head_.where;
-  if (!first.empty()) return edits.overwrite(s_.tokens[first.first - 1].offset, end_of(last), condition);
+  if (!first.empty()) return edits.overwrite(s_.tokens[first.first - 1].offset, end_of(last), condition + reads_tables_);
   const size_t before = std::max({head_.target.last, head_.alias_clause.last, head_.indexed_clause.last, head_.set.last});
-  edits.insert(s_.tokens[before - 1].end(), condition);
+  edits.insert(s_.tokens[before - 1].end(), condition + reads_tables_);
 }
 
 }  // namespace ddb::sql

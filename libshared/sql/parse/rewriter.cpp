@@ -455,7 +455,7 @@ bool needs_claims(const DmlHead& head, const Table& table) {
   return false;
 }
 
-RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place, LoadedOnce once) {
+RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place, const LoadedOnce& once) {
   const DmlHead& d = head.dml;
   RewrittenDml out{std::move(edits), {}};
   const bool searches = d.from.empty() && searches_text(s, d.where, table);
@@ -463,7 +463,7 @@ RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table
   if (head.kind != StatementKind::insert) {
     out.load = load_text(s, d, table, out.edits, chosen ? &*chosen : nullptr);
     if (chosen && place == Place::trigger) out.load = "SELECT " + chosen_names().choose + "();" + out.load;
-    if (!chosen && place == Place::top && (once != LoadedOnce::nothing || !d.order_limit.empty())) take_all_loaded(s, d, searches, out.edits);
+    if (!chosen && place == Place::top && (once.rows || !d.order_limit.empty())) take_all_loaded(s, d, searches, out.edits);
     require_all_columns(s, d, table, out.edits);
     if (!chosen && searches) take_found(s, d, table, place, out.edits);
   } else if (!is_text_command(d, table)) {
@@ -530,7 +530,7 @@ bool sets_new_values(const ParsedStatement& s, TokenSpan statement) {
 }
 
 RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema) {
-  return rewrite_trigger(parse_statement(sql), schema, [](const DmlHead&) { return LoadedOnce::nothing; });
+  return rewrite_trigger(parse_statement(sql), schema, [](const DmlHead&) { return LoadedOnce{}; });
 }
 
 RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema, const std::function<LoadedOnce(const DmlHead&)>& once) {

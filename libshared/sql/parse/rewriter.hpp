@@ -114,11 +114,21 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
 enum class Place : uint8_t { top, trigger };
 
 /// The parts of an UPDATE or DELETE that only its load evaluates (ST4).
-enum class LoadedOnce : uint8_t { nothing, rows, rows_and_values };
+struct LoadedOnce {
+  struct CommonTable {
+    std::string name;
+    TokenSpan body;
+    size_t width = 0;
+  };
+
+  bool rows = false;
+  bool values = false;                   // those of SET too, even without FROM
+  std::vector<CommonTable> tables = {};  // and these, which RETURNING reads
+};
 
 /// `edits`: what number_parameters() and replace_names() did, and in a trigger its statements so far.
 RewrittenDml rewrite_dml(const ParsedStatement& s, const Head& head, const Table& table, Edits edits, Place place,
-                         LoadedOnce once = LoadedOnce::nothing);
+                         const LoadedOnce& once = {});
 
 /// SELECT that pages in the rows of a table that fulfil a condition.
 std::string load_rows(const Table& table, const std::string& where);

@@ -189,6 +189,10 @@ constexpr const char* die_statements[] = {
     "DELETE FROM item WHERE @ RETURNING id, die(8, id)",
     "WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll FROM other ORDER BY 2, 1 LIMIT 3) "
     "UPDATE item SET c = (SELECT roll FROM few WHERE few.id = item.id) WHERE id IN (SELECT id FROM few)",
+    "WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll, note FROM other ORDER BY 2, 1 LIMIT 3) DELETE FROM item "
+    "WHERE id IN (SELECT id FROM few) RETURNING id, (SELECT roll || (note = 3) FROM few WHERE few.id = item.id)",
+    "WITH few(id, roll) AS MATERIALIZED (SELECT id, die(1, id) FROM other ORDER BY 2, 1 LIMIT 3) UPDATE item SET c = few.roll "
+    "FROM few WHERE few.id = item.id RETURNING c, (SELECT sum(roll) FROM few)",
     "UPDATE shown SET c = 7 WHERE a = die(1, 0)",
     "DELETE FROM shown WHERE die(1, id) % 2",
 };
