@@ -311,6 +311,7 @@ sql::SqlResult<void> Connection::resume() {
   if (health_ == Health::lost) return std::unexpected(has_changed());
   const int64_t before = seat_.session->total_changes();
   auto repeated = history_.repeat(*seat_.session);
+  counters_.follow_savepoints(0);  // what it has drawn anew may be older than the newest savepoint
   uncounted_changes_ += seat_.session->total_changes() - before;
   if (failed_within) {
     repeated = std::unexpected(*std::exchange(failed_within, std::nullopt));
