@@ -48,7 +48,7 @@ size_t condition_end(const Syntax& s, size_t first) {
 }
 
 /// Its parentheses hold names of columns, a query, or the arguments of a table.
-bool names_table(const Syntax& s, size_t token) {
+bool is_table_name(const Syntax& s, size_t token) {
   const size_t behind = s.skip(token + 1);
   if (s.is(behind, "AS") && s.is_any(behind + 1, {"(", "NOT", "MATERIALIZED", "SELECT", "WITH", "VALUES"})) return true;
   return s.is(token, "MATERIALIZED") || (s.is_any(token - 1, {"INTO", "FROM", "JOIN"}) && !s.is(token - 2, "DISTINCT"));
@@ -89,7 +89,7 @@ const Syntax& VolatileCalls::syntax() {
 
 bool VolatileCalls::is_call(size_t token) {
   const bool is_operator = s_.is(token, "REGEXP") || s_.is(token, "MATCH") || s_.is(token, "LIKE") || s_.is(token, "GLOB");
-  if (!is_operator && !(s_.symbol(token + 1, "(") && syntax().is_call(token) && !names_table(syntax(), token))) return false;
+  if (!is_operator && !(s_.symbol(token + 1, "(") && syntax().is_call(token) && !is_table_name(syntax(), token))) return false;
   const auto [known, is_new] = calls_.try_emplace(to_lower(s_.name(token)));
   if (!is_new) return known->second;
   known->second = VolatileNames::of_process().has(known->first);
